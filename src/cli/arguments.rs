@@ -16,6 +16,7 @@ mod backing_up;
 mod commenting;
 mod connecting;
 mod creating;
+mod examples;
 mod groups;
 mod guarding;
 mod inspecting;
@@ -185,38 +186,7 @@ pub enum Command {
     /// folder, it makes one plan per stack and adds a summary.
     #[command(
         visible_alias = "diff",
-        after_help = "\
-Examples:
-  etcdctl-stack plan orders.toml
-  etcdctl-stack plan stacks/
-      every stack in a folder
-  etcdctl-stack plan stacks/ -R --changed-since main
-      in subfolders too, what a branch changes
-  etcdctl-stack plan orders.toml --detailed-exitcode
-      exit with 2 if there are changes
-  etcdctl-stack plan stacks/ --drift
-      what others changed since the last apply
-  etcdctl-stack plan orders.toml --out plan.json
-      save the plan for `apply plan.json`
-  etcdctl-stack plan stacks/ --out plans/
-      save one plan per stack
-  etcdctl-stack plan orders.toml --json | jq .summary
-  etcdctl-stack plan orders.toml --json | jq -r .digest
-      the digest for `apply --expect`
-  etcdctl-stack plan stacks/ --format markdown >> $GITHUB_STEP_SUMMARY
-  etcdctl-stack plan orders.toml --replace orders-1
-      what replacing a member would do
-  etcdctl-stack plan orders.toml --restart
-      what restarting all members would do
-  etcdctl-stack plan orders.toml --destroy
-      what `destroy` would delete
-  etcdctl-stack plan orders.toml --against state/
-      without a cluster: see `record --help`
-
-Exits with 0; with 2 if --detailed-exitcode is set and there are changes or an
-unfinished apply; with 3 if the plan is blocked or needs an allowance that was
-not given; with 1 if something could not be read. For several files the worst
-result counts: 1, then 3, then 2, then 0."
+        after_help = examples::PLAN
     )]
     Plan(Plan),
     /// Make the cluster match its stack file, or carry out a saved plan
@@ -229,54 +199,13 @@ result counts: 1, then 3, then 2, then 0."
     ///
     /// A saved plan is carried out without asking, and only once. If the plan has changed
     /// since it was saved, apply changes nothing and shows the differences.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack apply orders.toml
-  etcdctl-stack apply orders.toml --auto-approve
-      do not ask
-  etcdctl-stack apply orders.toml --expect 7f3a-91c2
-      only if this is still the plan
-  etcdctl-stack apply plan.json
-      a plan saved with `plan --out`
-  etcdctl-stack apply stacks/
-      every stack in a folder
-  etcdctl-stack apply stacks/ -R --soak 10m
-      subfolders too, 10 minutes between waves
-  etcdctl-stack apply stacks/ --approved
-      what was approved on the pull request
-  etcdctl-stack apply orders.toml --auto-approve --json
-      events for programs
-
-  replace a member with a broken disk: delete its data, and let it join again
-    etcdctl-stack apply orders.toml --replace orders-1
-  restart all members, one by one
-    etcdctl-stack apply orders.toml --restart
-  replace the CA that members use among themselves
-    etcdctl-stack apply orders.toml --rotate-ca peer
-  scale down: lower `members`, then name the PVCs whose data is deleted
-    etcdctl-stack apply orders.toml --allow-data-loss data-orders-4,data-orders-3
-
-Before apply deletes data, you have to type the stack's name. Without a
-terminal, name the PVCs with --allow-data-loss instead. If the cluster becomes
-unavailable, apply also needs --allow-downtime. A restore asks for the stack's
-name too, or needs --allow-rollback.
-
-The first Ctrl-C stops after the current step, the second stops waiting for that
-step, and the third aborts immediately.
-
-Exits with 0 if everything was applied; 3 if the plan is blocked, needs an
-allowance or an approval, or an unhealthy wave held it back; 4 if the plan has
-changed since it was approved; 5 if apply stopped part way; 6 if another run
-holds the lock; and 130 or 143 after a signal.")]
+    #[command(after_help = examples::APPLY)]
     Apply(Applies),
     /// Show a saved plan
     ///
     /// Shows the plan as it was when `plan --out` saved it. Does not check whether it is still
     /// up to date; `apply` does that.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack show plan.json
-  etcdctl-stack show plan.json --json | jq .summary")]
+    #[command(after_help = examples::SHOW)]
     Show(Show),
     /// Delete a stack
     ///
@@ -291,21 +220,7 @@ Examples:
     ///
     /// Anything in the namespace that does not belong to the stack is left alone. If destroy
     /// is interrupted, the next one resumes.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack destroy orders.toml
-  etcdctl-stack plan orders.toml --destroy
-      what would be deleted, and what is kept
-  etcdctl-stack destroy orders.toml --auto-approve --json
-
-  also delete a one-member stack's data and client CA, allowing each by name
-    etcdctl-stack destroy orders.toml \\
-        --delete PersistentVolumeClaim/data-orders-0,Secret/orders-client-ca \\
-        --allow-data-loss data-orders-0 --allow-delete Secret/orders-client-ca
-  also delete the namespace, if this tool created it and nothing else is in it
-    etcdctl-stack destroy orders.toml --delete Namespace/etcd-orders,...
-
-Exit codes are those of apply.")]
+    #[command(after_help = examples::DESTROY)]
     Destroy(Destroy),
     /// Stop managing a stack; everything keeps running
     ///
@@ -316,13 +231,7 @@ Exit codes are those of apply.")]
     /// change them.
     #[command(
         alias = "forget",
-        after_help = "\
-Examples:
-  etcdctl-stack release orders.toml
-  etcdctl-stack plan orders.toml --release         what would be released
-  etcdctl-stack release orders.toml --expect 7f3a-91c2
-
-Exit codes are those of apply."
+        after_help = examples::RELEASE
     )]
     Release(Release),
     /// Post plans as comments on a pull request
@@ -334,17 +243,7 @@ Exit codes are those of apply."
     /// GitHub Actions and GitLab CI tell it which pull request this is. The token is read from
     /// GITHUB_TOKEN or GITLAB_TOKEN. On a pull request from a fork, where the token is
     /// read-only, the text goes to the job summary instead.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack comment plan.json
-  etcdctl-stack comment plans/
-      one comment per stack
-  etcdctl-stack comment plans/ --combine
-      one comment for all, with a table
-  etcdctl-stack comment plan.json --dry-run --number 7 --repository acme/etcd
-  etcdctl-stack apply plan.json --json | etcdctl-stack comment plan.json --events -
-
-Exits with 0 if the comments are up to date, even if a newer run wrote them.")]
+    #[command(after_help = examples::COMMENT)]
     Comment(Comment),
     /// Print the digest of the plan that was approved on a pull request
     ///
@@ -356,13 +255,7 @@ Exits with 0 if the comments are up to date, even if a newer run wrote them.")]
     ///
     /// Anyone who can run a workflow with the same token can write comments in this tool's
     /// name: see docs/pull-requests.md.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack approved stacks/orders.toml
-  etcdctl-stack apply stacks/orders.toml --expect \"$(etcdctl-stack approved stacks/orders.toml)\"
-
-Prints one digest per line, one for each file, and exits with 0. If a plan is
-not approved, it says why, prints no digest and exits with 3.")]
+    #[command(after_help = examples::APPROVED)]
     Approved(Approved),
     /// Show the health of a cluster and its members
     ///
@@ -375,39 +268,13 @@ not approved, it says why, prints no digest and exits with 3.")]
     /// ends with the command to run next.
     ///
     /// For several files or a folder, it shows a line for each cluster.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack status orders.toml
-  etcdctl-stack status -n etcd-orders orders
-      without the file
-  etcdctl-stack status -A
-      every stack, in all namespaces
-  etcdctl-stack status orders.toml --watch
-  etcdctl-stack status stacks/ --detailed-exitcode
-      every cluster, for a cron job
-  etcdctl-stack status orders.toml --against state/orders.json
-      as it was recorded
-  etcdctl-stack status orders.toml --json | jq -e .healthy
-      exit with 1 unless it is healthy
-  etcdctl-stack status stacks/ --format html > etcd.html
-      a page for a browser
-  etcdctl-stack status stacks/ --format prometheus
-      metrics, for a textfile collector
-
-Exits with 0 if the members could be checked, healthy or not, and with 1 if they
-could not. With --detailed-exitcode, it exits with 2 if a cluster is unhealthy
-or needs attention.")]
+    #[command(after_help = examples::STATUS)]
     Status(Status),
     /// Write a key, read it back and delete it
     ///
     /// Shows that the cluster accepts writes, which `status` does not try. The key is below
     /// /etcdctl-stack/probe/.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack probe orders.toml
-  etcdctl-stack probe -n etcd-orders orders
-
-Exits with 0 if all three worked, and with 1 if not.")]
+    #[command(after_help = examples::PROBE)]
     Probe {
         /// The stack file
         #[arg(default_value = "stack.toml", value_name = "FILE")]
@@ -422,28 +289,13 @@ Exits with 0 if all three worked, and with 1 if not.")]
     /// If the stack file names a bucket, the snapshot is kept there.
     ///
     /// To go back to a snapshot, use `apply --restore`.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack backup orders.toml
-  etcdctl-stack backup orders.toml --snapshot-dir /backups
-  etcdctl-stack apply orders.toml --restore /backups/monday.db
-
-Prints the file or its address in the bucket, and exits with 0 if it is saved
-and proven.")]
+    #[command(after_help = examples::BACKUP)]
     Backup(Backup),
     /// Prove that an older snapshot can be restored
     ///
     /// Restores a copy in a separate pod, as `backup` does, and reads all of it. The cluster is
     /// not changed.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack drill orders.toml
-      the newest snapshot of the stack
-  etcdctl-stack drill orders.toml /backups/monday.db
-  etcdctl-stack drill orders.toml @end
-      the end of the continuous backup
-
-Exits with 0 if all of it could be read, and with 1 if not.")]
+    #[command(after_help = examples::DRILL)]
     Drill(Drill),
     /// List the snapshots of a stack
     ///
@@ -451,12 +303,7 @@ Exits with 0 if all of it could be read, and with 1 if not.")]
     /// restore. With a continuous backup, also shows which times can be restored. Needs no cluster.
     #[command(
         visible_alias = "snapshots",
-        after_help = "\
-Examples:
-  etcdctl-stack backups orders.toml
-  etcdctl-stack backups orders.toml --max-age 26h
-      for a cron job: exit with 2 if backups stopped
-  etcdctl-stack backups orders.toml --json | jq -r '.[0].path'"
+        after_help = examples::BACKUPS
     )]
     Backups(Backups),
     /// Show which keys were written or deleted, and how to put them back
@@ -464,12 +311,7 @@ Examples:
     /// Reads the last 50,000 revisions from etcd, or as many as etcd has not yet compacted. With
     /// `backup.continuous`, it reads the last hour of that backup instead, and also shows times.
     /// Values are never shown, and etcd does not record who made a change.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack changes orders.toml --deleted
-  etcdctl-stack changes orders.toml --prefix /app/ --since 2026-12-29T14:00:00Z
-  etcdctl-stack plan orders.toml --restore @48113 --prefix /app/
-      what putting them back would do")]
+    #[command(after_help = examples::CHANGES)]
     Changes(Changes),
     /// Write a container image with this program, for backups and the guard
     ///
@@ -477,12 +319,7 @@ Examples:
     /// `backup.image` or `guard.image`. It holds this program, its libraries if it is dynamically
     /// linked, and the CAs that this machine trusts. Needs Linux, and the nodes
     /// need the same architecture as this machine.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack image etcdctl-stack.tar
-  skopeo copy docker-archive:etcdctl-stack.tar docker://registry.example.com/etcdctl-stack:0.1.0
-  kind load image-archive etcdctl-stack.tar
-  etcdctl-stack image - | docker load")]
+    #[command(after_help = examples::IMAGE)]
     Image(Image),
     /// Record the live state, so that you can plan without the cluster
     ///
@@ -496,32 +333,13 @@ Examples:
     /// recordings are byte-for-byte identical, so their diff shows what changed.
     ///
     /// Once `state/NAME.json` exists, apply, destroy and release update it when they finish.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack record orders.toml
-      writes state/orders.json
-  etcdctl-stack record orders.toml --out - | less
-  etcdctl-stack plan orders.toml --against state/orders.json
-  etcdctl-stack plan stacks/ --against state/
-      each against state/NAME.json
-  etcdctl-stack status orders.toml --against state/orders.json
-
-A plan against a recording has the same changes, steps and reasons that the
-cluster would have given at the time. No API server checks it, so every change
-is marked `predicted`, and there is no digest for `apply --expect`.
-
-Exits with 0 if the recording was written, and with 1 if something could not be
-read.")]
+    #[command(after_help = examples::RECORD)]
     Record(Record),
     /// Show past applies and repairs
     ///
     /// Lists the runs in the stack's journal, newest first: when, who, which plan, how many
     /// steps were done, and how it ended. Changes nothing.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack history orders.toml
-  etcdctl-stack history -n etcd-orders orders --print-file > orders.toml
-  etcdctl-stack history orders.toml --json | jq '.runs[0].ended'")]
+    #[command(after_help = examples::HISTORY)]
     History(History),
     /// Free the lock of a run that is stuck
     ///
@@ -532,13 +350,7 @@ Examples:
     /// If the run has died, you do not need this command: the next `apply` takes over a lock
     /// that has not been renewed for half a minute. If another run takes the lock while you
     /// decide, that lock is left alone.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack unlock orders.toml
-  etcdctl-stack unlock orders.toml --force-unlock-of 'ci@runner/4711.81523.3f2a-pid40265'
-
-Exits with 0 if the lock is free, 1 if it was not freed, and 6 if it is held by
-a different run from the one you named.")]
+    #[command(after_help = examples::UNLOCK)]
     Unlock(Unlock),
     /// Pause or resume a stack's guard
     ///
@@ -548,10 +360,7 @@ a different run from the one you named.")]
     /// has reported.
     #[command(
         subcommand,
-        after_help = "\
-Examples:
-  etcdctl-stack guard pause orders.toml --for 2h
-  etcdctl-stack guard resume orders.toml"
+        after_help = examples::GUARD
     )]
     Guard(Guard),
     /// Run etcdctl, or any other command, with endpoints and credentials set
@@ -566,24 +375,14 @@ Examples:
     /// etcdctl-stack is killed, they are removed too, and the command ends.
     ///
     /// Exits with the command's exit code, or with 127 if there is no such command.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack connect orders.toml -- etcdctl member list -w table
-  etcdctl-stack connect orders.toml --user app -- etcdctl get --prefix /
-  etcdctl-stack connect orders.toml --member orders-0 -- etcdctl snapshot save orders.db
-  etcdctl-stack connect orders.toml -- bash
-      a shell with everything set")]
+    #[command(after_help = examples::CONNECT)]
     Connect(Connect),
     /// Check stack files and report every mistake
     ///
     /// Needs no cluster. Accepts several files and folders; in a folder, it checks the `*.toml`
     /// files but not those in subfolders. Exits with 1 if any file has an error; warnings do
     /// not count.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack check orders.toml
-  etcdctl-stack check stacks/
-  etcdctl-stack check stacks/ --json | jq '.[] | select(.severity == \"error\")'")]
+    #[command(after_help = examples::CHECK)]
     Check(Check),
     /// Create a commented stack file to start from
     ///
@@ -594,48 +393,24 @@ Examples:
     /// it, or the values of a Helm chart, to create a new cluster with the same options. A comment
     /// on each value says where it comes from, and the end of the file lists what could not be
     /// carried over, and why.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack init orders.toml
-      stack `orders` in namespace `etcd-orders`
-  etcdctl-stack init orders.toml --namespace data
-      in namespace `data`
-  etcdctl-stack init --name orders -
-      print to standard output
-
-  describe a running cluster, to adopt it
-    etcdctl-stack init orders.toml --from shop/orders-etcd
-  create a new cluster from the values of a Helm chart
-    etcdctl-stack init orders.toml --from values.yaml --chart incubator/etcd
-    helm get values orders | etcdctl-stack init orders.toml --from - --chart bitnami/etcd
-    etcdctl-stack init orders.toml --from base.yaml --from prod.yaml --chart bitnami/etcd")]
+    #[command(after_help = examples::INIT)]
     Init(Init),
     /// Print the JSON Schema of stack files, plans or events
     ///
     /// Editors that support Taplo or Tombi complete and check a stack file if its first line
     /// is `#:schema ./stack.schema.json`. The other two schemas describe what `plan --json`
     /// prints, and each line that `apply --json` prints.
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack schema > stack.schema.json
-  etcdctl-stack schema --of plan > plan.schema.json
-  etcdctl-stack schema --of events > events.schema.json")]
+    #[command(after_help = examples::SCHEMA)]
     Schema(Schema),
     /// Write a man page for each command
-    #[command(after_help = "\
-Example:
-  etcdctl-stack man ~/.local/share/man/man1 && man etcdctl-stack-plan")]
+    #[command(after_help = examples::MAN)]
     Man {
         /// The folder; created if it does not exist
         #[arg(value_name = "DIR")]
         folder: PathBuf,
     },
     /// Print shell completions
-    #[command(after_help = "\
-Examples:
-  etcdctl-stack completions bash > /etc/bash_completion.d/etcdctl-stack
-  etcdctl-stack completions zsh > ~/.zfunc/_etcdctl-stack
-  etcdctl-stack completions fish > ~/.config/fish/completions/etcdctl-stack.fish")]
+    #[command(after_help = examples::COMPLETIONS)]
     Completions {
         /// The shell
         shell: clap_complete::Shell,
