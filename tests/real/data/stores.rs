@@ -141,7 +141,7 @@ fn soak_a_full_claim_is_called_full_and_keeps_its_snapshots() {
     leaves_no_pod(&place);
     fault(&["shrink", &place.namespace, "backups", "2"]);
     let _uncover = Finally(|| drop(try_fault(&["shrink", &place.namespace, "backups", "0"])));
-    place.tool("backup", &["--no-drill"]).expect(0);
+    place.tool("backup", &[]).expect(0);
     let folder = try_fault(&["volume", &place.namespace, "backups"]).expect(0).stdout;
     let files = || run(Command::new("find").args([folder.trim(), "-type", "f"])).expect(0).stdout;
     let before = files();
