@@ -7,13 +7,13 @@ use std::{
 };
 
 use futures::{StreamExt as _, stream};
-
+use object_store::ObjectStoreExt as _;
 use serde::{Deserialize, Serialize};
 
-use super::{Bucket, Error, is_encrypted};
+use super::{Bucket, Error, is_encrypted, key};
 use crate::{
     backup::snapshot::{self, Kept, PROOF, Proof, TRAILER},
-    stack::Address,
+    stack::{Address, Cloud},
     value::{canonical::hex, member::Contents, recipient::ENCRYPTED},
 };
 
@@ -104,11 +104,20 @@ impl Bucket {
 
     /// Stores a snapshot under this name.
     pub(crate) async fn store_as(&self, file: &Path, to: &Address) -> Result<(), Error> {
-        if is_encrypted(to) {
-            let about = serde_json::json!(Described::of(file)?).to_string();
-            self.write(about.as_bytes(), &beside(to, ABOUT)).await?;
+        if !is_encrypted(to) {
+            return self.put(file, to).await;
         }
-        self.put(file, to).await
+        let about = beside(to, ABOUT);
+        self.write(serde_json::json!(Described::of(file)?).to_string().as_bytes(), &about).await?;
+        let stored = self.put(file, to).await;
+        // A server may yet finish a write that seems to have failed, and then the description is needed.
+        if stored.is_err()
+            && to.cloud == Cloud::Claim
+            && matches!(self.store.head(&key(to)).await, Err(object_store::Error::NotFound { .. }))
+        {
+            drop(self.delete(&about).await);
+        }
+        stored
     }
 
     /// Stores a snapshot, and what proves it.

@@ -43,13 +43,7 @@ impl Bucket {
             {
                 self.put_with(true, file, to).await
             }
-            // The system's own words would be taken for a pod that has run out of disk, where trying again helps.
-            Err(Error::Refused { what, reason }) if to.cloud == Cloud::Claim && has_no_room(&reason) => {
-                // With the next step, because only a pod's error reaches the user, and not its help.
-                let reason = "the PVC is full; enlarge it, or delete files from it".to_owned();
-                Err(Error::Refused { what, reason })
-            }
-            done => done,
+            done => done.map_err(|error| if_full(to, error)),
         }
     }
 
@@ -65,7 +59,7 @@ impl Bucket {
                     drop(self.with_checksums.set(self.settings.connect(Purpose::Uploading(true))?));
                 }
                 Err(_) if self.store.head(&key(to)).await.is_ok() => return Ok(()),
-                done => return done.map(drop),
+                done => return done.map(drop).map_err(|error| if_full(to, error)),
             }
         }
     }
@@ -132,6 +126,17 @@ impl Bucket {
         }
         meter.iter().for_each(|meter| meter.finish());
         Ok(())
+    }
+}
+
+/// Says so if a claim is full. The system's own words would be taken for a pod that has run out of disk, where
+/// trying again helps. The next step is included, because only a pod's error reaches the user, and not its help.
+fn if_full(to: &Address, error: Error) -> Error {
+    match error {
+        Error::Refused { what, reason } if to.cloud == Cloud::Claim && has_no_room(&reason) => {
+            Error::Refused { what, reason: "the PVC is full; enlarge it, or delete files from it".to_owned() }
+        }
+        other => other,
     }
 }
 

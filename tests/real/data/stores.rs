@@ -159,6 +159,13 @@ fn soak_a_full_claim_is_called_full_and_keeps_its_snapshots() {
     says(&stopped, &["the PVC is full"]);
     assert!(place.is_ready("brim-0"));
     assert_eq!(files(), before);
+
+    // Now not even the description of a snapshot fits.
+    let ballast = format!("{}/ballast", folder.trim());
+    fs::write(&ballast, vec![1; 3 << 20]).expect_err("the claim has 2 MiB");
+    says(&place.tool("backup", &["--no-drill"]).expect(1), &["about.json", "the PVC is full"]);
+    fs::remove_file(ballast).expect("a part of it was written");
+    assert_eq!(files(), before);
 }
 
 #[test]
