@@ -7,10 +7,9 @@ use std::{
 };
 
 use futures::{StreamExt as _, stream};
-use object_store::ObjectStoreExt as _;
 use serde::{Deserialize, Serialize};
 
-use super::{Bucket, Error, is_encrypted, key};
+use super::{Bucket, Error, is_encrypted};
 use crate::{
     backup::snapshot::{self, Kept, PROOF, Proof, TRAILER},
     stack::{Address, Cloud},
@@ -111,10 +110,7 @@ impl Bucket {
         self.write(serde_json::json!(Described::of(file)?).to_string().as_bytes(), &about).await?;
         let stored = self.put(file, to).await;
         // A server may yet finish a write that seems to have failed, and then the description is needed.
-        if stored.is_err()
-            && to.cloud == Cloud::Claim
-            && matches!(self.store.head(&key(to)).await, Err(object_store::Error::NotFound { .. }))
-        {
+        if stored.is_err() && to.cloud == Cloud::Claim && matches!(self.size(to).await, Ok(None)) {
             drop(self.delete(&about).await);
         }
         stored
