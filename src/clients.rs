@@ -4,6 +4,7 @@
 pub mod etcd;
 pub mod input;
 pub mod kubernetes;
+pub(crate) mod new_pod;
 pub mod pki;
 pub mod progress;
 pub mod tunnel;

@@ -46,7 +46,9 @@ pub(crate) use editions::{with_defaults_of, without_go_memory_limit};
 pub use helm::{KEPT_FROM_HELM, stay_kept_from_helm};
 pub use jobs::SHARED;
 pub use jobs::backup::SNAPSHOT;
-pub(crate) use jobs::backup::{Saving, errand_pod, relay_pod, saver, saving_pod, scheduled_pod, storing_pod};
+pub(crate) use jobs::backup::{
+    Saving, recording_pod, relay_pod, saver, saving_pod, scheduled_pod, storing_pod, testing_pod,
+};
 pub use jobs::disk::with_disk;
 pub(crate) use jobs::disk::{DISK, disk_of, reserve_nothing};
 pub use jobs::drill::{COPY_PORT, drill_pod};

@@ -15,6 +15,7 @@ pub mod member_log;
 pub mod object;
 pub mod options;
 pub(crate) mod point;
+pub(crate) mod policy_delay;
 pub mod put_back;
 pub mod quantity;
 pub(crate) mod recipient;

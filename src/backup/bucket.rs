@@ -15,6 +15,7 @@ mod upload;
 use std::{
     path::{Path, PathBuf},
     sync::OnceLock,
+    time::Duration,
 };
 
 use futures::TryStreamExt as _;
@@ -23,6 +24,7 @@ use thiserror::Error;
 
 use crate::{
     backup::snapshot,
+    clients::new_pod::until_admitted,
     stack::{Address, Backup},
     value::{
         limit,
@@ -37,6 +39,9 @@ pub(crate) use relay::Relay;
 pub use snapshots::Described;
 pub(crate) use snapshots::plain_name;
 pub(crate) use stored::may_get_database;
+
+/// How long a new pod waits for a first answer before it asks again.
+const ANSWER: Duration = Duration::from_secs(10);
 
 /// Why something in a bucket cannot be read or written.
 #[derive(Debug, Error)]
@@ -168,6 +173,16 @@ impl Bucket {
         let address = below.below(&self.name_for("*"));
         let bytes = self.as_stored(&address, b"")?;
         if is_encrypted(&address) { self.keys.decrypt(&address, &bytes, 1).map(drop) } else { Ok(()) }
+    }
+
+    /// Waits until the server answers this pod, which is new.
+    pub(crate) async fn await_admission(&self, below: &Address, say: impl FnOnce(&str)) {
+        let (any, what) = (key(&below.below("hello")), || format!("connecting to {below}"));
+        let ask = async || match tokio::time::timeout(ANSWER, self.store.head(&any)).await {
+            Ok(answer) => answer.map_err(|error| refused(what(), &error)),
+            Err(silence) => Err(Error::Refused { what: what(), reason: silence.to_string() }),
+        };
+        until_admitted(ask, say).await;
     }
 
     /// Reads a small object; `None` if there is none.

@@ -12,7 +12,7 @@ use super::{
     store::{Location, Stored},
 };
 use crate::{
-    desired::{Desired, Saving, errand_pod, saving_pod, storing_pod},
+    desired::{Desired, Saving, saving_pod, storing_pod},
     value::{
         member::DataHash,
         object::{Object, ObjectKey},
@@ -63,16 +63,9 @@ impl Source<'_> {
         self.follow(Errand { task, pod, unsent: None, time }, reported).await
     }
 
-    /// Lets a pod play a part of `scheduled` that moves no snapshot.
-    pub(crate) async fn ask_pod(
-        &self,
-        part: &str,
-        arguments: Vec<String>,
-        time: Duration,
-    ) -> Result<(), Error> {
-        let pod =
-            errand_pod(&self.desired.stack, &self.desired.names, part, arguments).ok_or_else(no_image)?;
-        self.follow(Errand { task: Task::Ask, pod: &pod, unsent: None, time }, async |_| Ok(Some(()))).await
+    /// Runs a pod that moves no snapshot.
+    pub(crate) async fn ask_pod(&self, pod: &Object, time: Duration) -> Result<(), Error> {
+        self.follow(Errand { task: Task::Ask, pod, unsent: None, time }, async |_| Ok(Some(()))).await
     }
 
     /// Lets a pod store a snapshot that is on this machine, which may have no access to the bucket.

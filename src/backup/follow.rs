@@ -11,6 +11,7 @@ use crate::{
     value::{
         limit,
         object::{Object, ObjectKey},
+        policy_delay::POLICY_DELAY,
         transfer::{Transfer, Update},
     },
     world::{
@@ -149,9 +150,15 @@ impl Source<'_> {
                 last.clone_from(&what);
                 report(Update::Waits(what));
             }
+            let is_moving = stage == Some(discriminant(&Progress::Moves));
+            // Before its first byte, the pod may be waiting for a NetworkPolicy. It says by itself if that fails.
+            let time = if is_moving && moved == 0 { time + POLICY_DELAY } else { time };
             if since.elapsed() >= time {
-                let is_moving = task != Task::Ask && stage == Some(discriminant(&Progress::Moves));
-                let last = if is_moving { format!("{name} to move the snapshot") } else { last };
+                let last = if is_moving && task != Task::Ask {
+                    format!("{name} to move the snapshot")
+                } else {
+                    last
+                };
                 return Err(Error::Late { time, last: format!("waiting for {last}") });
             }
             tokio::time::sleep(PAUSE).await;

@@ -159,13 +159,29 @@ pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
     Ok(store.record(&Judge::of(&known).settle(choice)).await?)
 }
 
-/// Lists, writes and reads, as a backup does.
-pub async fn test(below: &Address, name: &str, encrypt_to: &[String]) -> Result<(), Failure> {
+/// Waits until this pod, which is new, can reach a bucket.
+pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<(), Failure> {
+    Bucket::open(address, None, Some(&authority_in_pod()))?.await_admission(address, say).await;
+    Ok(())
+}
+
+/// Takes the way of a backup: asks one of `members` for a snapshot, and lists, writes and reads the bucket.
+pub async fn test(
+    members: Option<&Members<'_>>,
+    below: &Address,
+    name: &str,
+    encrypt_to: &[String],
+) -> Result<(), Failure> {
     let (bucket, address) =
         (Bucket::open(below, None, Some(&authority_in_pod()))?.encrypting_to(encrypt_to), below.below(name));
     bucket.can_read_back(below)?;
+    if let Some(members) = members {
+        members.test().await?;
+    }
     bucket.level(below).await?;
-    bucket.write(b"{}", &address).await?;
+    let file = Path::new(SHARED).join(name);
+    fs::write(&file, "{}").map_err(Failure::NotShared)?;
+    bucket.put(&file, &address).await?;
     bucket.whole(&address).await?;
     // A locked bucket keeps it.
     drop(bucket.delete(&address).await);

@@ -3,7 +3,7 @@
 
 use std::{io, path::Path};
 
-use futures::future::join_all;
+use futures::{TryStreamExt as _, future::join_all};
 use http::Uri;
 use jiff::Timestamp;
 
@@ -13,6 +13,7 @@ use crate::{
     clients::{
         etcd::{self, Client},
         input,
+        new_pod::until_admitted,
     },
     desired::COPY_PORT,
     value::{
@@ -39,6 +40,24 @@ impl Members<'_> {
     ///
     /// If no member is healthy, or the file cannot be written. Then nothing is left behind.
     pub async fn save(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
+        let (client, member) = self.sender().await?;
+        Ok(Backup::of(&client, member, Confirmed::ByQuorum, place, now).await?)
+    }
+
+    /// Waits until a healthy member answers this pod, which is new.
+    pub(crate) async fn await_admission(&self, say: impl FnOnce(&str)) {
+        until_admitted(async || self.sender().await, say).await;
+    }
+
+    /// Asks for a snapshot as [`Members::save`] does, and hangs up after its first bytes.
+    pub(super) async fn test(&self) -> Result<(), Error> {
+        let (client, member) = self.sender().await?;
+        let first = client.snapshot().try_next().await;
+        first.map(drop).map_err(|error| Error::Nobody(format!("{member}: {error}")))
+    }
+
+    /// The member to ask for a snapshot, and its name.
+    async fn sender(&self) -> Result<(Client, String), Error> {
         let clients: Vec<_> = self.urls.iter().map(|url| self.member(url)).collect();
         let ask = async |ordinal: usize| {
             let (status, name) =
@@ -53,8 +72,7 @@ impl Members<'_> {
         };
         // Only a healthy member can say which alarms are raised.
         let (healthy, _) = first(&[])?;
-        let (client, member) = first(&healthy.alarms().await.map_err(nobody)?)?;
-        Ok(Backup::of(&client, member, Confirmed::ByQuorum, place, now).await?)
+        first(&healthy.alarms().await.map_err(nobody)?)
     }
 
     /// Saves a snapshot of the first member, which has no quorum to confirm it.

@@ -201,10 +201,15 @@ where
             let is_slow = planned.desired.stack.bucket_for_pods().is_some();
             let note = |text: &str| Event::StepNote { number: report.done, text: text.to_owned() };
             if is_slow {
-                events(note("testing the backup, for up to a minute"));
+                events(note("testing the backup, for up to 3 minutes"));
             }
             match Box::pin(self.world.test_backup(stop)).await {
                 Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
+                None if is_slow && planned.desired.stack.hibernate => {
+                    events(note(
+                        "a pod can use the bucket; no member was asked, because the stack hibernates",
+                    ));
+                }
                 None if is_slow => events(note("the backup has passed its test")),
                 None => {}
             }

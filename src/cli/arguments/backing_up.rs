@@ -160,7 +160,7 @@ pub enum Scheduled {
         #[arg(long)]
         continuous: Option<u32>,
     },
-    /// Try out the bucket.
+    /// Try out the way of a backup.
     Test {
         #[command(flatten)]
         of: OfMembers,
@@ -169,6 +169,9 @@ pub enum Scheduled {
         /// Also check that what is encrypted to these can be read
         #[arg(long)]
         encrypt_to: Vec<String>,
+        /// Also ask a member for a snapshot. An earlier image refuses this flag, instead of passing half a test
+        #[arg(long)]
+        ask_members: bool,
     },
     /// Record which data a person has chosen.
     Record {
@@ -189,6 +192,21 @@ pub enum Scheduled {
     },
     /// Copy every change to the bucket.
     Stream(Stream),
+}
+
+impl Scheduled {
+    /// The bucket that this part cannot do without. The streamer outlasts any outage by itself.
+    pub fn bucket(&self) -> Option<&Address> {
+        match self {
+            Scheduled::Save { .. } | Scheduled::Stream(_) => None,
+            Scheduled::Fetch { from: bucket, .. }
+            | Scheduled::Forward { to: bucket, .. }
+            | Scheduled::Store { bucket, .. }
+            | Scheduled::Test { bucket, .. }
+            | Scheduled::Record { bucket, .. }
+            | Scheduled::Relay { bucket, .. } => Some(bucket),
+        }
+    }
 }
 
 #[derive(Debug, Args)]

@@ -72,12 +72,21 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
         let exit = output.error(&failure.to_string(), None);
         if failure.is_damage() { Exit::Command(DAMAGED) } else { exit }
     };
+    if let Some(bucket) = part.bucket() {
+        in_pod::await_bucket(bucket, say).await.map_err(failed)?;
+    }
     match part {
         Scheduled::Stream(_) => {}
         Scheduled::Relay { bucket, hash } => in_pod::relay(bucket, hash).await.map_err(failed)?,
-        Scheduled::Test { of, bucket, encrypt_to } => {
+        Scheduled::Test { of, bucket, encrypt_to, ask_members } => {
+            let credentials = if *ask_members { credentials(of, output)? } else { None };
+            let members =
+                ask_members.then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
+            if let Some(members) = &members {
+                members.await_admission(say).await;
+            }
             let name = format!("{}_{}.test-{}", of.namespace, of.stack, clock.now().as_millisecond());
-            in_pod::test(bucket, &name, encrypt_to).await.map_err(failed)?;
+            in_pod::test(members.as_ref(), bucket, &name, encrypt_to).await.map_err(failed)?;
         }
         Scheduled::Record { of, bucket, choice } => {
             let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), &[]);
@@ -96,6 +105,7 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
             let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
             let place = Place { folder: Path::new(SHARED), namespace: &of.namespace, stack: &of.stack };
             let confirmed = if *no_quorum { Confirmed::No } else { Confirmed::ByQuorum };
+            members.await_admission(say).await;
             let made = in_pod::save(&members, confirmed, place, clock.now()).await.map_err(failed)?;
             say(&format!("Saved a snapshot of {} ({})", made.member, render::size(made.saved.bytes)));
         }

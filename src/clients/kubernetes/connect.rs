@@ -9,7 +9,7 @@ mod login;
 mod oidc;
 mod proxy;
 
-use std::{path::PathBuf, sync::Arc, time::Duration};
+use std::{error::Error as _, path::PathBuf, sync::Arc, time::Duration};
 
 use futures::FutureExt as _;
 use hyper_rustls::{FixedServerNameResolver, HttpsConnectorBuilder};
@@ -25,7 +25,7 @@ use kube::{
     client::{Body, ClientBuilder, ConfigExt, RustlsTlsError, middleware::AuthLayer},
 };
 use tokio::sync::Mutex;
-use tower::{BoxError, ServiceBuilder};
+use tower::{BoxError, ServiceBuilder, ServiceExt as _};
 
 use super::{
     Error, plugin,
@@ -33,6 +33,7 @@ use super::{
     session::{Clients, Need, Session},
     spares::Spares,
 };
+use crate::clients::new_pod::until_admitted;
 use login::Login;
 
 /// How often a connection is probed, and how long the answer can take.
@@ -74,6 +75,10 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     let mut login = Login::find(options).await?;
     let (server, context) = (login.config.cluster_url.to_string(), login.context.clone());
     let plugin = plugin_of(&login.config);
+    // As in the guard and in the chart's Jobs. In a CI runner's pod, the tool is not the first process.
+    if options.is_in_cluster() && std::process::id() == 1 {
+        await_admission(&login.config).await;
+    }
     let first = open(&mut login, Need::Due).await?;
     let login = Arc::new(Mutex::new(login));
     let session = Session::new(first, move |need| {
@@ -87,6 +92,17 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     });
     let (session, heard) = (Arc::new(session), options.heard);
     Ok((Http { session, server, plugin, heard, clock: None, answers: None }, context))
+}
+
+/// Waits until this pod, which is new, can reach the API server.
+async fn await_admission(config: &Config) {
+    let connect = async || {
+        let mut tcp = tcp(config);
+        tcp.set_connect_timeout(Some(KEEP_ALIVE));
+        let connected = tcp.oneshot(config.cluster_url.clone()).await;
+        connected.map_err(|error| error.source().map_or(error.to_string(), ToString::to_string))
+    };
+    until_admitted(connect, |_| {}).await;
 }
 
 /// Clients with new credentials.

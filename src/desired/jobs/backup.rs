@@ -117,10 +117,25 @@ pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Opti
     Some(disk::with_disk(pod, bytes))
 }
 
-/// A pod that does a small job in the bucket, with the credentials of the others.
-pub fn errand_pod(stack: &Stack, names: &Names, part: &str, mut arguments: Vec<String>) -> Option<Object> {
-    arguments.extend(members(stack, names, &[]));
-    small_pod(stack, saver(names), stack.backup.as_ref()?, part, arguments)
+/// The pod that records a choice of data in the bucket, with the credentials of the others.
+pub fn recording_pod(stack: &Stack, names: &Names, choice: &Value) -> Option<Object> {
+    let arguments = [format!("--choice={choice}")].into_iter().chain(members(stack, names, &[]));
+    small_pod(stack, saver(names), stack.backup.as_ref()?, "record", arguments.collect())
+}
+
+/// The pod that tests a backup. It has the labels, the certificate and the credentials of the CronJob's pods.
+pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
+    let backup = stack.backup.as_ref()?;
+    let mut arguments = members(stack, names, &endpoints(stack, names));
+    arguments.extend((!stack.hibernate).then(|| "--ask-members".to_owned()));
+    // Only a streamer has to decrypt.
+    let is_streamed = backup.schedule.as_ref().is_some_and(|schedule| schedule.continuous.is_some());
+    arguments.extend(tool::public_keys(backup).filter(|_| is_streamed));
+    let mut pod = small_pod(stack, saver(names), backup, "test", arguments)?;
+    let spec = &mut pod.body["spec"];
+    append(&mut spec["containers"][0]["volumeMounts"], [schedule::operator_mount(stack)]);
+    append(&mut spec["volumes"], [schedule::operator(stack, names)]);
+    Some(pod)
 }
 
 /// The pod that reads a bucket or a claim for this tool.

@@ -10,7 +10,7 @@ use super::schedule::{self, CLIENT_TLS, endpoints};
 use crate::{
     desired::{Names, stateful_set},
     stack::{ClientTls, Maintenance, Stack},
-    value::object::Object,
+    value::{object::Object, policy_delay::POLICY_DELAY},
 };
 
 /// The CronJob that does it.
@@ -22,8 +22,13 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
         .rev()
         .flat_map(|(ordinal, url)| {
             let timeout = format!("--command-timeout={}s", maintenance.timeout);
+            // etcdctl keeps dialling until then, so the first check outlasts a NetworkPolicy that is late.
+            let patience =
+                ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", POLICY_DELAY.as_secs()));
+            let mut check = vec!["endpoint", "health"];
+            check.extend(patience.iter().map(String::as_str).filter(|_| ordinal + 1 == all.len()));
             [
-                etcdctl(stack, &format!("check-{ordinal}"), &["endpoint", "health"], &all.join(",")),
+                etcdctl(stack, &format!("check-{ordinal}"), &check, &all.join(",")),
                 etcdctl(stack, &format!("defragment-{ordinal}"), &["defrag", &timeout], url),
             ]
         })

@@ -1,11 +1,16 @@
 //! When a run tests the backup, and for how long a failure counts.
 
+use jiff::Timestamp;
 use serde_json::json;
 
 use crate::{
     desired::{Desired, applied_stack},
     plan::{Command, Intent, Plan},
-    value::{object::Kind, point::to_the_second, streamer::is_rolled_out},
+    value::{
+        object::{Kind, items},
+        point::to_the_second,
+        streamer::is_rolled_out,
+    },
     world::observed::{FailedTest, Live},
 };
 
@@ -18,15 +23,20 @@ pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
         && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test.is_some())
 }
 
-/// The failure of the last test, unless the streamer or the CronJob has worked since.
+/// The failure of the last test, unless the CronJob has worked since, or the streamer has become Ready. A streamer
+/// that was Ready before proves nothing about a new pod: open connections outlive a NetworkPolicy.
 pub fn failure<'a>(
     desired: &Desired,
     live: &'a Live,
-    last_backup: Option<jiff::Timestamp>,
+    last_backup: Option<Timestamp>,
 ) -> Option<&'a FailedTest> {
-    let streamer = live.object(&desired.names.streamer(Kind::Deployment));
-    let streams = streamer.is_some_and(|found| is_rolled_out(&found.body));
-    live.failed_backup_test.as_ref().filter(|failed| !streams && last_backup < Some(failed.at))
+    let streamer = live.object(&desired.names.streamer(Kind::Deployment)).map(|found| &found.body);
+    let conditions =
+        streamer.filter(|body| is_rolled_out(body)).map(|body| items(&body["status"]["conditions"]));
+    let changes =
+        conditions.into_iter().flatten().filter_map(|one| one["lastUpdateTime"].as_str()?.parse().ok());
+    let worked = changes.chain(last_backup).max();
+    live.failed_backup_test.as_ref().filter(|failed| worked < Some(failed.at))
 }
 
 pub fn describe(FailedTest { at, why }: &FailedTest) -> String {

@@ -10,10 +10,10 @@ use crate::{
         self,
         store::{self, Store},
     },
-    desired::{Desired, saver},
+    desired::{Desired, recording_pod, saver, testing_pod},
     engine::execute::{Failure, Stop, World as _},
     plan::backup_test::describe,
-    value::streamer::is_rolled_out,
+    value::{object::Object, policy_delay::POLICY_DELAY, streamer::is_rolled_out},
     world::{
         observed::{FailedTest, ancestry::Choice},
         rules::{restorer::OLDER_IMAGE, way_back::Judge},
@@ -22,6 +22,7 @@ use crate::{
 
 /// How long a pod may do nothing.
 const IDLE: Duration = Duration::from_secs(45);
+/// How long a test takes at most, once its pod is admitted.
 const TEST: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -54,16 +55,16 @@ impl LiveWorld {
         });
         match left_to_a_pod.await? {
             None => Ok(()),
-            Some((_, why)) if stack.bucket_for_pods().is_none() => Err(refused(why)),
-            Some((mut choice, _)) => {
+            Some((mut choice, why)) => {
                 // An argument cannot be of any length. The pod adds what the bucket has.
                 choice.left = choice.left.into_iter().take(500).collect();
-                self.ask_pod("record", vec![format!("--choice={}", serde_json::json!(choice))]).await
+                let pod = recording_pod(stack, &self.names, &serde_json::json!(choice));
+                self.ask_pod(&pod.ok_or_else(|| refused(why))?).await
             }
         }
     }
 
-    /// Tests the backup for at most a minute, or until `stop`, and records the result for `status`. Returns a warning.
+    /// Tests the backup for at most three minutes, or until `stop`, and records the result for `status`. Returns a warning.
     pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<String> {
         let stack = &self.source().ok()?.desired.stack;
         // Without pods, `backup` may run on another machine, which has credentials.
@@ -72,7 +73,7 @@ impl LiveWorld {
         {
             return None;
         }
-        let end = Instant::now() + TEST;
+        let end = Instant::now() + TEST + POLICY_DELAY;
         let cut_short = async {
             while !stop.after_the_step() && Instant::now() < end {
                 sleep(PAUSE).await;
@@ -97,22 +98,20 @@ impl LiveWorld {
 
     async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
         let Desired { stack, streamer, names, .. } = self.source()?.desired;
-        let Some((backup, store)) = stack.backup.as_ref().zip(Store::in_bucket(stack)) else { return Ok(()) };
-        if backup.pods().is_none() {
+        let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
+        let Some(pod) = testing_pod(stack, names) else {
             let listed = async { store.list_in_passing().await.map(drop).map_err(refused) };
             return self.while_moving(listed).await;
-        }
-        // Only a streamer has to decrypt.
-        let keys =
-            backup.encrypt_to.iter().filter(|_| streamer.is_some()).map(|key| format!("--encrypt-to={key}"));
-        self.ask_pod("test", keys.collect()).await?;
+        };
+        self.ask_pod(&pod).await?;
+        let end = end.min(Instant::now() + TEST);
         let Some(key) = streamer.as_ref().filter(|_| !stack.hibernate).map(|it| &it.key) else {
             return Ok(());
         };
         while !self.reader.object(key).await.found().is_some_and(|found| is_rolled_out(&found.body)) {
             if Instant::now() > end {
                 return Err(refused(format!(
-                    "the bucket works, but the streamer is not Ready: `kubectl -n {} logs deployment/{} --all-pods` says why",
+                    "snapshots work, but the streamer is not Ready: `kubectl -n {} logs deployment/{} --all-pods` says why",
                     names.namespace, key.name
                 )));
             }
@@ -122,11 +121,10 @@ impl LiveWorld {
         Ok(())
     }
 
-    async fn ask_pod(&self, part: &str, arguments: Vec<String>) -> Result<(), Failure> {
-        let pod = saver(&self.names);
-        let done = self.in_pod(&pod, self.source()?.ask_pod(part, arguments, IDLE)).await?;
+    async fn ask_pod(&self, pod: &Object) -> Result<(), Failure> {
+        let done = self.in_pod(&pod.key, self.source()?.ask_pod(pod, IDLE)).await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
-        self.in_pod(&pod, async {}).await?;
+        self.in_pod(&pod.key, async {}).await?;
         match done {
             Err(
                 backup::Error::Bad(why)
