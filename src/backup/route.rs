@@ -1,5 +1,7 @@
 //! Where a new snapshot goes, and who takes it there. A plan prints its route, and the run follows it.
 
+mod detour;
+
 use std::{io, path::Path};
 
 use rustix::fs::{Access, access};
@@ -9,6 +11,8 @@ use crate::{
     stack::Stack,
 };
 
+pub use detour::{Carrier, Detour};
+
 /// The way of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Route {
@@ -16,13 +20,13 @@ pub enum Route {
     Folder,
     /// A pod takes it from the member to the bucket.
     ByPod(Fallback),
-    /// To the folder, which keeps a copy, and from there by a pod to the bucket.
+    /// To the folder, which keeps a copy, and from there on a [`Detour`] to the bucket.
     ThroughHere(Fallback),
     /// To the folder, and this machine moves it on to the bucket.
     Uploaded,
 }
 
-/// What happens if that pod cannot run.
+/// What happens if that pod cannot run. A run tries a [`Detour`] first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fallback {
     /// The snapshot stays in the folder.
@@ -31,6 +35,8 @@ pub enum Fallback {
     Upload,
     /// The run stops.
     Stop,
+    /// The run stops, because the folder would need an allowance: see [`Risk`].
+    StopAtRisk,
 }
 
 /// Who saves a snapshot.
@@ -96,9 +102,14 @@ impl Route {
             Saver::Backup(_) if has_pods => Route::ByPod(Fallback::Upload),
             Saver::Backup(_) if stack.backup.is_some() => Route::Uploaded,
             Saver::Run(_, Risk::None) if has_pods => Route::ByPod(Fallback::Folder),
-            Saver::Run(..) if has_pods => Route::ByPod(Fallback::Stop),
+            Saver::Run(..) if has_pods => Route::ByPod(Fallback::StopAtRisk),
             Saver::Backup(_) | Saver::Run(..) => Route::Folder,
         }
+    }
+
+    /// The same route for `--strict-snapshot`, if that is given.
+    pub fn strict_if(self, is_strict: bool) -> Self {
+        if is_strict && self == Route::ByPod(Fallback::Folder) { Route::ByPod(Fallback::Stop) } else { self }
     }
 
     /// Why a plan that saves a snapshot on this route may not begin: it would stop part way, and a `destroy` only
@@ -151,14 +162,17 @@ mod tests {
             (Saver::Backup(Variable), [Folder, Uploaded, ByPod(Fallback::Upload)]),
             (Saver::Run(Variable, Risk::None), [Folder; 3]),
             (Saver::Run(Default, Risk::None), [Folder, Folder, ByPod(Fallback::Folder)]),
-            (Saver::Run(Default, Risk::Allowed), [Folder, Folder, ByPod(Fallback::Stop)]),
+            (Saver::Run(Default, Risk::Allowed), [Folder, Folder, ByPod(Fallback::StopAtRisk)]),
             (Saver::Run(Argument, Risk::Allowed), [Folder; 3]),
             // A program has set a folder, but not the allowance that the folder would need.
-            (Saver::Run(Argument, Risk::NotAllowed), [Folder, Folder, ByPod(Fallback::Stop)]),
+            (Saver::Run(Argument, Risk::NotAllowed), [Folder, Folder, ByPod(Fallback::StopAtRisk)]),
             (Saver::Guard, [Uploaded; 3]),
         ] {
             assert_eq!(stacks.each_ref().map(|stack| Route::of(stack, saver)), routes, "{saver:?}");
         }
+        let strict =
+            [ByPod(Fallback::Folder), ByPod(Fallback::StopAtRisk), Folder].map(|it| it.strict_if(true));
+        assert_eq!(strict, [ByPod(Fallback::Stop), ByPod(Fallback::StopAtRisk), Folder]);
         let cut_off = [ByPod(Fallback::Stop), Uploaded].map(Route::by_port_forward);
         assert_eq!(cut_off, [ThroughHere(Fallback::Stop), Uploaded]);
     }

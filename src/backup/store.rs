@@ -327,6 +327,18 @@ async fn of_stack<T>(
     Store::of(stack, Location::Bucket(address.clone())).ask(address, ask).await
 }
 
+/// Stores a copy of a snapshot in the stack's bucket, with the credentials of this machine or of this pod.
+pub async fn upload(file: &Path, stack: &Stack) -> Result<Location, Error> {
+    let backup = stack.backup.as_ref().ok_or(Error::NoBucket)?;
+    let stored = async { own_bucket(backup)?.store(file, &backup.bucket).await };
+    stored.await.map(Location::Bucket).map_err(|error| Error::Bucket(backup.bucket.cloud, error))
+}
+
+/// A stack's bucket without a pod in between.
+pub fn own_bucket(backup: &Backup) -> Result<Bucket, bucket::Error> {
+    Bucket::open(&backup.bucket, Some(backup), Some(&authority_in_pod()))
+}
+
 /// Copies an object as it is.
 pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(), Error> {
     let in_file = |reason| bucket::Error::File { path: to.to_owned(), reason };

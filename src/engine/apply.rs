@@ -67,6 +67,8 @@ pub struct Locked<'a, P> {
     pub(crate) world: LiveWorld,
     /// Who has chosen the folder for snapshots.
     pub(crate) folder_from: FolderFrom,
+    /// Whether the run stops if its snapshot cannot get into the bucket.
+    pub(crate) strict_snapshot: bool,
 }
 
 /// The plan that was made under the lock. It is not blocked.
@@ -116,7 +118,8 @@ where
         let (for_guard, pause) = (lock_timeout.max(step_timeout), Duration::from_secs(1));
         let wait = LockWait { cluster, clock, names, who, for_guard, for_person: lock_timeout, pause };
         let world = wait.until(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
-        Ok(Locked { folder_from: FolderFrom::setting(self.snapshots.as_deref()), runner: self, world })
+        let folder_from = FolderFrom::setting(self.snapshots.as_deref());
+        Ok(Locked { folder_from, strict_snapshot: false, runner: self, world })
     }
 
     /// Creates the namespace, and returns true, if that is the plan's first step.
@@ -168,7 +171,8 @@ where
         let (plan, names) = (&planned.plan, &planned.desired.names);
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
         let risk = Risk::of(plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
-        self.world.follow(Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk))).await;
+        let route = Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk));
+        self.world.follow(route.strict_if(self.strict_snapshot)).await;
         let mut report = Box::pin(execute(plan, names, &self.world, &options, stop, events)).await;
         let mut last = plan.clone();
         // Then the stack is meant to stay without a cluster.
@@ -213,6 +217,9 @@ where
                 None if is_slow => events(note("the backup has passed its test")),
                 None => {}
             }
+        }
+        if let Some(text) = self.world.stray_snapshots().await {
+            events(Event::Warning { code: "apply::snapshot_not_in_bucket".to_owned(), text });
         }
         let is_served =
             chosen_after(plan, names).is_some_and(|steps| self.steps_before() + steps <= report.done);

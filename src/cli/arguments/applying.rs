@@ -98,6 +98,7 @@ impl Applies {
             step_timeout,
             lock_timeout,
             snapshot_dir,
+            strict_snapshot,
             json,
             auto_approve: _,
             expect: _,
@@ -116,6 +117,7 @@ impl Applies {
         flags.extend(allow_delete.iter().map(|object| format!("--allow-delete={object}")));
         flags.extend(allow_downtime.then(|| "--allow-downtime".to_owned()));
         flags.extend(allow_rollback.then(|| "--allow-rollback".to_owned()));
+        flags.extend(strict_snapshot.then(|| "--strict-snapshot".to_owned()));
         flags.extend(json.then(|| "--json".to_owned()));
         // A flag and its value come as one text, quoted for a shell.
         flags.extend(
@@ -170,6 +172,12 @@ pub struct RunFlags {
     /// ~/.local/state.
     #[arg(long, value_name = "DIR")]
     pub snapshot_dir: Option<PathBuf>,
+    /// Stop if a snapshot cannot get into the bucket that the plan names
+    ///
+    /// The run then stops before it deletes or replaces data. Without this flag, the snapshot stays on
+    /// this machine, and the run continues with a warning. Use it where the machine is not kept, as in CI.
+    #[arg(long)]
+    pub strict_snapshot: bool,
     /// Print events to standard output as JSON, one per line
     #[arg(long)]
     pub json: bool,

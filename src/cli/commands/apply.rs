@@ -178,7 +178,8 @@ fn present<'a>(
     output: &Output,
 ) -> Result<Option<Ready<'a>>, Exit> {
     let folder = approving.arguments.how.snapshot_dir.as_deref();
-    snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder);
+    let is_strict = approving.arguments.how.strict_snapshot;
+    snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder, is_strict);
     snapshots::check_folder(&mut proposal.planned.plan, &loaded.checked.stack, folder);
     Commands::of(loaded, global).in_planned(&mut proposal.planned, output.now());
     show(&proposal, turn, loaded, approving, global, output)?;

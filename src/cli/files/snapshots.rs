@@ -24,13 +24,13 @@ use crate::{
 };
 
 /// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
-pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
+pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>, is_strict: bool) {
     if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
     let from = folder_from(given);
     // The plan is yet to be shown, and asks for whatever allowance its route needs.
-    let route = Route::of(stack, Saver::Run(from, Risk::of(plan, |_| true)));
+    let route = Route::of(stack, Saver::Run(from, Risk::of(plan, |_| true))).strict_if(is_strict);
     if route == Route::Folder {
         plan.saves_to_folder();
     }
@@ -43,9 +43,11 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
         (Route::ByPod(Fallback::Folder), Some((folder, fate))) => {
             let fate =
                 fate.map_or(" on the machine that applies this plan".to_owned(), |fate| format!(", {fate}"));
-            format!("`{bucket}` by a pod; if that pod cannot run, to `{folder}`{fate}")
+            format!(
+                "`{bucket}`. If it cannot get there, `--strict-snapshot` stops the run; without that flag, it stays in `{folder}`{fate}"
+            )
         }
-        (Route::ByPod(_), _) => format!("`{bucket}` by a pod"),
+        (Route::ByPod(_), _) => format!("`{bucket}`. If it cannot get there, the run stops"),
         (_, None) => return,
         (_, Some((folder, None))) => format!("`{folder}` on the machine that applies this plan"),
         (_, Some((folder, Some(fate)))) => {

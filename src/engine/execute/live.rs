@@ -44,6 +44,7 @@ use crate::{
 };
 
 mod bucket;
+mod carry;
 mod keys;
 mod members;
 mod snapshots;

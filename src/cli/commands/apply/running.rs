@@ -1,5 +1,7 @@
 //! One apply after its plan was approved: the lock, the plan that is made under it, and its steps.
 
+use std::time::Duration;
+
 use super::{Turn, person, present, resume, view};
 use crate::{
     cli::{
@@ -26,7 +28,7 @@ use crate::{
     },
     output::render::{self, About, View},
     plan::{Intent, Plan, destroys_other},
-    report::{Approved, Report, reasons},
+    report::{Approved, Event, Report, reasons},
 };
 
 const STOPPING: &str = "Stopping after the current step. Press Ctrl-C again to stop waiting for it.";
@@ -65,6 +67,7 @@ impl Applying<'_> {
             self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
         locked.world.person = person;
         locked.folder_from = folder_from(self.approving.arguments.how.snapshot_dir.as_deref());
+        locked.strict_snapshot = self.approving.arguments.how.strict_snapshot;
         // Until here nothing is in progress, and a signal may end the process.
         let mut requests = Requests::listen(parent);
         events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
@@ -115,6 +118,7 @@ impl Applying<'_> {
         };
         let folder = self.approving.arguments.how.snapshot_dir.as_deref();
         let mut flags = resume::flags(&plan, &report, ready.intent(), folder);
+        flags.extend(self.approving.arguments.how.strict_snapshot.then_some(" --strict-snapshot"));
         // The command itself may hold a password.
         flags.extend(self.approving.arguments.stop_source.as_ref().map(|_| " --stop-source SAME_COMMAND"));
         let desired = &ready.planned().desired;
@@ -134,7 +138,16 @@ impl Applying<'_> {
     where
         P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
     {
-        let (first, mut show) = (ready.planned(), |event| progress.event(&event));
+        let how = &self.approving.arguments.how;
+        let mut show = |event| {
+            // The command that has started this run puts it in a comment.
+            if how.child && !how.json && matches!(event, Event::StepSaved { .. }) {
+                self.output
+                    .answer(&format!("{}\n", render::event_json(&event, Duration::ZERO, self.output.now())));
+            }
+            progress.event(&event);
+        };
+        let first = ready.planned();
         let replanned = locked.plan_again(first).await;
         progress.erase();
         let replanned = replanned.map_err(|refused| self.refused(&refused, locked.steps_before()))?;

@@ -196,7 +196,7 @@ impl<'a> Asked<'a> {
                 .warnings
                 .extend(allow.zip(values).map(|(allow, values)| helm::how_to_allow(&allow, &values)));
         }
-        snapshots::announce(&mut planned.plan, &loaded.checked.stack, None);
+        snapshots::announce(&mut planned.plan, &loaded.checked.stack, None, false);
         let commands = Commands::of(loaded, self.global);
         commands.in_planned(&mut planned, now);
         let remedy = (self.format == Format::Text).then(|| planned.remedy(&intent, now)).flatten();

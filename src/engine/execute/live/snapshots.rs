@@ -6,24 +6,24 @@ use std::{
     time::Duration,
 };
 
+use jiff::Timestamp;
 use tokio::sync::Mutex;
 
 use super::LiveWorld;
 use crate::{
     backup::{
         self, Source, Stored,
-        route::{Fallback, FolderFrom, Risk, Route, Saver},
-        snapshot::{self, Confirmed, Place},
-        store::{self, Location, Store},
+        route::{Detour, FolderFrom, Risk, Route, Saver},
+        snapshot::{self, Confirmed, Place, Saved},
+        store::{self, Location},
     },
-    clients::{etcd, progress::report, tunnel},
-    desired::{Desired, RECEIVER, Saving, drill_pod, is_without_clients, reserve_nothing, saver, with_disk},
+    clients::{etcd, tunnel},
+    desired::{Desired, RECEIVER, drill_pod, is_without_clients, reserve_nothing, with_disk},
     engine::execute::{Failure, OnVolume, World as _},
     plan::SnapshotFile,
     value::{
         member::Id,
         object::{Object, ObjectKey},
-        transfer::Update,
     },
     world::observed::{Lookup, journal::Snapshot},
 };
@@ -33,10 +33,12 @@ pub(super) struct Places {
     folder: Option<PathBuf>,
     /// The stack, whose file says how pods reach the bucket.
     pub(super) desired: Option<Desired>,
-    route: Mutex<Route>,
+    pub(super) route: Mutex<Route>,
+    /// What is left of the way through this machine, once a snapshot has taken it.
+    pub(super) detour: Mutex<Option<Detour>>,
     /// How long a pod that saves a snapshot may do nothing.
     pub(super) idle: Duration,
-    /// The sizes of what pods have saved, by address: this machine may not be able to ask.
+    /// The sizes of what this run has saved, by address: this machine may not be able to ask.
     sizes: Mutex<BTreeMap<String, u64>>,
     /// A file that this run has just saved and verified, and that clients wait for. It is sent once unchecked.
     pub(super) fresh: Mutex<Option<SnapshotFile>>,
@@ -48,6 +50,7 @@ impl Places {
             folder,
             desired: None,
             route: Route::Folder.into(),
+            detour: Mutex::default(),
             idle: Duration::ZERO,
             sizes: Mutex::default(),
             fresh: Mutex::default(),
@@ -96,51 +99,27 @@ impl LiveWorld {
         if self.reader.object(&self.names.pod(via)).await.found().is_some_and(is_without_clients) {
             route = route.by_port_forward();
         }
-        if let Route::ByPod(fallback) = route {
-            let source = self.source()?;
-            let bytes =
-                u64::try_from(self.status(via).await?.db_size).unwrap_or(source.desired.stack.etcd.quota);
-            let has_quorum = confirmed == Confirmed::ByQuorum;
-            let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
-            let save = source.save_by_pod(saver(&self.names), saving, self.snapshots.idle);
-            if let Some(stored) = self.by_pod(save, fallback).await? {
-                self.snapshots.sizes.lock().await.insert(stored.location.to_string(), stored.bytes);
-                return Ok(stored.recorded(saved_at));
-            }
+        if let Route::ByPod(fallback) = route
+            && let Some(stored) = self.save_by_pod(via, confirmed, fallback).await?
+        {
+            return Ok(self.recorded(stored, saved_at).await);
         }
         let place = self.place()?;
         let saved = self
             .download(via, async |client| snapshot::save(&client, confirmed, place, saved_at).await)
             .await?;
-        let mut stored = Stored::from(saved.clone());
-        if route == Route::Uploaded {
-            stored.location = self.while_moving(self.upload(&saved.path)).await?;
-        } else if let Route::ThroughHere(fallback) = route
-            && let Some(there) =
-                self.by_pod(self.source()?.store_by_pod(&saved, self.snapshots.idle), fallback).await?
-        {
-            let here = std::mem::replace(&mut stored.location, there);
-            report(Update::Note(format!(
-                "the snapshot had to go through this machine, which keeps a copy: {here}"
-            )));
-        }
-        Ok(stored.recorded(saved_at))
+        self.carried(saved, saved_at).await
     }
 
-    /// Moves a guard's snapshot to the bucket. One that does not arrive there does not count.
-    async fn upload(&self, file: &Path) -> Result<Location, Failure> {
-        // Deleted however this ends: the folder only has room for one.
-        let file = tempfile::TempPath::try_from_path(file).map_err(refused)?;
-        let backup = self.source()?.desired.stack.backup.as_ref();
-        let backup = backup.ok_or_else(|| refused("the stack file has no `backup.bucket`"))?;
-        let store = Store::of_job(
-            &self.names.namespace,
-            &self.names.stack,
-            backup.bucket.clone(),
-            &backup.encrypt_to,
-        );
-        let stored = Box::pin(store.keep(&file, |_| {})).await;
-        stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))
+    /// What the journal keeps of a snapshot in the folder, once that is at the end of its route.
+    async fn carried(&self, saved: Saved, saved_at: Timestamp) -> Result<Snapshot, Failure> {
+        let location = self.carry(&saved).await?;
+        Ok(self.recorded(Stored { location, ..saved.into() }, saved_at).await)
+    }
+
+    async fn recorded(&self, stored: Stored, saved_at: Timestamp) -> Snapshot {
+        self.snapshots.sizes.lock().await.insert(stored.location.to_string(), stored.bytes);
+        stored.recorded(saved_at)
     }
 
     pub(super) async fn save_from_volume(
@@ -152,40 +131,16 @@ impl LiveWorld {
         let (source, place, saved_at) = (self.source()?, self.place()?, self.now());
         let keep = async |copy: &etcd::Client, revision: i64| {
             if revision <= above {
-                return Ok(OnVolume::Older(revision));
+                return Ok(Err(revision));
             }
-            let saved = snapshot::save_as(copy, cluster, revision, place, saved_at).await?;
-            Ok(OnVolume::Saved(Stored::from(saved).recorded(saved_at)))
+            Ok(Ok(snapshot::save_as(copy, cluster, revision, place, saved_at).await?))
         };
         match self.in_pod(&pod.key, source.read_volume(pod, self.snapshots.idle, keep)).await? {
+            Ok(Ok(newer)) => Ok(OnVolume::Saved(self.carried(newer, saved_at).await?)),
+            Ok(Err(older)) => Ok(OnVolume::Older(older)),
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
             Err(backup::Error::Snapshot(error)) => Err(error.into()),
-            found => found.map_err(refused),
-        }
-    }
-
-    /// What the pod for a snapshot has done; `None` if it cannot run, so that the folder has to do.
-    async fn by_pod<T>(
-        &self,
-        work: impl Future<Output = Result<T, backup::Error>>,
-        fallback: Fallback,
-    ) -> Result<Option<T>, Failure> {
-        match self.in_pod(&saver(&self.names), work).await? {
-            Ok(done) => Ok(Some(done)),
-            Err(backup::Error::NeedsHelp(why)) if fallback == Fallback::Stop => Err(refused(format!(
-                "no pod can save the snapshot in the bucket: {why}; `--snapshot-dir` saves it on this machine \
-                     instead, which needs `--allow-data-loss` because of the autoscaler"
-            ))),
-            Err(backup::Error::NeedsHelp(why)) => {
-                report(Update::Note(format!(
-                    "no pod can save the snapshot in the bucket, so it stays on this machine: {why}"
-                )));
-                self.follow(Route::Folder).await;
-                Ok(None)
-            }
-            Err(error) => {
-                Err(refused(format!("{error}; `--snapshot-dir` saves the snapshot on this machine instead")))
-            }
+            Err(error) => Err(refused(error)),
         }
     }
 

@@ -1,0 +1,144 @@
+//! What is left to try for a snapshot that a plan has promised to the bucket, but that is on this machine.
+
+use super::Fallback;
+use crate::stack::Stack;
+
+/// Who takes a snapshot from the folder to the bucket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Carrier {
+    /// A pod, which gets it through the API server and has the stack's credentials.
+    Pod,
+    /// This machine, with its own credentials.
+    Machine,
+}
+
+/// The way of a run's snapshots through this machine. A carrier that has failed is not tried again.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Detour {
+    /// In the order in which they are tried.
+    carriers: Vec<Carrier>,
+    fallback: Fallback,
+    /// Why each attempt has failed.
+    reasons: Vec<String>,
+    /// The snapshots that did not get there.
+    left_here: Vec<String>,
+}
+
+impl Detour {
+    /// With all carriers. Only a pod can write to a claim.
+    pub fn new(stack: &Stack, fallback: Fallback) -> Self {
+        let machine = stack.backup_claim().is_none().then_some(Carrier::Machine);
+        let carriers = [Carrier::Pod].into_iter().chain(machine).collect();
+        Detour { carriers, fallback, reasons: Vec::new(), left_here: Vec::new() }
+    }
+
+    /// After a pod could not get the snapshot from a member. Another pod may fail too, and only after a long wait, so
+    /// this machine goes first if a variable gives it credentials.
+    pub fn without_member(mut self, why: &str, has_credentials: bool) -> Self {
+        self.reasons.push(format!("no pod can get it from a member: {why}"));
+        if has_credentials {
+            self.carriers.reverse();
+        }
+        self
+    }
+
+    /// After a pod had the snapshot, and could not store it. A bucket that refuses backups is a reason to stop.
+    pub fn without_bucket(mut self, why: &str) -> Self {
+        self.failed(Carrier::Pod, why);
+        if self.fallback == Fallback::Folder {
+            self.fallback = Fallback::Stop;
+        }
+        self
+    }
+
+    /// The carrier to try.
+    pub fn next(&self) -> Option<Carrier> {
+        self.carriers.first().copied()
+    }
+
+    pub fn failed(&mut self, carrier: Carrier, why: &str) {
+        self.carriers.retain(|one| *one != carrier);
+        self.reasons.push(match carrier {
+            Carrier::Pod => format!("no pod can store it: {why}"),
+            Carrier::Machine => format!("this machine cannot store it: {why}"),
+        });
+    }
+
+    /// Why the run stops, if no carrier is left and the folder will not do.
+    pub fn refusal(&self) -> Option<String> {
+        let allowance = match self.fallback {
+            _ if self.next().is_some() => return None,
+            Fallback::Folder | Fallback::Upload => return None,
+            Fallback::Stop => "",
+            Fallback::StopAtRisk => ", which needs `--allow-data-loss` because of the autoscaler",
+        };
+        Some(format!(
+            "the snapshot cannot get into the bucket: {}. Fix one of these, or save it on this machine with \
+             `--snapshot-dir`{allowance}",
+            self.reasons()
+        ))
+    }
+
+    pub fn leave_here(&mut self, path: &str) {
+        self.left_here.push(format!("`{path}`"));
+    }
+
+    /// What the result of the run says about snapshots that did not get there.
+    pub fn warning(&self) -> Option<String> {
+        (!self.left_here.is_empty()).then(|| {
+            format!(
+                "the snapshot is not in the bucket, but only on this machine, in {}: {}. Copy it if this machine is not \
+                 kept. `--strict-snapshot` stops such a run before it deletes or replaces data",
+                self.left_here.join(" and "),
+                self.reasons()
+            )
+        })
+    }
+
+    /// Why the direct way was not taken; empty if the plan has said so.
+    pub fn reasons(&self) -> String {
+        Vec::from_iter(self.reasons.iter().map(|why| why.trim_end_matches('.'))).join("; ")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Carrier::*, *};
+
+    fn detour(place: &str, fallback: Fallback) -> Detour {
+        let text = format!("[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\n{place}\nimage = 'tool:1'");
+        Detour::new(&crate::stack::parse_and_check("a.toml", &text).unwrap().stack, fallback)
+    }
+
+    fn to_bucket(fallback: Fallback) -> Detour {
+        detour("bucket = 's3://backups'\nsecret = 'keys'", fallback)
+    }
+
+    #[test]
+    fn whoever_is_most_likely_to_succeed_goes_first() {
+        assert_eq!(to_bucket(Fallback::Folder).carriers, [Pod, Machine]);
+        assert_eq!(to_bucket(Fallback::Folder).without_member("refused", false).carriers, [Pod, Machine]);
+        assert_eq!(to_bucket(Fallback::Folder).without_member("refused", true).carriers, [Machine, Pod]);
+        assert_eq!(to_bucket(Fallback::Folder).without_bucket("denied").carriers, [Machine]);
+        assert_eq!(
+            detour("claim = 'backups'", Fallback::Folder).without_member("refused", true).carriers,
+            [Pod]
+        );
+    }
+
+    #[test]
+    fn a_run_stops_only_once_every_carrier_has_failed_and_then_gives_every_reason() {
+        let [mut lenient, mut strict] =
+            [Fallback::Folder, Fallback::Stop].map(|it| to_bucket(it).without_member("refused", false));
+        for carrier in [Pod, Machine] {
+            assert_eq!(strict.refusal(), None);
+            [&mut lenient, &mut strict].into_iter().for_each(|it| it.failed(carrier, "denied."));
+        }
+        let reasons = "no pod can get it from a member: refused; no pod can store it: denied; this machine cannot \
+                       store it: denied. ";
+        assert!(strict.refusal().unwrap().contains(reasons));
+        assert_eq!((lenient.refusal(), lenient.warning()), (None, None));
+        lenient.leave_here("/a.db");
+        assert!(lenient.warning().unwrap().contains(&format!("only on this machine, in `/a.db`: {reasons}")));
+    }
+}

@@ -1,0 +1,111 @@
+//! Takes a snapshot to the bucket that a plan has promised: straight from a member if a pod can, or else on a detour.
+
+use super::{LiveWorld, snapshots::refused};
+use crate::{
+    backup::{
+        self, Stored,
+        route::{Carrier, Detour, Fallback, Route},
+        snapshot::{Confirmed, Saved},
+        store::{self, Location, Store},
+    },
+    clients::progress::report,
+    desired::{Saving, saver},
+    engine::execute::{Failure, World as _},
+    value::transfer::Update,
+};
+
+impl LiveWorld {
+    /// Lets a pod save the snapshot. `None` if this and all later ones have to go through this machine.
+    pub(super) async fn save_by_pod(
+        &self,
+        via: usize,
+        confirmed: Confirmed,
+        fallback: Fallback,
+    ) -> Result<Option<Stored>, Failure> {
+        let source = self.source()?;
+        let stack = &source.desired.stack;
+        let bytes = u64::try_from(self.status(via).await?.db_size).unwrap_or(stack.etcd.quota);
+        let has_quorum = confirmed == Confirmed::ByQuorum;
+        let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
+        let (pod, detour) = (saver(&self.names), Detour::new(stack, fallback));
+        let detour =
+            match self.in_pod(&pod, source.save_by_pod(pod.clone(), saving, self.snapshots.idle)).await? {
+                Ok(stored) => return Ok(Some(stored)),
+                Err(backup::Error::NeedsHelp(why)) => detour
+                    .without_member(&why, Store::in_bucket(stack).is_some_and(|it| it.has_credentials())),
+                Err(backup::Error::NotStored(why)) => detour.without_bucket(&why),
+                Err(error) => {
+                    return Err(refused(format!(
+                        "{error}; `--snapshot-dir` saves the snapshot on this machine instead"
+                    )));
+                }
+            };
+        if let Some(why) = detour.refusal() {
+            return Err(refused(why));
+        }
+        report(Update::Note(format!("the snapshot goes through this machine, because {}", detour.reasons())));
+        self.follow(Route::ThroughHere(fallback)).await;
+        *self.snapshots.detour.lock().await = Some(detour);
+        Ok(None)
+    }
+
+    /// Takes a snapshot in the folder to the end of its route, and returns where it is then.
+    pub(super) async fn carry(&self, saved: &Saved) -> Result<Location, Failure> {
+        let route = *self.snapshots.route.lock().await;
+        match route {
+            Route::Folder => Ok(Location::Local(saved.path.clone())),
+            Route::Uploaded => self.while_moving(self.upload_for_guard(saved)).await,
+            Route::ByPod(fallback) | Route::ThroughHere(fallback) => {
+                let (source, mut detour) = (self.source()?, self.snapshots.detour.lock().await);
+                self.take(detour.get_or_insert_with(|| Detour::new(&source.desired.stack, fallback)), saved)
+                    .await
+            }
+        }
+    }
+
+    /// The warning about snapshots that were promised to the bucket, and are not there.
+    pub(crate) async fn stray_snapshots(&self) -> Option<String> {
+        self.snapshots.detour.lock().await.as_ref()?.warning()
+    }
+
+    async fn take(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
+        let (source, here) = (self.source()?, saved.path.display().to_string());
+        while let Some(carrier) = detour.next() {
+            let stored = match carrier {
+                Carrier::Pod => {
+                    let stored = source.store_by_pod(saved, self.snapshots.idle);
+                    self.in_pod(&saver(&self.names), stored).await?.map_err(|error| error.to_string())
+                }
+                Carrier::Machine => {
+                    let stored = Box::pin(store::upload(&saved.path, &source.desired.stack));
+                    self.while_moving(async { Ok(stored.await) }).await?.map_err(|error| error.with_help())
+                }
+            };
+            match stored {
+                Ok(there) => {
+                    report(Update::Note(format!(
+                        "the snapshot had to go through this machine, which keeps a copy: {here}"
+                    )));
+                    return Ok(there);
+                }
+                Err(why) => detour.failed(carrier, &why),
+            }
+        }
+        if let Some(why) = detour.refusal() {
+            return Err(refused(why));
+        }
+        detour.leave_here(&here);
+        report(Update::Note(
+            "the snapshot cannot get into the bucket, so it stays on this machine".to_owned(),
+        ));
+        Ok(Location::Local(saved.path.clone()))
+    }
+
+    /// Moves a guard's snapshot to the bucket. One that does not arrive there does not count.
+    async fn upload_for_guard(&self, saved: &Saved) -> Result<Location, Failure> {
+        // Deleted however this ends: the folder only has room for one.
+        let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
+        let stored = Box::pin(store::upload(&file, &self.source()?.desired.stack)).await;
+        stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))
+    }
+}
