@@ -13,7 +13,7 @@ use crate::{
     review::{
         comment::{
             self, Approval, Marker, Mentioned, Missing, Note, Part, Request, Review, Run, State, Unapproved,
-            body, is_same_file,
+            body_with, is_same_file,
         },
         forge::Forge,
     },
@@ -71,8 +71,14 @@ impl Reviews {
     }
 
     /// Says in each comment that its plans are applied, once all of them are: an edit ends the approval of
-    /// the rest. `unchanged` are the stack files that needed nothing.
-    pub async fn mark(mut self, applied: &[Saved], unchanged: &[String], output: &Output) {
+    /// the rest. `snapshots` are by stack file, and `unchanged` are the stack files that needed nothing.
+    pub async fn mark(
+        mut self,
+        applied: &[Saved],
+        snapshots: &BTreeMap<String, Vec<String>>,
+        unchanged: &[String],
+        output: &Output,
+    ) {
         for ((number, name), marker) in self.comments {
             let done = || applied.iter().map(|one| &one.file).chain(unchanged);
             let is_open = |one: &Mentioned| !done().any(|file| is_same_file(file, &one.file));
@@ -87,11 +93,13 @@ impl Reviews {
                 steps: saved.made().map_or(0, |made| made.plan.steps.len()),
             };
             let states: Vec<State> = plans.iter().map(state).collect();
-            let parts: Vec<Part<'_>> =
-                plans.iter().zip(&states).map(|(saved, state)| Part { saved, state }).collect();
+            let of = |saved: &Saved| snapshots.get(&saved.file).map_or(&[][..], Vec::as_slice);
+            let parts = Vec::from_iter(
+                plans.iter().zip(&states).map(|(saved, state)| (Part { saved, state }, of(saved))),
+            );
             let (url, attempt) = (self.job.run_url.clone(), self.job.attempt);
             let run = Run { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };
-            let text = body(&parts, &run, &name, limit(&self.forge)).text;
+            let text = body_with(&parts, &run, &name, limit(&self.forge)).text;
             let wanted = Marker::read(&text).map(|marker| Wanted { marker, text, missing: Missing::Leave });
             self.forge.at(number);
             if let Err(error) = write(&self.forge, &self.me, wanted.as_slice(), output).await {

@@ -23,6 +23,7 @@ mod request;
 
 pub use approved::{Approval, Unapproved, approved};
 pub(crate) use approved::{is_same_file, marker_about};
+pub(crate) use body::body_with;
 pub use body::{Body, body};
 pub use decide::{Decision, Missing, What, decide, same};
 pub use follow::Followed;

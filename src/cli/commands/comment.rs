@@ -15,7 +15,7 @@ use crate::{
     clients::input,
     output::{plan_file::Saved, render::Limit},
     review::{
-        comment::{Body, Followed, Marker, Missing, Part, Run, State, body},
+        comment::{Body, Followed, Marker, Missing, Part, Run, State, body_with},
         forge::{Error, Forge},
     },
     value::limit::EVENTS,
@@ -31,34 +31,34 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
     let task = Task { arguments, plans, run: run(arguments, &job), output };
     task.check()?;
     let follows = arguments.events.as_ref().is_some_and(|file| file.as_os_str() == "-");
-    let state = match &arguments.outdated {
-        Some(reason) => State::Outdated(reason.clone()),
-        None if follows || arguments.events.is_none() => State::Planned,
+    let fate = match &arguments.outdated {
+        Some(reason) => Fate { state: State::Outdated(reason.clone()), snapshots: Vec::new() },
+        None if follows || arguments.events.is_none() => Fate::default(),
         None => task.read_events()?,
     };
     let mut forge = job.connect(&arguments.place).map_err(|error| failed(&error, output))?;
     if arguments.dry_run {
-        return task.print(&job, &forge, &state);
+        return task.print(&job, &forge, &fate);
     }
     if !job.has_token() {
-        return if job.is_read_only { task.without_comment(&state) } else { Err(job.without_token(output)) };
+        return if job.is_read_only { task.without_comment(&fate) } else { Err(job.without_token(output)) };
     }
     let file = if let [only] = &task.plans[..] { std::slice::from_ref(&only.file) } else { &[] };
     job.resolve(&mut forge, file, output).await?;
     let written = if follows {
         follow::follow(&task, &forge).await
     } else {
-        task.write(&forge, &state).await.map(|url| (url, state.clone()))
+        task.write(&forge, &fate).await.map(|url| (url, fate.clone()))
     };
     match written {
-        Ok((url, state)) => {
+        Ok((url, fate)) => {
             if arguments.summary {
-                task.summary(&state);
+                task.summary(&fate);
             }
             task.outputs(url.as_deref());
             Ok(Exit::Success)
         }
-        Err(error) if is_read_only(&error, &job, &forge).await => task.without_comment(&state),
+        Err(error) if is_read_only(&error, &job, &forge).await => task.without_comment(&fate),
         Err(error) => Err(failed(&error, output)),
     }
 }
@@ -79,6 +79,24 @@ fn run(arguments: &Arguments, job: &CiJob) -> Run {
         artifact: arguments.artifact_url.clone(),
         started_at: Timestamp::UNIX_EPOCH,
         attempt: job.attempt,
+    }
+}
+
+/// What has become of the plans.
+#[derive(Clone, Default)]
+struct Fate {
+    state: State,
+    /// Where their run has saved snapshots.
+    snapshots: Vec<String>,
+}
+
+impl Fate {
+    fn so_far(followed: &Followed) -> Self {
+        Fate { state: followed.state().clone(), snapshots: followed.snapshots().to_vec() }
+    }
+
+    fn at_end(followed: Followed) -> Self {
+        Fate { snapshots: followed.snapshots().to_vec(), state: followed.end() }
     }
 }
 
@@ -112,7 +130,7 @@ impl Task<'_> {
     }
 
     /// All events of a file.
-    fn read_events(&self) -> Result<State, Exit> {
+    fn read_events(&self) -> Result<Fate, Exit> {
         let path = self.arguments.events.clone().unwrap_or_default();
         let failed =
             |error: io::Error| self.output.error(&format!("cannot read `{}`: {error}", path.display()), None);
@@ -121,31 +139,31 @@ impl Task<'_> {
         for line in input::lines(file, EVENTS) {
             followed.line(&line.map_err(failed)?);
         }
-        Ok(followed.end())
+        Ok(Fate::at_end(followed))
     }
 
     /// The comments: one for each plan, or one for all.
-    fn wanted(&self, state: &State, limit: Limit) -> Vec<Wanted> {
-        let parts = self.parts(state);
+    fn wanted(&self, fate: &Fate, limit: Limit) -> Vec<Wanted> {
+        let parts = self.parts(fate);
         if let Some(name) = &self.arguments.combine {
             return self.wanted_comment(&parts, name, limit).into_iter().collect();
         }
-        parts.chunks(1).filter_map(|one| self.wanted_comment(one, &one[0].saved.file, limit)).collect()
+        parts.chunks(1).filter_map(|one| self.wanted_comment(one, &one[0].0.saved.file, limit)).collect()
     }
 
-    fn parts<'a>(&'a self, state: &'a State) -> Vec<Part<'a>> {
-        self.plans.iter().map(|saved| Part { saved, state }).collect()
+    fn parts<'a>(&'a self, Fate { state, snapshots }: &'a Fate) -> Vec<(Part<'a>, &'a [String])> {
+        self.plans.iter().map(|saved| (Part { saved, state }, snapshots.as_slice())).collect()
     }
 
-    fn body(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Body {
-        let started_at = parts.iter().map(|part| part.saved.made_at).min().unwrap_or_default();
-        body(parts, &Run { started_at, ..self.run.clone() }, name, limit)
+    fn body(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Body {
+        let started_at = parts.iter().map(|(part, _)| part.saved.made_at).min().unwrap_or_default();
+        body_with(parts, &Run { started_at, ..self.run.clone() }, name, limit)
     }
 
-    fn wanted_comment(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Option<Wanted> {
+    fn wanted_comment(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Option<Wanted> {
         let Body { text, .. } = self.body(parts, name, limit);
         let marker = Marker::read(&text)?;
-        let says = parts.iter().any(|part| match part.state {
+        let says = parts.iter().any(|(part, _)| match part.state {
             State::Planned => part.saved.made().is_none_or(|made| !made.plan.is_empty()),
             State::Outdated(_) => false,
             State::Applying { .. } | State::Applied { .. } | State::Failed { .. } => true,
@@ -158,19 +176,19 @@ impl Task<'_> {
     }
 
     /// Writes all; the page of the comment where it is one.
-    async fn write(&self, forge: &Forge, state: &State) -> Result<Option<String>, Error> {
+    async fn write(&self, forge: &Forge, fate: &Fate) -> Result<Option<String>, Error> {
         let me = forge.me().await?;
-        write(forge, &me, &self.wanted(state, limit(forge)), self.output).await
+        write(forge, &me, &self.wanted(fate, limit(forge)), self.output).await
     }
 
     /// What would be sent, as `METHOD URL` and a line of JSON.
-    fn print(&self, job: &CiJob, forge: &Forge, state: &State) -> Result<Exit, Exit> {
+    fn print(&self, job: &CiJob, forge: &Forge, fate: &Fate) -> Result<Exit, Exit> {
         if job.number.is_none() {
             let help = "pass its number with --number; --dry-run does not look it up";
             return Err(self.output.error("cannot tell which pull request this is", Some(help)));
         }
         let mut text = String::new();
-        for wanted in self.wanted(state, limit(forge)) {
+        for wanted in self.wanted(fate, limit(forge)) {
             let sent = forge.would_create(&wanted.text);
             let body = sent.body.map(|body| body.to_string()).unwrap_or_default();
             text.push_str(&format!("{} {}\n{body}\n", sent.method, sent.url));
@@ -182,27 +200,27 @@ impl Task<'_> {
     }
 
     /// For a read-only token: the text goes where the job is allowed to write.
-    fn without_comment(&self, state: &State) -> Result<Exit, Exit> {
-        let is_written = self.summary(state);
+    fn without_comment(&self, fate: &Fate) -> Result<Exit, Exit> {
+        let is_written = self.summary(fate);
         self.outputs(None);
         let shown_in = if is_written { "the job summary" } else { "standard output" };
         let why = "the token of this run is read-only, as on a pull request from a fork";
         let notice = format!("no comment was written: {why}. The plan is in {shown_in} instead");
         let prefix = if variable("GITHUB_ACTIONS").is_some() { "::notice::" } else { "" };
         self.output.say(&format!("{prefix}{notice}"));
-        if is_written { Ok(Exit::Success) } else { Ok(self.output.answer(&self.text(state, Limit::NONE))) }
+        if is_written { Ok(Exit::Success) } else { Ok(self.output.answer(&self.text(fate, Limit::NONE))) }
     }
 
     /// All plans in one text, without a marker.
-    fn text(&self, state: &State, limit: Limit) -> String {
-        let Body { text, .. } = self.body(&self.parts(state), "", limit);
+    fn text(&self, fate: &Fate, limit: Limit) -> String {
+        let Body { text, .. } = self.body(&self.parts(fate), "", limit);
         text.split_once('\n').map(|(_, rest)| rest.to_owned()).unwrap_or_default()
     }
 
     /// Whether the summary was written.
-    fn summary(&self, state: &State) -> bool {
+    fn summary(&self, fate: &Fate) -> bool {
         let Some(path) = variable("GITHUB_STEP_SUMMARY") else { return false };
-        let written = outputs::summary(path.as_ref(), |limit| self.text(state, limit));
+        let written = outputs::summary(path.as_ref(), |limit| self.text(fate, limit));
         if let Err(error) = &written {
             self.output.say(&format!("cannot write the job summary: {error}"));
         }

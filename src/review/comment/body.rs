@@ -20,8 +20,14 @@ pub struct Body {
 /// It is within the limit if that is 4,000 or more and the name is not unusually
 /// long. The same parts always result in the same bytes.
 pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
-    let told: Vec<Told<'_>> =
-        parts.iter().map(|part| Told { saved: part.saved, news: news(part.state) }).collect();
+    body_with(&Vec::from_iter(parts.iter().map(|part| (*part, &[][..]))), run, name, limit)
+}
+
+/// The same for parts whose runs have saved these snapshots.
+pub(crate) fn body_with(parts: &[(Part<'_>, &[String])], run: &Run, name: &str, limit: Limit) -> Body {
+    let tell =
+        |(part, snapshots): &(Part<'_>, &[String])| news(part.state).map(|it| with_snapshots(it, snapshots));
+    let told: Vec<Told<'_>> = parts.iter().map(|one| Told { saved: one.0.saved, news: tell(one) }).collect();
     let Run { head, base, url, artifact, started_at, attempt } = run;
     let links = Links {
         head: head.as_deref(),
@@ -121,5 +127,45 @@ fn news(state: &State) -> Option<News> {
             holds: false,
             ..one("🕸️", "outdated".to_owned())
         }),
+    }
+}
+
+/// Adds where the snapshots of a run are. One on a CI runner is gone by the time that anybody reads this.
+fn with_snapshots(mut news: News, snapshots: &[String]) -> News {
+    let here = Vec::from_iter(snapshots.iter().filter(|path| !path.contains("://")).cloned());
+    let all = |paths: &[String]| Vec::from_iter(paths.iter().map(|path| format!("`{path}`"))).join(", ");
+    let sentence = match (snapshots, &here[..]) {
+        ([], _) => return news,
+        (_, []) => format!("The snapshot is in {}.", all(snapshots)),
+        _ => format!(
+            "⚠️ The snapshot is in no bucket, but only on the machine that ran apply: {}.",
+            all(&here)
+        ),
+    };
+    // In a table, the detail takes the place of the reason for a failure.
+    match (&mut news.detail, news.stopped) {
+        (_, true) => news.lines.push(sentence),
+        (Some(detail), false) => *detail = format!("{detail}. {sentence}"),
+        (detail, false) => *detail = Some(sentence),
+    }
+    news
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_comment_says_where_the_snapshot_is() {
+        let detail = |paths: &[&str]| {
+            let paths = Vec::from_iter(paths.iter().map(|path| (*path).to_owned()));
+            with_snapshots(news(&State::Applied { steps: 6 }).unwrap(), &paths).detail
+        };
+        assert_eq!(detail(&[]), None);
+        assert_eq!(detail(&["s3://backups/a.db"]).unwrap(), "The snapshot is in `s3://backups/a.db`.");
+        assert_eq!(
+            detail(&["s3://backups/a.db", "/home/runner/b.db"]).unwrap(),
+            "⚠️ The snapshot is in no bucket, but only on the machine that ran apply: `/home/runner/b.db`."
+        );
     }
 }

@@ -15,6 +15,8 @@ pub struct Followed {
     /// Why the plan is not applied, if an event says so.
     refused: Option<String>,
     is_over: bool,
+    /// Where the run has saved snapshots.
+    snapshots: Vec<String>,
 }
 
 impl Followed {
@@ -34,11 +36,13 @@ impl Followed {
                     self.state = ended(report);
                 }
             }
-            Some(_) => {
-                if let Ok(Event::StepStart { number, of, title }) = serde_json::from_value(value) {
+            Some(_) => match serde_json::from_value(value) {
+                Ok(Event::StepStart { number, of, title }) => {
                     self.state = State::Applying { step: number, of, title };
                 }
-            }
+                Ok(Event::StepSaved { path, .. }) => self.snapshots.push(path),
+                _ => {}
+            },
             None => {}
         }
         self.state != before
@@ -47,6 +51,11 @@ impl Followed {
     /// What happened to the plan, as far as is known.
     pub fn state(&self) -> &State {
         &self.state
+    }
+
+    /// The snapshots that the run has saved so far.
+    pub(crate) fn snapshots(&self) -> &[String] {
+        &self.snapshots
     }
 
     /// The same once there are no more lines: a run that did not report its end has
@@ -137,6 +146,14 @@ mod tests {
         };
         let lines = ["no quorum", "orders-1 is pending", "2 steps done, 1 left"].map(str::to_owned).to_vec();
         assert_eq!(followed(&[start(), summary(stopped)]), State::Failed { step: Some(2), lines });
+    }
+
+    #[test]
+    fn the_snapshots_of_a_run_are_kept() {
+        let (mut followed, event) =
+            (Followed::default(), Event::StepSaved { number: 2, path: "/a.db".into() });
+        followed.line(&render::event_json(&event, Duration::ZERO, Timestamp::UNIX_EPOCH).to_string());
+        assert_eq!(followed.snapshots(), ["/a.db"]);
     }
 
     #[test]

@@ -172,7 +172,13 @@ impl Rollout<'_> {
             };
             let (label, command) =
                 (padded(&stack.label, width), process::command(&job, arguments, global, output));
-            let ended = process::apply(command, &label, heard.clone(), output).await;
+            let on_event = |line: String| {
+                stack.run.borrow_mut().line(&line);
+                if arguments.how.json {
+                    process::print_event(&line, &stack.label, output);
+                }
+            };
+            let ended = process::apply(command, &label, heard.clone(), output, on_event).await;
             let failed = |error| output.error(&format!("{label}  cannot be applied: {error}"), None);
             stack.set(Stage::Ended(ended.unwrap_or_else(failed)));
             self.notice(stack);

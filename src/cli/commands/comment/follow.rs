@@ -10,18 +10,18 @@ use tokio::{
     time::{Instant, sleep_until},
 };
 
-use super::Task;
+use super::{Fate, Task};
 use crate::{
     clients::input,
     review::{
-        comment::{Followed, State},
+        comment::Followed,
         forge::{Error, Forge},
     },
     value::limit,
 };
 
 /// Follows standard input; returns the page of the comment and the last state.
-pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, State), Error> {
+pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, Fate), Error> {
     let mut followed = Followed::default();
     let mut lines = lines();
     let (mut is_new, mut next) = (false, Instant::now());
@@ -37,15 +37,15 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, S
             },
             () = sleep_until(next), if is_new => {
                 is_new = false;
-                if let Err(error) = task.write(forge, followed.state()).await {
+                if let Err(error) = task.write(forge, &Fate::so_far(&followed)).await {
                     task.output.say(&format!("cannot update the comment: {error}"));
                 }
                 next = Instant::now() + task.arguments.every;
             }
         }
     }
-    let state = followed.end();
-    task.write(forge, &state).await.map(|page| (page, state))
+    let fate = Fate::at_end(followed);
+    task.write(forge, &fate).await.map(|page| (page, fate))
 }
 
 /// The lines of standard input, read by a separate thread.

@@ -142,6 +142,8 @@ impl<'a> Approver<'a> {
             .iter()
             .filter(|stack| stack.saved.is_some() && stack.stage() == Stage::Ended(Exit::Success));
         self.reviewed.extend(saved.filter_map(|stack| plan_file::peek(&stack.entry.found.path)?.ok()));
-        reviews.mark(&self.reviewed, &files(Stage::Unchanged), self.output).await;
+        let snapshots =
+            stacks.iter().map(|stack| (stack.stack_file(), stack.run.borrow().snapshots().to_vec()));
+        reviews.mark(&self.reviewed, &snapshots.collect(), &files(Stage::Unchanged), self.output).await;
     }
 }

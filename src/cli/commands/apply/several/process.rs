@@ -84,28 +84,33 @@ pub fn command(
         .arg("--")
         .arg(one.file)
         .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
         .stderr(Stdio::piped());
-    command.stdout(if arguments.how.json { Stdio::piped() } else { Stdio::null() });
     Ok(command)
 }
 
-/// Runs one apply, and prints its output with the name of its stack.
+/// Prints an event of a run with the name of its stack.
+pub fn print_event(line: &str, label: &str, output: &Output) {
+    // Every event is an object; anything else did not come from apply.
+    if let Ok(Value::Object(mut event)) = serde_json::from_str(line) {
+        event.insert("@stack".to_owned(), json!(label));
+        output.answer(&format!("{}\n", Value::Object(event)));
+    }
+}
+
+/// Runs one apply, and prints its progress with the name of its stack. Without `--json`, its only events are those
+/// about snapshots.
 pub async fn apply(
     command: io::Result<Command>,
     label: &str,
     mut signalled: watch::Receiver<Option<u8>>,
     output: &Output,
+    on_event: impl FnMut(String),
 ) -> io::Result<Exit> {
     let room = output.progress.width.saturating_sub(label.chars().count() + 2);
     let mut child = command?.env("COLUMNS", room.to_string()).spawn()?;
     let said = lines(child.stderr.take(), |line| output.say(&format!("{label}  {line}")));
-    let events = lines(child.stdout.take(), |line| {
-        // Every event is an object; anything else did not come from apply.
-        if let Ok(Value::Object(mut event)) = serde_json::from_str(&line) {
-            event.insert("@stack".to_owned(), json!(label.trim_end()));
-            output.answer(&format!("{}\n", Value::Object(event)));
-        }
-    });
+    let events = lines(child.stdout.take(), on_event);
     // It stays open until the run has ended: `wait` would close it, which asks the run to stop.
     let mut requests = child.stdin.take().expect("it is piped");
     let ended = async {

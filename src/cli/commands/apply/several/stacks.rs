@@ -16,6 +16,7 @@ use crate::{
     },
     engine::stack_file::{StackFile, may_have_wave},
     output::plan_file::Saved,
+    review::comment::Followed,
     stack::parse_stored,
 };
 
@@ -96,6 +97,8 @@ pub struct Stack {
     pub wave: Wave,
     /// `None` for a stack file.
     pub saved: Option<SavedPlan>,
+    /// What its run has reported.
+    pub run: RefCell<Followed>,
     stage: RefCell<Stage>,
 }
 
@@ -118,6 +121,7 @@ impl Stack {
             wave,
             entry,
             saved,
+            run: RefCell::default(),
             stage: RefCell::new(Stage::Later),
         }
     }
