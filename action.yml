@@ -15,6 +15,8 @@ inputs:
     description: For `plan`, only plan the stacks that differ from this commit. Needs a checkout with `fetch-depth` 0
   soak:
     description: For `apply`, how long each wave must stay healthy before the next one starts, such as `10m`
+  strict-snapshot:
+    description: "`true` for `apply` to stop before it deletes or replaces data, if its snapshot cannot get into the bucket"
   sha256:
     description: The checksum that the release archive must have. By default, the one that the release lists
   release:
@@ -135,6 +137,7 @@ runs:
         CREDENTIALS: ${{ inputs.kubeconfig }}
         RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
         SOAK: ${{ inputs.soak }}
+        STRICT: ${{ inputs.strict-snapshot == 'true' || '' }}
       run: |
         umask 077
         printf '%s' "$CREDENTIALS" > "$RUNNER_TEMP/kubeconfig"
@@ -142,7 +145,8 @@ runs:
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
         echo "::stop-commands::$token"
         failed=0
-        etcdctl-stack apply stacks/ --approved --lock-timeout 10m --record state/ ${RECURSIVE:+--recursive} ${SOAK:+"--soak=$SOAK"} || failed=1
+        etcdctl-stack apply stacks/ --approved --lock-timeout 10m --record state/ ${RECURSIVE:+--recursive} ${SOAK:+"--soak=$SOAK"} \
+          ${STRICT:+--strict-snapshot} || failed=1
         echo "::$token::"
         exit "$failed"
     # Plans for forks are made from these files: commit them to state/ with your next change.

@@ -38,5 +38,7 @@ jobs:
       - uses: OWNER/etcdctl-stack@0000000000000000000000000000000000000000 # v0.1.0
         with:
           command: apply
+          # A snapshot that stays on the runner is deleted with it.
+          strict-snapshot: true
           kubeconfig: ${{ secrets.APPLY_KUBECONFIG }}
           sha256: "SHA256-OF-x86_64-unknown-linux-musl"

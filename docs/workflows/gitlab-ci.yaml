@@ -89,7 +89,7 @@ apply:
   script:
     - export KUBECONFIG="$APPLY_KUBECONFIG"
     # To resume after a failure, run the job again.
-    - etcdctl-stack apply stacks/ --approved --lock-timeout 10m --record state/
+    - etcdctl-stack apply stacks/ --approved --strict-snapshot --lock-timeout 10m --record state/
   # Plans for forks are made from these files: commit them to state/ with your next change.
   artifacts:
     when: always
