@@ -59,10 +59,16 @@ containers:
     {{- end }}
     volumeMounts:
       - { name: stack, mountPath: /values }
-      {{- if not $values.backup }}
-      - { name: snapshots, mountPath: /snapshots }
+      {{- /* With a bucket, a snapshot only passes through. An older image, which would leave it there, does not know that folder. */}}
+      - { name: snapshots, mountPath: {{ if $values.backup }}/var/spool/etcdctl-stack{{ else }}/snapshots{{ end }} }
+      {{- if dig "backup" "secret" "" $values }}
+      - { name: bucket, mountPath: /etc/bucket, readOnly: true }
       {{- end }}
 volumes:
+  {{- with dig "backup" "secret" "" $values }}
+  - name: bucket
+    secret: { secretName: {{ quote . }}, optional: true, items: [{ key: ca.crt, path: ca.crt }] }
+  {{- end }}
   - name: stack
     downwardAPI:
       items:

@@ -11,6 +11,9 @@ use crate::backup::route::FolderFrom;
 /// The variable that names the folder for a whole pipeline.
 pub const VARIABLE: &str = "ESTACK_SNAPSHOT_DIR";
 
+/// What the chart's Jobs, which have no home, mount for a snapshot on its way to the bucket.
+const IN_JOBS: &str = "/var/spool/etcdctl-stack";
+
 /// The folder that was given, by flag or variable, or else the default one.
 pub fn folder(given: Option<&Path>) -> Option<PathBuf> {
     given.map(Path::to_owned).or_else(in_variable).or_else(default_folder)
@@ -32,7 +35,8 @@ fn in_variable() -> Option<PathBuf> {
 /// The folder below the user's state: `$XDG_STATE_HOME`, else `~/.local/state`.
 /// None where there is no home.
 fn default_folder() -> Option<PathBuf> {
-    below(env::var_os("XDG_STATE_HOME"), env::home_dir())
+    let in_job = Some(PathBuf::from(IN_JOBS)).filter(|folder| folder.is_dir());
+    in_job.or_else(|| below(env::var_os("XDG_STATE_HOME"), env::home_dir()))
 }
 
 /// A relative path counts as none, and so does an empty one.

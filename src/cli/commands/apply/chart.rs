@@ -43,6 +43,8 @@ pub async fn apply(
     let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
     let (release, last) =
         release::completed(rendered, &cluster).await.map_err(|reason| output.error(&reason, None))?;
+    // A snapshot that stays in the Job's pod is deleted with it.
+    arguments.how.strict_snapshot = true;
     let settings = release.settings.clone().unwrap_or_default();
     settings.granted.iter().for_each(|granted| release::allow(&mut arguments.intents, granted));
     let (exit, reason) = match stacks::checked(IN_JOBS, &release.text(), &mut Reported::default(), output) {
