@@ -21,7 +21,10 @@ use crate::{
     desired::Desired,
     plan::Command,
     value::field::Owned,
-    world::{observed::Observed, roster::Roster},
+    world::{
+        observed::Observed,
+        roster::{Known, Roster},
+    },
 };
 
 mod causes;
@@ -265,6 +268,8 @@ fn is_lifted(reason: &Blocked) -> bool {
 struct Tried {
     intent: Intent,
     plan: Plan,
+    /// The members whose volumes are only full, and whose data the plan gives up.
+    only_full: Vec<String>,
 }
 
 impl Tried {
@@ -277,7 +282,10 @@ impl Tried {
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));
             intent.take.extend(plan.blocked.iter().filter_map::<Owned, _>(causes::scaled_by));
             if intent == before {
-                return Tried { intent, plan };
+                let goes =
+                    |known: &&Known<'_>| intent.restore.is_some() || intent.replace.contains(&known.name);
+                let full = given.roster.members().filter(|known| known.is_out_of_disk()).filter(goes);
+                return Tried { only_full: full.map(|known| known.name.clone()).collect(), intent, plan };
             }
         }
     }
@@ -289,7 +297,7 @@ impl Tried {
     }
 
     fn advise(self, purpose: &str) -> Remedy {
-        let Tried { intent, plan } = self;
+        let Tried { intent, plan, only_full } = self;
         if !plan.is_applicable() {
             let why = plan.blocked.first().map_or("not everything could be read".to_owned(), describe);
             return Remedy::ByHand {
@@ -298,6 +306,17 @@ impl Tried {
         }
         let flags = [intent.flags(), needed(&plan).flags()].concat();
         let (others, authority) = (caveats::other_losses(&intent, &plan), caveats::authority(&intent));
-        Remedy::Apply { flags, purpose: format!("{purpose}{others}{authority}") }
+        let purpose = format!("{purpose}{others}{authority}");
+        if only_full.is_empty() {
+            return Remedy::Apply { flags, purpose };
+        }
+        Remedy::ByHand {
+            what: format!(
+                "free space on the volume of {}, which keeps the data. Only if you cannot, run `etcdctl-stack apply \
+                 FILE {}`, which {purpose}",
+                only_full.join(" and of "),
+                flags.join(" ")
+            ),
+        }
     }
 }

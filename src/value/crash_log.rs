@@ -46,6 +46,23 @@ pub(crate) const DISK_FULL: &str = "the disk is full";
 /// And of one that belongs to another user.
 pub(crate) const NOT_WRITABLE: &str = "its volume must be writable by its user, which is 65532 unless `[pod]` says otherwise. If the storage ignores fsGroup, as NFS and hostPath do, chown the volume's root, or set `pod.run_as_user = 0`";
 
+const BAD_DISK: &str = "the disk has errors";
+const DENIED: &str = "permission denied";
+
+/// What the operating system has refused. etcd reports that in the words for lost data, as in "failed to read WAL,
+/// cannot be repaired: no space left on device". So these count before all other rows, wherever they are in the text.
+const HINDRANCES: &[Row] = &[
+    ("no space left on device", DISK_FULL, None),
+    ("disk quota exceeded", DISK_FULL, None),
+    ("read-only file system", "its volume is read-only", None),
+    ("input/output error", BAD_DISK, None),
+    ("too many open files", NO_FILES, None),
+    ("cannot allocate memory", "it cannot get more memory", None),
+    (".crt: permission denied", NOT_READABLE, None),
+    (".key: permission denied", NOT_READABLE, None),
+    (DENIED, NOT_WRITABLE, None),
+];
+
 const ROWS: &[Row] = &[
     (
         "couldn't find local name",
@@ -77,12 +94,7 @@ const ROWS: &[Row] = &[
                             cluster",
         None,
     ),
-    ("no space left on device", DISK_FULL, None),
     ("failed to create WAL", "its write-ahead log cannot be created: the disk is full or not writable", None),
-    ("read-only file system", "its volume is read-only", None),
-    ("input/output error", "the disk has errors", None),
-    ("too many open files", NO_FILES, None),
-    ("cannot allocate memory", "it cannot get more memory", None),
     ("member count is unequal", NOT_LISTED, None),
     ("no match found for existing member", NOT_LISTED, None),
     ("unmatched member while checking PeerURLs", NOT_LISTED, None),
@@ -112,9 +124,6 @@ const ROWS: &[Row] = &[
         None,
     ),
     ("address already in use", "another process is using its port: check `[ports]`", None),
-    (".crt: permission denied", NOT_READABLE, None),
-    (".key: permission denied", NOT_READABLE, None),
-    ("permission denied", NOT_WRITABLE, None),
     ("flag provided but not defined", BAD_FLAGS, None),
     ("for flag -", BAD_FLAGS, None),
     ("failed to verify flags", BAD_FLAGS, None),
@@ -141,15 +150,25 @@ pub(crate) fn fault(words: &str) -> Option<&'static str> {
 /// The fault that a process which still runs has logged, if it is one of its disk, its limits or its cluster.
 /// Errors of the network follow from those.
 pub(crate) fn lasting_fault(line: &str) -> Option<&'static str> {
-    let lasts = [
-        "no space left on device",
-        "read-only file system",
-        "input/output error",
-        "too many open files",
-        "cannot allocate memory",
-        "cluster ID mismatch",
-    ];
-    ROWS.iter().find(|row| lasts.contains(&row.0) && line.contains(row.0)).map(|row| row.1)
+    let others = ROWS.iter().filter(|row| row.0 == "cluster ID mismatch");
+    let mut lasting = HINDRANCES.iter().filter(|row| !row.0.ends_with(DENIED)).chain(others);
+    lasting.find(|row| line.contains(row.0)).map(|row| row.1)
+}
+
+/// The operating system's words, if it has refused something. Such a text proves nothing about the data.
+pub(crate) fn hindrance(words: &str) -> Option<&'static str> {
+    Some(hindered(words)?.0)
+}
+
+/// Whether a meaning is about what surrounds the data, so that there is no reason to give up the data.
+pub(crate) fn spares_data(meaning: &str) -> bool {
+    meaning != BAD_DISK && HINDRANCES.iter().any(|row| row.1 == meaning)
+}
+
+fn hindered(words: &str) -> Option<&'static Row> {
+    // etcd refuses its own clients in the same words.
+    let words = words.replace("auth: permission denied", "").replace("etcdserver: permission denied", "");
+    HINDRANCES.iter().find(|row| words.contains(row.0))
 }
 
 /// Returns the most informative line; of JSON, its message and error.
@@ -161,20 +180,23 @@ pub fn said(words: &str) -> String {
         .or_else(|| before(&lines, "Usage:").map(str::to_owned))
         .or_else(|| last(&["error", "warn"]))
         .or_else(|| last(&[]))
-        .or_else(|| lines.iter().rev().find_map(|line| cut(line)))
-        .or_else(|| lines.last().map(ToString::to_string))
+        // etcdutl separates the fields of a line by tabs, and only the last of them is JSON.
+        .or_else(|| lines.iter().rev().filter(|line| !line.contains('\t')).find_map(|line| cut(line)))
+        .or_else(|| lines.last().map(|line| line.replace('\t', " ")))
         .unwrap_or_default();
     shortened(&text)
 }
 
-/// The most informative line is matched first, then all warnings and errors.
+/// Unless there is a hindrance, the most informative line is matched first, then all warnings and errors.
 fn row(words: &str) -> Option<&'static Row> {
     let informs = |line: &str| entry(line, &["debug", "info"]).is_some();
     let rest: Vec<&str> = words.lines().filter(|line| !informs(line)).collect();
     let is_fatal = rest.iter().any(|line| entry(line, &["fatal", "panic"]).is_some());
     let find =
         |text: &str, common: &'static [Row]| ROWS.iter().chain(common).find(|row| text.contains(row.0));
-    find(&said(words), COMMON).or_else(|| find(&rest.join("\n"), if is_fatal { &[] } else { COMMON }))
+    let (said, rest) = (said(words), rest.join("\n"));
+    let others = || find(&said, COMMON).or_else(|| find(&rest, if is_fatal { &[] } else { COMMON }));
+    hindered(&said).or_else(|| hindered(&rest)).or_else(others)
 }
 
 /// Whether a line is informative: every member warns about its ports at startup.

@@ -65,7 +65,7 @@ fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
         );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };
-    let Tried { intent, plan } = Tried::with(given, intent);
+    let Tried { intent, plan, .. } = Tried::with(given, intent);
     let volumes =
         all.iter().filter(|_| intent.restore.is_none()).filter_map(|known| known.claim?.volume.clone());
     let keep = volumes.reduce(|one, other| format!("{one} {other}")).map(|volumes| {

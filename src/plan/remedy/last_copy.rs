@@ -80,7 +80,8 @@ fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<R
     Some(Remedy::Edit {
         set: [("storage.size".to_owned(), size.to_string())].into(),
         purpose: format!(
-            "the volumes of {} are full and cannot grow, so `--recover` has to move the data to new ones",
+            "the volumes of {} are full and cannot grow. First try to free space on them, which needs no other change. \
+             Otherwise `--recover` has to move the data to new ones",
             full.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
         ),
     })

@@ -81,11 +81,13 @@ fn of_a_member(
         });
     }
     // A member that runs has its data, and a new one would meet the same cause.
-    let may_help = is_down(known) && !(known.pod.is_some_and(Pod::runs) && cure.is_some());
+    let may_help = is_down(known)
+        && !(known.pod.is_some_and(Pod::runs) && cure.is_some())
+        && !down().any(|one| one.is_hindered());
     let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
     what += &new_pods(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
-    let Tried { intent, plan } =
+    let Tried { intent, plan, .. } =
         Tried::with(given, Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() });
     if may_help && plan.is_applicable() {
         let replace = Command::apply(intent.clone());

@@ -148,3 +148,30 @@ fn unknown_lines_are_shown_as_they_are() {
     assert_eq!(said("first\nso long\n\n"), "so long");
     assert_eq!(said(""), "");
 }
+
+#[test]
+fn what_the_system_has_refused_never_proves_a_loss() {
+    let fatal =
+        |message: &str, error: &str| format!(r#"{{"level":"fatal","msg":"{message}","error":"{error}"}}"#);
+    for (refusal, means, _) in HINDRANCES {
+        for (words, ..) in ROWS.iter().filter(|row| row.2.is_some()) {
+            let earlier = format!(r#"{{"level":"warn","msg":"failed to repair","error":"{refusal}"}}"#);
+            for log in [fatal(words, refusal), format!("{earlier}\n{}", fatal(words, "unexpected EOF"))] {
+                assert_eq!((loss(&log), meaning(&log)), (None, Some(*means)), "{log}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_client_that_etcd_has_refused_hides_no_loss() {
+    let refused = r#"{"level":"warn","msg":"failed to apply request","error":"auth: permission denied"}"#;
+    assert_eq!(loss(&format!("{refused}\npanic: tocommit(9) is out of range")), Some(Loss::VolumeBehind));
+}
+
+#[test]
+fn the_lines_of_etcdutl_are_not_taken_for_json() {
+    let warning = "2027-01-01T07:20:28Z\twarn\twal/wal.go:147\tfailed to preallocate\t{\"path\": \"/a\"}";
+    assert_eq!(said(&format!("{warning}\nError: no space left on device")), "Error: no space left on device");
+    assert!(!said(warning).contains('\t'));
+}

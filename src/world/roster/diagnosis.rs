@@ -68,7 +68,10 @@ impl<'a> Diagnosis<'a> {
             && known.answer().is_some_and(|it| it.leader.0 != 0)
             && reading.is_some_and(|it| it.linearizable);
         let cause = cause.filter(|cause| !(is_linked && *cause == Cause::Certificates));
-        let loss = known.last_words().and_then(crash_log::loss);
+        // The last words may be too short to include why etcd could not read its data.
+        let mut log = evidence.into_iter().flat_map(|evidence| evidence.log.iter().flatten());
+        let is_hindered = log.any(|line| crash_log::hindrance(&line.text).is_some());
+        let loss = known.last_words().and_then(crash_log::loss).filter(|_| !is_hindered);
         let is_unseen =
             names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_another_volume();
         let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for());
@@ -307,6 +310,12 @@ impl Known<'_> {
     /// The same, on a volume that cannot grow.
     pub(crate) fn is_full_for_good(&self) -> bool {
         self.is_out_of_disk() && self.diagnosis.cannot_grow
+    }
+
+    /// Whether the member is down for a known reason that says nothing against its data, such as a full disk.
+    pub(crate) fn is_hindered(&self) -> bool {
+        let logged = if let Some(Cause::Logged(fault)) = self.shown_cause() { Some(*fault) } else { None };
+        logged.into_iter().chain(self.trouble().and_then(Trouble::meaning)).any(crash_log::spares_data)
     }
 
     /// Whether the API server refuses the pod, for another reason than a claim that is being deleted.

@@ -297,9 +297,12 @@ fn a_learner_does_not_count_for_members_in_memory_and_the_last_voter_is_saved_fi
 fn a_full_volume_that_cannot_grow_is_not_told_to() {
     let mut world = World::founded();
     silence(&mut world, 2, Some("no space left on device"));
+    let Some(Remedy::ByHand { what }) = status(&world).remedy else { panic!("{:?}", status(&world).remedy) };
     assert!(
-        matches!(status(&world).remedy, Some(Remedy::Apply { flags, .. }) if flags[0] == "--replace orders-2")
+        what.starts_with("free space on the volume of orders-2, which keeps the data. Only if you cannot"),
+        "{what}"
     );
+    assert!(what.contains("apply FILE --replace orders-2 --allow-data-loss data-orders-2`"), "{what}");
     silence(&mut world, 0, Some("no space left on device"));
     without_leader(&mut world);
     let Some(Remedy::Edit { set, purpose }) = status(&world).remedy else { panic!("no advice") };
