@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use self::Read::*;
-use super::{Ending, Intent, Plan, deletes, new_defaults, ownership::restored, stops};
+use super::{Ending, Intent, Plan, Restore, deletes, new_defaults, ownership::restored, stops};
 use crate::{
     desired::{Desired, STACK_LABEL},
     value::{certificate::Side, object::Kind},
@@ -63,6 +63,8 @@ pub(crate) enum Read {
     Source,
     /// Whether the claim for backups exists.
     BackupClaim,
+    /// The room on the members' volumes, before a snapshot is restored.
+    FreeSpace,
     /// How keys differ from those that are to be restored.
     Keys,
     /// A dry-run of the pod that recovers, with room for the largest database.
@@ -103,6 +105,7 @@ pub(crate) const PLAN: &[Read] = &[
     Snapshots,
     Source,
     BackupClaim,
+    FreeSpace,
     Keys,
     RecoveringPod,
 ];
@@ -137,6 +140,11 @@ pub(crate) fn due(
                 || intent.unfinished_run(live).is_some_and(|run| run.intended.chooses_data())
                 || !restored::claims(desired, live).is_empty();
             (chooses_data || is_down(desired, observed)) && intent.end.is_none()
+        }
+        FreeSpace => {
+            matches!(intent.restore, Some(Restore::Snapshot { .. }))
+                && intent.prefix.is_none()
+                && !names.data_in_pods
         }
         Source => super::move_in::is_about_source(live, intent),
         Evidence => intent.end.is_none() && !desired.stack.hibernate,

@@ -164,6 +164,9 @@ pub struct Live {
     /// Whether `backup.claim` is known not to exist. It is never stored.
     #[serde(skip)]
     pub lacks_backup_claim: bool,
+    /// The room on each member's volume, or why it is unknown, if a plan needs that. It is never stored.
+    #[serde(skip)]
+    pub free_bytes: BTreeMap<String, Result<u64, String>>,
     /// The Secrets that applications mount or have mounted, or why they cannot be read. It is never stored.
     #[serde(skip)]
     pub bound: BTreeMap<ObjectKey, Result<crate::value::binding::Bound, String>>,
@@ -218,6 +221,7 @@ impl Live {
             source: None,
             lacks_backup_claim: false,
             bound: [].into(),
+            free_bytes: [].into(),
             guard_view: guard::ClusterView::default(),
             former: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),

@@ -263,6 +263,7 @@ impl Recording {
             source: None,
             lacks_backup_claim: false,
             bound: [].into(),
+            free_bytes: [].into(),
             guard_view: Default::default(),
             evidence: Default::default(),
             has_snapshot: true,

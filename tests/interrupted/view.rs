@@ -104,6 +104,7 @@ impl Simulator {
                 .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))
                 .collect(),
             keys: None,
+            free_bytes: [].into(),
             guard_view: Default::default(),
             evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), state.evidence(*ordinal)))

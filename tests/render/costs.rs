@@ -315,6 +315,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
         lacks_backup_claim: false,
         bound: [].into(),
         keys: None,
+        free_bytes: [].into(),
         guard_view: Default::default(),
         evidence: Default::default(),
         target: plan.target.clone(),

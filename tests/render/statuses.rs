@@ -40,6 +40,7 @@ fn empty() -> Observed {
         lacks_backup_claim: false,
         bound: [].into(),
         keys: None,
+        free_bytes: [].into(),
         guard_view: Default::default(),
         evidence: Default::default(),
         kubernetes: None,

@@ -13,7 +13,7 @@ use std::{collections::BTreeMap, path::Path};
 
 use futures::{
     FutureExt as _,
-    future::{join, try_join, try_join_all},
+    future::{join, join_all, try_join, try_join_all},
 };
 use jiff::Timestamp;
 
@@ -212,6 +212,15 @@ impl<'a> Survey<'a> {
                 let found =
                     reader.object(&ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name)).await;
                 answer(found.is_absent(), |to, it| to.live.lacks_backup_claim = it)
+            }
+            Read::FreeSpace => {
+                // The node of any other pod may not answer.
+                let ready = live.pods.found().into_iter().flatten().filter(|pod| pod.ready);
+                let asked =
+                    ready.filter_map(|pod| names.ordinal_named(&pod.name)).map(|ordinal| async move {
+                        (names.member(ordinal), reader.free_bytes(names, ordinal).await)
+                    });
+                answer(join_all(asked).await, |to, it| to.live.free_bytes = it.into_iter().collect())
             }
             Read::Keys => {
                 let Some(asked) = to_compare(desired, observed, intent) else { return Ok(nothing()) };

@@ -39,6 +39,7 @@ use crate::{
 mod larger;
 mod lost;
 mod recover;
+mod room;
 mod saving;
 mod staging;
 pub mod stalled;
@@ -49,11 +50,13 @@ use lost::is_mostly_lost;
 
 use recover::describe_remains;
 pub use recover::{Remains, only_in_logs, recovery_advice, remains, remains_on_request};
+use room::no_room;
+pub use room::{lacks_room, room_needed};
 pub use saving::{already_saved, are_exclusive, saves_again, to_rescue};
 use staging::largest_database;
 pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};
 pub use version::{changes_version, old_version};
-use version::{needs_etcdutl, version_for_data, wrong_version};
+use version::{version_for_data, wrong_version};
 
 /// The revision that this cluster has on the volume of another.
 const OF_ANOTHER_CLUSTER: Option<i64> = Some(0);
@@ -177,23 +180,6 @@ pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked>
     })
 }
 
-/// Why a snapshot cannot fit next to the database that is on the first member's volume.
-fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
-    let first = roster.at(0)?;
-    let capacity = first.claim?.capacity?;
-    let has = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
-    (Quantity::from_bytes(has.saturating_add(bytes)) > capacity).then(|| {
-        Blocked::because(
-            Code::NoRoom,
-            format!(
-                "the snapshot does not fit next to the data that {} has now: its volume has only {capacity}",
-                first.name
-            ),
-            "first set a larger `storage.size`, and apply",
-        )
-    })
-}
-
 /// Why the restored cluster would refuse every write.
 pub(super) fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
     let etcd = &desired.stack.etcd;
@@ -227,20 +213,6 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
          `storage.size` allows it; otherwise run {} afterwards",
         Command::maintain()
     ))
-}
-
-/// Warns of data on the first member's volume that [`no_room`] cannot count.
-pub fn unmeasured(given: Given<'_>) -> Option<String> {
-    needs_etcdutl(given).then_some(())?;
-    let claim = given.roster.at(0)?.claim?;
-    let is_on_it = |one: &DormantCluster| one.members.values().any(|member| member.claim_uid == claim.uid);
-    given.observed.live.journal.found()?.set_aside.values().any(is_on_it).then(|| {
-        format!(
-            "PVC `{}` still holds data from before an earlier restore, whose size is not known: check that \
-             the volume has room for another copy",
-            claim.name
-        )
-    })
 }
 
 /// What is still to be restored: members use the folder that they used before.

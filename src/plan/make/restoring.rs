@@ -5,7 +5,7 @@ use super::request::{Parts, Request};
 use crate::{
     desired::ORDINALS,
     plan::{
-        Blocked, Code, Plan,
+        Blocked, Code, Intent, Plan,
         actions::Inputs,
         compare::Comparison,
         data::{
@@ -44,8 +44,10 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     found.warnings.extend(move_in::warnings(given));
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
     let state = state(given, restored, delivery, snapshot, recreate);
+    let state =
+        state.and_then(|state| restore::lacks_room(given, intent).map_or(Ok(state), |why| Err(vec![why])));
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
-    let (mut members, findings) = members(given, &state, &inputs, &found);
+    let (mut members, findings) = members(given, intent, &state, &inputs, &found);
     if given.roster.has_quorum() {
         members.to_return = if matches!(restored.source, Source::Folder(_)) { 0..ORDINALS } else { 0..1 };
     }
@@ -64,6 +66,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
 /// The health of the members now does not matter to those that will be there.
 fn members(
     given: Given<'_>,
+    intent: &Intent,
     state: &MemberState,
     inputs: &Inputs<'_>,
     found: &Comparison,
@@ -79,7 +82,7 @@ fn members(
     });
     let warnings = [
         has_new_authority.then(|| lost_authority::what_clients_need(given.desired)),
-        restore::unmeasured(given),
+        restore::room_needed(given, intent).filter(|_| state.known().is_some()),
         draft.to_revert(),
         restore::warning(
             given,

@@ -1,9 +1,11 @@
-//! Whether a member can write its database again. The copy is made beside the original, and etcd ends if the
-//! volume fills up.
+//! Whether a member's volume has room for another copy of its database. etcd ends if the volume fills up.
 
 use crate::value::{member::Status, quantity::Quantity};
 
-/// Why it cannot, in words that follow its name, and what helps. `free` is the room on its volume.
+/// What a new folder takes besides its database: etcd allocates a file of 64 MB for its log, and the next one.
+pub(crate) const NEW_LOG: u64 = 128_000_000;
+
+/// Why a member cannot be defragmented, in words that follow its name, and what helps. `free` is the room on its volume.
 pub fn against_defragmenting(status: &Status, free: u64) -> Option<(String, String)> {
     let needs = status.db_size_in_use.unsigned_abs();
     let [free, needs] = [Some(free).filter(|free| *free < needs)?, needs].map(Quantity::in_mebibytes);

@@ -517,3 +517,31 @@ fn a_release_says_that_the_last_restore_can_no_longer_be_undone() {
     world.intent.end = Some(etcdctl_stack::world::observed::journal::Ending::Release);
     assert!(world.plan().warnings.concat().contains("`--restore previous` can never return"));
 }
+
+#[test]
+fn a_restore_names_its_room_and_stops_no_member_if_that_is_known_to_be_missing() {
+    let with = |free: [Result<u64, &str>; 3]| {
+        let mut world = World::founded();
+        let (path, sha256) = ("a.db".into(), "5a".into());
+        world.intent.restore =
+            Some(Restore::Snapshot { path, sha256, bytes: 10 << 20, contents: Default::default() });
+        let measured = free
+            .into_iter()
+            .enumerate()
+            .map(|(n, free)| (format!("orders-{n}"), free.map_err(str::to_owned)));
+        world.live.free_bytes = measured.collect();
+        world.plan()
+    };
+    let warning =
+        |free| with(free).warnings.into_iter().find(|one| one.contains("restore needs 133Mi")).unwrap();
+    let (plenty, unknown) = (Ok(1 << 30), Err("that needs a permission"));
+    assert!(warning([plenty; 3]).ends_with("The kubelets have measured that much"));
+    assert!(warning([plenty, unknown, plenty]).ends_with("it was not measured (that needs a permission)"));
+    let blocked = with([plenty, unknown, Ok(40 << 20)]);
+    assert_eq!(codes(&blocked), ["plan::no_room"]);
+    assert!(
+        blocked.blocked[0]
+            .reason
+            .starts_with("the volume of orders-2 (PVC data-orders-2) has 40Mi free, but")
+    );
+}

@@ -284,6 +284,7 @@ pub fn empty(desired: &Desired) -> Observed {
         lacks_backup_claim: false,
         bound: [].into(),
         keys: None,
+        free_bytes: [].into(),
         guard_view: Default::default(),
         evidence: Default::default(),
         target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },

@@ -151,7 +151,7 @@ pub fn largest_database(roster: &Roster<'_>) -> Option<u64> {
 }
 
 /// The size of the snapshot to restore; 0 if it is not known.
-fn size(intent: &Intent) -> u64 {
+pub(super) fn size(intent: &Intent) -> u64 {
     if let Some(Restore::Snapshot { bytes, .. }) = intent.restore { bytes } else { 0 }
 }
 

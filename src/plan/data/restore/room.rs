@@ -1,0 +1,90 @@
+//! The room that a restore needs on each member's volume. It writes a new folder beside the old one.
+
+use super::{staging::size, version::needs_etcdutl};
+use crate::{
+    plan::{Blocked, Code, Intent, model::given::Given},
+    value::quantity::Quantity,
+    world::{
+        observed::DormantCluster,
+        roster::{Known, Roster},
+        rules::room::NEW_LOG,
+    },
+};
+
+/// Why a snapshot cannot fit next to the database that is on the first member's volume, whatever else is there.
+pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
+    let first = roster.at(0)?;
+    let capacity = first.claim?.capacity?;
+    let has = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
+    (Quantity::from_bytes(has.saturating_add(bytes)) > capacity).then(|| {
+        Blocked::because(
+            Code::NoRoom,
+            format!(
+                "the snapshot does not fit next to the data that {} has now: its volume has only {capacity}",
+                first.name
+            ),
+            "first set a larger `storage.size`, and apply",
+        )
+    })
+}
+
+/// Why members that serve are not stopped: a kubelet has measured too little room. A cluster that is down has
+/// nothing to lose by trying.
+pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
+    let (known, free) = too_full(given, intent).filter(|_| given.roster.has_quorum())?;
+    let reason = format!(
+        "the volume of {} (PVC {}) has {free} free, but the restore needs {}",
+        known.name,
+        known.claim?.name,
+        amount(intent)
+    );
+    let help = "free space there, or first apply a larger `storage.size`; the kubelet measures it every 1 to 2 minutes";
+    Some(Blocked::because(Code::NoRoom, reason, help))
+}
+
+/// The warning that names the room, and says whether it is there.
+pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
+    let claim = given.roster.at(0)?.claim.filter(|_| needs_etcdutl(given))?;
+    let free = &given.observed.live.free_bytes;
+    let unmeasured = |known: &Known<'_>| match free.get(&known.name) {
+        Some(Ok(_)) => None,
+        Some(Err(why)) => Some(format!(" ({why})")),
+        None => Some(String::new()),
+    };
+    let is_on_it = |one: &DormantCluster| one.members.values().any(|member| member.claim_uid == claim.uid);
+    let holds_more =
+        given.observed.live.journal.found().is_some_and(|it| it.set_aside.values().any(is_on_it));
+    let earlier =
+        if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
+    let verdict = match (too_full(given, intent), staying(given).find_map(unmeasured)) {
+        (Some((known, free)), _) => format!("That of {} has only {free}", known.name),
+        (None, Some(why)) => format!("Check that yourself, because it was not measured{why}{earlier}"),
+        (None, None) => "The kubelets have measured that much".to_owned(),
+    };
+    Some(format!("on each member's volume, the restore needs {}. {verdict}", amount(intent)))
+}
+
+/// The members that keep their volumes.
+fn staying<'a>(Given { desired, roster, .. }: Given<'a>) -> impl Iterator<Item = &'a Known<'a>> {
+    roster.members().take(desired.stack.members.into()).filter(|known| known.claim.is_some())
+}
+
+/// The first member with too little room, and how much it has.
+fn too_full<'a>(given: Given<'a>, intent: &Intent) -> Option<(&'a Known<'a>, Quantity)> {
+    staying(given).filter(|_| needs_etcdutl(given)).find_map(|known| {
+        let free = *given.observed.live.free_bytes.get(&known.name)?.as_ref().ok()?;
+        (free < size(intent).saturating_add(NEW_LOG))
+            .then(|| (known, Quantity::in_mebibytes(free >> 20 << 20)))
+    })
+}
+
+fn amount(intent: &Intent) -> String {
+    let log = Quantity::in_mebibytes(NEW_LOG);
+    match size(intent) {
+        0 => format!("room for a copy of the database, and {log} for etcd's log"),
+        bytes => {
+            let all = Quantity::in_mebibytes(bytes.saturating_add(NEW_LOG));
+            format!("{all}: the size of the snapshot, and {log} for etcd's log")
+        }
+    }
+}
