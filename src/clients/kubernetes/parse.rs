@@ -258,6 +258,11 @@ fn trouble(value: &Value) -> Option<Trouble> {
         return Some(Trouble { reason, message, last_words, exit_code });
     }
     let Some(ended) = now else { return restarting() };
+    // A pod that is deleted gets SIGKILL if it is slow to stop, which is nobody's fault.
+    let is_deleted = value.pointer("/metadata/deletionTimestamp").is_some();
+    if is_deleted && ended["exitCode"] == 137 && ended["reason"] != OUT_OF_MEMORY {
+        return None;
+    }
     let message = format!("exit code {}", ended["exitCode"]);
     Some(Trouble { reason: text(ended, "/reason").unwrap_or_default(), message, last_words, exit_code })
 }
@@ -378,6 +383,16 @@ mod tests {
         let of_memory = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
         let killed = trouble("OOMKilled", "back-off 10s", None, Some(137));
         assert_eq!(trouble_of(waits, of_memory), Some(killed));
+    }
+
+    #[test]
+    fn a_pod_that_is_killed_because_it_was_deleted_has_no_trouble() {
+        let status =
+            json!({ "name": "etcd", "state": { "terminated": { "reason": "Error", "exitCode": 137 } } });
+        let with =
+            |metadata| pod(&json!({ "metadata": metadata, "status": { "containerStatuses": [status] } }));
+        assert_eq!(with(json!({ "deletionTimestamp": "2027-01-01T00:00:00Z" })).trouble, None);
+        assert!(with(json!({})).trouble.is_some());
     }
 
     #[test]

@@ -8,6 +8,7 @@ use crate::value::{
     transfer::Transfer,
 };
 
+mod full_volume;
 mod next;
 
 pub(crate) use next::{Next, Task};
@@ -66,7 +67,7 @@ pub fn progress(pod: &Object) -> Progress {
     }
     let mut once = ["verify", "restore", "store"].into_iter().filter_map(of).chain(last);
     if let Some(failed) = once.find(|one| exit_code(one).is_some_and(|code| code != 0)) {
-        return failure(failed);
+        return full_volume::of(pod, failed).map_or_else(|| failure(failed), Progress::Evicted);
     }
     if status["phase"] == "Failed" {
         let mut ended = containers(pod).filter(|one| last_words(one).is_some());
@@ -121,7 +122,8 @@ pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
 /// usable database. Any other reason may be a fault of the pod, its node or the moment.
 fn proves_no_database(why: &str) -> bool {
     let known = ["snap/db: no such file or directory", "checksum error", "file size too small"];
-    crash_log::loss(why).is_some() || known.iter().any(|message| why.contains(message))
+    let is_known = known.iter().any(|message| why.contains(message)) && crash_log::hindrance(why).is_none();
+    crash_log::loss(why).is_some() || is_known
 }
 
 /// What the container that stored a snapshot has reported.
@@ -236,8 +238,14 @@ fn waits(pod: &Object) -> Progress {
     Progress::Waits(why.map(|why| format!(" ({why})")).unwrap_or_default())
 }
 
+/// The most telling line. It keeps what the system has refused, or the rest would pass for damage.
 fn cause(text: &str) -> String {
-    Some(crash_log::said(text)).filter(|said| !said.is_empty()).unwrap_or("it did not say why".to_owned())
+    let said = crash_log::said(text);
+    match crash_log::hindrance(text).filter(|refusal| !said.contains(refusal)) {
+        _ if said.is_empty() => "it did not say why".to_owned(),
+        Some(refusal) => format!("{said} ({refusal})"),
+        None => said,
+    }
 }
 
 #[cfg(test)]
@@ -253,6 +261,7 @@ mod tests {
             ("Error: read /var/lib/etcd/data/member/snap/db: input/output error", false),
             ("exec: \"etcdutl\": no such file or directory", false),
             ("restoring snapshot", false),
+            (&cause("failed to write: no space left on device\nError: invalid database"), false),
         ] {
             assert_eq!(proves_no_database(why), proves, "{why}");
         }

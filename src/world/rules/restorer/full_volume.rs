@@ -1,0 +1,33 @@
+//! A restore that has filled a member's volume, as opposed to its own pod's disk.
+
+use serde_json::Value;
+
+use super::last_words;
+use crate::{
+    value::{
+        crash_log::{self, DISK_FULL},
+        object::{Object, items},
+        quantity::Quantity,
+    },
+    world::rules::room::NEW_LOG,
+};
+
+/// What has happened and what helps, in words that follow the pod's name. `ended` is the status of its container.
+pub(super) fn of(pod: &Object, ended: &Value) -> Option<String> {
+    last_words(ended).filter(|words| crash_log::meaning(words) == Some(DISK_FULL))?;
+    let named =
+        |list: &'static str, name: &Value| items(&pod.body["spec"][list]).find(|one| one["name"] == *name);
+    let container = named("containers", &ended["name"])?;
+    let claim = items(&container["volumeMounts"])
+        .filter(|mount| mount["readOnly"] != true)
+        .find_map(|mount| named("volumes", &mount["name"])?["persistentVolumeClaim"]["claimName"].as_str())?;
+    let flag = |name: &str| items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix(name));
+    let (member, folder) = (flag("--name=")?, flag("--data-dir=")?.rsplit('/').next()?);
+    Some(format!(
+        "cannot write, because the volume of {member} (PVC {claim}) is full. It needs room for the snapshot, and {} for \
+         etcd's log. Free space there and resume; the folder `{}` of this attempt can be deleted. Or use `--abandon`, and \
+         then apply a larger `storage.size`, or get an empty volume with `--replace {member}`",
+        Quantity::in_mebibytes(NEW_LOG),
+        folder.replace("$(POD_UID)", pod.uid()?),
+    ))
+}
