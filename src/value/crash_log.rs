@@ -46,6 +46,9 @@ pub(crate) const DISK_FULL: &str = "the disk is full";
 /// And of one that belongs to another user.
 pub(crate) const NOT_WRITABLE: &str = "its volume must be writable by its user, which is 65532 unless `[pod]` says otherwise. If the storage ignores fsGroup, as NFS and hostPath do, chown the volume's root, or set `pod.run_as_user = 0`";
 
+/// What a new member logs before it exits, if no other one has sent it the member list.
+pub(crate) const CANNOT_JOIN: &str = "cannot fetch cluster info";
+
 const BAD_DISK: &str = "the disk has errors";
 const DENIED: &str = "permission denied";
 
@@ -98,11 +101,7 @@ const ROWS: &[Row] = &[
     ("member count is unequal", NOT_LISTED, None),
     ("no match found for existing member", NOT_LISTED, None),
     ("unmatched member while checking PeerURLs", NOT_LISTED, None),
-    (
-        "cannot fetch cluster info",
-        "the other members do not answer it; that is normal until its name is in DNS",
-        None,
-    ),
+    (CANNOT_JOIN, "the other members do not answer it, so it cannot join", None),
     // Both sides log this, so it does not say whose volume is wrong.
     ("cluster ID mismatch", "it and a peer belong to different clusters", None),
     ("detected disallowed v2 WAL", V2_KEYS, None),

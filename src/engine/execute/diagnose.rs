@@ -11,7 +11,11 @@ use crate::{
     desired::ORDINALS,
     world::{
         observed::{Claim, Clue, Lookup, Node, Pod, Trouble},
-        rules::{causes, finalizers::Hold, memory},
+        rules::{
+            causes::{self, Cause},
+            finalizers::Hold,
+            memory,
+        },
     },
 };
 
@@ -98,7 +102,9 @@ impl<W: World> Run<'_, W> {
         let pods = join_all((0..ORDINALS).map(|other| self.world.pod(other))).await;
         let pods: Vec<&Pod> = pods.iter().filter_map(Lookup::found).collect();
         let cause = causes::shown(&name, &evidence, &pods, &self.names.peer_url(ordinal));
-        details.extend(cause.map(|cause| format!("cause: {cause}")));
+        details.extend(cause.iter().map(|cause| format!("cause: {cause}")));
+        let cure = cause.filter(Cause::is_of_network).map(|cause| cause.cure(&name));
+        details.extend(cure.map(|cure| format!("before you resume: {cure}")));
         details.extend(Clue::lines(&evidence.clues(pod.found()), &mut [].into()));
         details.extend(self.describe_members().await);
         Halt::Stopped { reason, details }

@@ -5,7 +5,7 @@ use super::{Remedy, Tried, causes, describe};
 use crate::{
     plan::{Action, Code, Command, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
     value::object::Kind,
-    world::{observed::Pod, roster::Known},
+    world::{observed::Pod, roster::Known, rules::causes::Cause},
 };
 
 const SHOWN: &str = "fix what is shown above";
@@ -83,6 +83,7 @@ fn of_a_member(
     // A member that runs has its data, and a new one would meet the same cause.
     let may_help = is_down(known)
         && !(known.pod.is_some_and(Pod::runs) && cure.is_some())
+        && !known.shown_cause().is_some_and(Cause::is_of_network)
         && !down().any(|one| one.is_hindered());
     let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
     what += &new_pods(given);

@@ -35,6 +35,8 @@ pub enum Cause {
     Stalls,
     /// Its pod is Ready, and it has not opened its client port.
     Unpublished,
+    /// It keeps failing to join, because peers that run do not answer it.
+    Unanswered,
 }
 
 impl fmt::Display for Cause {
@@ -53,6 +55,7 @@ impl fmt::Display for Cause {
             Cause::Unreachable => "connections between its pod and another member do not get through",
             Cause::Stalls => "other members connect to it, but their handshakes time out",
             Cause::Unpublished => "it passes its probe, but does not serve clients: it cannot announce itself to its cluster",
+            Cause::Unanswered => "it keeps failing to join, although other members run",
             Cause::Certificates => "TLS fails between it and another member",
         })
     }
@@ -61,7 +64,18 @@ impl fmt::Display for Cause {
 const SLOW_DISK: &str =
     "writes to its disk stall for more than a second: check the disk, or move the member to another one";
 
+const POLICIES: &str = "docs/production.md has the policies for a namespace that denies everything";
+
+/// A new member fails once or twice while its name gets into DNS, or until a NetworkPolicy admits it.
+const EARLY_FAILURES: i32 = 2;
+
 impl Cause {
+    /// Whether the cause is between the members, where a new member would meet it too.
+    pub(crate) fn is_of_network(&self) -> bool {
+        use Cause::{CannotResolve, Certificates, Stalls, Unanswered, Unreachable, Unresolved};
+        matches!(self, CannotResolve | Certificates | Stalls | Unanswered | Unreachable | Unresolved)
+    }
+
     /// What a person has to do about it for the member with this name.
     pub fn cure(&self, name: &str) -> String {
         match self {
@@ -71,13 +85,14 @@ impl Cause {
                  there is none, check its disk"
             ),
             Cause::Unresolved | Cause::CannotResolve => {
-                "fix DNS: check the cluster's DNS server, and that no NetworkPolicy blocks it".to_owned()
-            }
-            Cause::Unreachable => {
                 format!(
-                    "reconnect {name} and its peers: check NetworkPolicies, firewalls and the routes between their nodes"
+                    "fix DNS: check the cluster's DNS server, and that no NetworkPolicy blocks it ({POLICIES})"
                 )
             }
+            Cause::Unreachable | Cause::Unanswered => format!(
+                "reconnect {name} and its peers: check NetworkPolicies, firewalls and the routes between their nodes \
+                 ({POLICIES})"
+            ),
             Cause::Certificates => {
                 format!("fix the certificate that the logs above reject, for {name} or its peers")
             }
@@ -101,7 +116,10 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
         let is_missing =
             mounts.any(|it| it.message.contains(" path ") && it.message.ends_with("does not exist"));
-        return is_missing.then_some(Cause::VolumeMissing).or_else(logged);
+        return is_missing
+            .then_some(Cause::VolumeMissing)
+            .or_else(logged)
+            .or_else(|| not_joining(name, evidence, pods));
     }
     let end = evidence.log.iter().flatten().map(|line| line.at).max().unwrap_or_default();
     let lasting = || {
@@ -109,14 +127,7 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         lines.map(|line| line.text.as_str())
     };
     let of_peers = || evidence.reports.iter().map(|(_, Line { text, .. })| text.as_str());
-    let looks_up = |text: &str, name: &str| {
-        text.contains(&format!("lookup {name}.")) && crash_log::lasting_fault(text).is_none()
-    };
     let when = |holds: bool, cause: Cause| holds.then_some(cause);
-    let is_of_tls = |text: &str| {
-        let is_of_peer = !text.contains("client endpoint");
-        is_of_peer && (text.contains("x509: ") || text.contains("tls: ") && text.contains("certificate"))
-    };
     let is_ready = pods.iter().any(|pod| pod.name == name && pod.ready);
     let stalls =
         |text: &str| text.starts_with("rejected connection on peer") && text.ends_with("i/o timeout");
@@ -135,6 +146,31 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
             when(lasting().chain(of_peers()).any(|text| is_lost_on_the_way(text, pods)), Cause::Unreachable)
         })
         .or_else(|| when(lasting().any(|text| text.starts_with("slow fdatasync")), Cause::Logged(SLOW_DISK)))
+}
+
+/// Why a member exits again and again without joining the members that are Ready.
+fn not_joining(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
+    let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
+    let ready = || pods.iter().filter(|pod| pod.ready);
+    let pod = pods.iter().find(|pod| pod.name == name && pod.restarts >= EARLY_FAILURES)?;
+    let last_words = pod.trouble.as_ref().and_then(|trouble| trouble.last_words.as_deref());
+    own().chain(last_words).find(|text| text.contains(crash_log::CANNOT_JOIN)).and(ready().next())?;
+    Some(if own().any(is_of_tls) {
+        Cause::Certificates
+    } else if own().any(|text| ready().any(|peer| looks_up(text, &peer.name))) {
+        Cause::CannotResolve
+    } else {
+        Cause::Unanswered
+    })
+}
+
+fn looks_up(text: &str, name: &str) -> bool {
+    text.contains(&format!("lookup {name}.")) && crash_log::lasting_fault(text).is_none()
+}
+
+fn is_of_tls(text: &str) -> bool {
+    let is_of_peer = !text.contains("client endpoint");
+    is_of_peer && (text.contains("x509: ") || text.contains("tls: ") && text.contains("certificate"))
 }
 
 /// Whether an error says that a connection to the present address of a running pod was neither accepted nor

@@ -5,7 +5,7 @@ use etcdctl_stack::{
     plan::Restore,
     report::status,
     value::member_log::{Line, lines, telling},
-    world::observed::{Event, Evidence, Members},
+    world::observed::{Event, Evidence, Members, Trouble},
 };
 use jiff::SignedDuration;
 use serde_json::json;
@@ -123,4 +123,48 @@ fn a_complaint_about_the_network_that_is_not_repeated_is_no_cause() {
     log.extend(logged("info", "serving client traffic", None));
     silent(&mut world, 1, 60).log = Some(log);
     says(&world, &["cause: not known", "no such host"], &["fix DNS"]);
+}
+
+/// The member has exited so many times with these last words.
+fn crashing<'a>(world: &'a mut World, ordinal: usize, times: i32, words: &str) -> &'a mut Evidence {
+    let (reason, message) = ("CrashLoopBackOff".to_owned(), String::new());
+    let pod = &mut world.pods()[ordinal];
+    pod.trouble = Some(Trouble { reason, message, last_words: Some(words.to_owned()), exit_code: Some(1) });
+    pod.restarts = times;
+    silent(world, ordinal, 60)
+}
+
+#[test]
+fn a_member_that_keeps_failing_to_join_is_told_to_check_the_network() {
+    let (mut world, words) = (World::founded(), "cannot fetch cluster info from peer urls");
+    let lookup = Some("dial tcp: lookup orders-0.orders-peer.x.svc: i/o timeout");
+    crashing(&mut world, 1, 3, words).log = Some(logged("warn", "failed to get cluster response", lookup));
+    says(
+        &world,
+        &["cause: it cannot look up", "Next: fix DNS", "no NetworkPolicy blocks"],
+        &["normal", "--replace"],
+    );
+    crashing(&mut world, 1, 3, words).log = Some(Vec::new());
+    says(
+        &world,
+        &["keeps failing to join", "check NetworkPolicies", "docs/production.md"],
+        &["normal", "--replace"],
+    );
+    crashing(&mut world, 1, 1, words);
+    says(&world, &["do not answer it"], &["keeps failing"]);
+}
+
+#[test]
+fn nobody_is_led_to_replace_a_member_whose_volume_only_refuses_to_be_written() {
+    for refusal in ["no space left on device", "read-only file system", "permission denied"] {
+        let mut world = World::founded();
+        world.classes()[0].expandable = true;
+        crashing(&mut world, 1, 3, &format!("failed to read WAL, cannot be repaired: {refusal}"));
+        says(&world, &["Next: "], &["--replace", "damaged", "is lost"]);
+        // Kubernetes has cut the reason off, and only the whole log has it.
+        let stack = "go.etcd.io/bbolt.(*DB).grow(0x1)\n\tgo.etcd.io/bbolt@v1.4.3/db.go:1 +0x1";
+        crashing(&mut world, 1, 3, stack).log =
+            Some(logged("error", "growing db size failed", Some(refusal)));
+        assert!(!reasons(&world.plan()).iter().any(|(code, _)| code == "plan::member_lost"), "{refusal}");
+    }
 }
