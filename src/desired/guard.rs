@@ -36,5 +36,11 @@ pub(super) fn objects(desired: &Desired) -> Vec<Object> {
         (Kind::RoleBinding, binding),
         (Kind::Deployment, json!({ "spec": deployment::spec(stack, names, guard) })),
     ];
-    all.map(|(kind, rest)| labels::object(stack, names, names.guard(kind), rest)).into()
+    let mut all = all.map(|(kind, rest)| labels::object(stack, names, names.guard(kind), rest));
+    for account in all.iter_mut().filter(|object| object.key.kind == Kind::ServiceAccount) {
+        for (name, value) in &guard.service_account_annotations {
+            account.body["metadata"]["annotations"][name] = json!(value);
+        }
+    }
+    all.into()
 }

@@ -1,6 +1,6 @@
 //! What a stack's guard is allowed to do.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -28,6 +28,9 @@ pub struct Guard {
     pub skip_snapshot: bool,
     /// The Secret with the keys to the bucket.
     pub bucket_secret: Option<String>,
+    /// The annotations of its ServiceAccount. Without any, the hash of the stack is that of earlier releases.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub service_account_annotations: BTreeMap<String, String>,
     /// The hash of the whole stack as the file has it, before anything is adjusted to a live cluster.
     #[serde(skip)]
     pub stack_sha256: String,
@@ -68,8 +71,13 @@ impl Stack {
 
     /// Whether its guard saves snapshots.
     pub(crate) fn guard_saves_snapshots(&self) -> bool {
+        self.repairs_with_a_snapshot().next().is_some()
+    }
+
+    /// The repairs that its guard only makes after it has stored a snapshot.
+    pub(crate) fn repairs_with_a_snapshot(&self) -> impl Iterator<Item = Repair> {
         let in_pods = self.storage.kind != StorageKind::Volume;
-        let saves = |guard: &Guard| guard.allowed().any(|repair| repair.needs_snapshot(in_pods));
-        self.guard.as_ref().is_some_and(|guard| !guard.skip_snapshot && saves(guard))
+        let allowed = self.guard.iter().filter(|guard| !guard.skip_snapshot).flat_map(Guard::allowed);
+        allowed.filter(move |repair| repair.needs_snapshot(in_pods))
     }
 }

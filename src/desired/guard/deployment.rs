@@ -11,7 +11,10 @@ use crate::{
         stateful_set,
     },
     stack::{BucketPods, Guard, Stack},
-    value::object::{Kind, items},
+    value::{
+        canonical::sha256,
+        object::{Kind, items},
+    },
 };
 
 /// Where it serves its metrics.
@@ -19,6 +22,9 @@ pub const PORT: u16 = 2382;
 
 /// Where a snapshot is until it is in the bucket.
 pub const SNAPSHOTS: &str = super::super::SHARED;
+
+/// The annotation of its pod with the hash of those of its ServiceAccount.
+const IDENTITY: &str = "etcdctl-stack/identity-sha256";
 
 /// After how many seconds it leaves a node that does not answer. The default is five minutes.
 const LEAVES_AFTER: u32 = 30;
@@ -31,12 +37,17 @@ pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
 }
 
 pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
+    let account = names.guard(Kind::ServiceAccount).name;
     let pods = BucketPods {
         image: image(guard),
         secret: guard.bucket_secret.clone(),
-        service_account: Some(names.guard(Kind::ServiceAccount).name),
+        service_account: uses_identity(stack, guard).then(|| account.clone()),
     };
     let mut pod = lasting_pod(stack, names, pod_labels(names));
+    if !guard.service_account_annotations.is_empty() {
+        // A cloud reads the annotations of a ServiceAccount only when a pod is created.
+        pod["metadata"]["annotations"][IDENTITY] = json!(sha256(&json!(guard.service_account_annotations)));
+    }
     let mut container = container(stack, names, &pods);
     let backup = if stack.guard_saves_snapshots() { stack.backup.as_ref() } else { None };
     if let Some(backup) = backup {
@@ -46,8 +57,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     }
     serving(&mut container);
     let spec = &mut pod["spec"];
-    (spec["serviceAccountName"], spec["serviceAccount"]) =
-        (json!(pods.service_account), json!(pods.service_account));
+    (spec["serviceAccountName"], spec["serviceAccount"]) = (json!(account), json!(account));
     spec["containers"] = json!([container]);
     if backup.is_some() {
         disk::request(spec, disk::needed(spec, stack.etcd.quota));
@@ -61,6 +71,13 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
         "selector": { "matchLabels": pod_labels(names) },
         "template": pod,
     })
+}
+
+/// Whether the guard gets into the bucket as its ServiceAccount. On Azure, the label for that makes a webhook add
+/// variables, which would compete with the keys in a Secret.
+fn uses_identity(stack: &Stack, guard: &Guard) -> bool {
+    let of_backups = stack.backup.as_ref().and_then(|backup| backup.pods()?.service_account);
+    guard.bucket_secret.is_none() || of_backups.is_some() || !guard.service_account_annotations.is_empty()
 }
 
 /// The tag follows the tool, so that one plan updates the stack and its guard.
@@ -133,6 +150,28 @@ fn tolerations(of_members: &Value) -> Value {
 mod tests {
     use super::*;
     use crate::stack::parse_and_check;
+
+    #[test]
+    fn another_identity_makes_a_new_pod_and_only_an_identity_gets_the_label_for_azure() {
+        let objects = |more: &str| {
+            let text = format!(
+                "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 'az://backups'\naccount = 'shop'\nimage = 'tool:1'\n\
+                 secret = 'keys'\n[guard]\nimage = 'tool'\nrepairs = ['history']\n{more}"
+            );
+            let all = super::super::objects(&crate::desired::desired(
+                &parse_and_check("a.toml", &text).unwrap().stack,
+            ));
+            (all[1].body["metadata"].clone(), all[4].body["spec"]["template"]["metadata"].clone())
+        };
+        let with = |id: &str| {
+            objects(&format!("service_account_annotations.'azure.workload.identity/client-id' = '{id}'"))
+        };
+        let ((_, plain), (account, first), (_, second)) = (objects(""), with("1"), with("2"));
+        assert_eq!(account["annotations"]["azure.workload.identity/client-id"], "1");
+        assert_ne!(first, second);
+        let label = [&plain, &first].map(|pod| pod["labels"]["azure.workload.identity/use"].as_str());
+        assert_eq!((label, plain["annotations"].get(IDENTITY)), ([None, Some("true")], None));
+    }
 
     #[test]
     fn it_leaves_a_dead_node_although_members_tolerate_everything() {

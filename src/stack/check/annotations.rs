@@ -14,6 +14,8 @@ pub(super) fn sizes(f: &mut Finder, stack: &Stack) {
     size(f, "storage.annotations", &stack.storage.metadata.annotations, &none);
     if f.right(&["stack.annotations"]) {
         size(f, "service.annotations", &stack.service.annotations, &stack.annotations);
+        let of_guard = stack.guard.as_ref().map_or(&none, |guard| &guard.service_account_annotations);
+        size(f, "guard.service_account_annotations", of_guard, &stack.annotations);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{optional, pod::seconds};
+use super::{annotations, optional, pod::seconds};
 use crate::{
     stack::{Guard, GuardMode, Stack, StorageKind, file::GuardSection, finding::Finder, syntax},
     value::{canonical::sha256, repair::Repair},
@@ -26,7 +26,18 @@ pub(super) fn first_size(f: &mut Finder, section: Option<&GuardSection>) -> Opti
 
 /// Adds the guard to a stack that is complete otherwise.
 pub(super) fn add(f: &mut Finder, stack: &mut Stack, section: GuardSection, bucket_secret: Option<String>) {
-    let GuardSection { image, repairs, mode, sizes, max_replacements, wait, skip_snapshot } = section;
+    let GuardSection {
+        image,
+        repairs,
+        mode,
+        sizes,
+        max_replacements,
+        wait,
+        skip_snapshot,
+        service_account_annotations,
+    } = section;
+    let service_account_annotations = service_account_annotations.unwrap_or_default();
+    annotations(f, "guard.service_account_annotations", &service_account_annotations);
     optional(f, "guard.image", &image, "a valid image name", syntax::image);
     let (named, sizes) = (repairs.unwrap_or_default(), BTreeSet::from_iter(sizes.unwrap_or_default()));
     let by_sizes = [Repair::Sizes, Repair::Replicas].into_iter().filter(|_| !sizes.is_empty());
@@ -39,6 +50,7 @@ pub(super) fn add(f: &mut Finder, stack: &mut Stack, section: GuardSection, buck
         wait: seconds(f, "guard.wait", wait.as_deref(), 300),
         skip_snapshot: skip_snapshot.unwrap_or(false),
         bucket_secret,
+        service_account_annotations,
         sizes,
         stack_sha256: String::new(),
     };
@@ -87,18 +99,28 @@ fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
     }
     let index = named.iter().position(|one| *one == repair);
     let key = index.map_or("guard.sizes".to_owned(), |index| format!("guard.repairs[{index}]"));
-    if stack.backup.is_none() {
+    let Some(backup) = &stack.backup else {
         f.contradiction(&key, format!("`{repair}` needs `backup.bucket`"))
             .label("saves a snapshot before it deletes data")
             .help("name a bucket under `[backup]`, or set `skip_snapshot = true` under `[guard]`");
-    } else if guard.bucket_secret.is_none() && stack.backup_claim().is_none() {
-        f.warning("stack::bucket_access", &key, "the guard has no keys to the bucket".to_owned())
-            .label("deletes nothing unless its snapshot is stored")
-            .help(format!(
-                "set `backup.secret`, or let the cloud give the ServiceAccount `{}-guard` access",
-                stack.name
-            ));
+        return;
+    };
+    if stack.backup_claim().is_some() || !guard.service_account_annotations.is_empty() {
+        return;
     }
+    // Beside a ServiceAccount, the Secret may hold only a CA or the key for encryption.
+    let (what, instead) = match (backup.pods().and_then(|pods| pods.service_account), &guard.bucket_secret) {
+        (Some(_), _) => ("the guard does not run as `backup.service_account`", ""),
+        (None, None) => ("the guard has no keys to the bucket", "set `backup.secret`, or "),
+        (None, Some(_)) => return,
+    };
+    f.warning("stack::bucket_access", &key, what.to_owned()).label("deletes nothing unless its snapshot is stored").help(
+        format!(
+            "{instead}let the cloud give the ServiceAccount `{}-guard` access: `guard.service_account_annotations` \
+             annotates it",
+            stack.name
+        ),
+    );
 }
 
 fn without_effect(f: &mut Finder, stack: &Stack, guard: &Guard) {

@@ -1,5 +1,7 @@
 //! `[guard]` as it is typed.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -38,4 +40,8 @@ pub(in crate::stack) struct GuardSection {
     /// first. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub skip_snapshot: Option<bool>,
+    /// Annotations for the guard's ServiceAccount, `NAME-guard`, with which the cloud gives it access to
+    /// `backup.bucket`. The guard never runs as `backup.service_account`.
+    #[schemars(extend("examples" = [{ "eks.amazonaws.com/role-arn": "arn:aws:iam::111122223333:role/etcd-backups" }]))]
+    pub service_account_annotations: Option<BTreeMap<String, String>>,
 }
