@@ -166,6 +166,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "identity",
             "observe",
             "route",
+            "store",
             "kubernetes",
             "plan",
             "report",

@@ -179,9 +179,7 @@ pub async fn test(
         members.test().await?;
     }
     bucket.level(below).await?;
-    let file = Path::new(SHARED).join(name);
-    fs::write(&file, "{}").map_err(Failure::NotShared)?;
-    bucket.put(&file, &address).await?;
+    bucket.put_sample(Path::new(SHARED), &address).await?;
     bucket.whole(&address).await?;
     // A locked bucket keeps it.
     drop(bucket.delete(&address).await);

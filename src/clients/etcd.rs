@@ -38,6 +38,7 @@ pub use change::Change;
 pub use client::Client;
 pub use deadlines::{CHANGE_DEADLINE, CONNECT_TIMEOUT, READ_DEADLINE, STATUS_DEADLINE};
 pub use error::{Error, NO_USER};
+pub(crate) use http::page;
 pub use keys::KeyWrite;
 pub(crate) use keys::{Reach, Record};
 pub use receiver::{send_mark, send_snapshot};

@@ -3,6 +3,7 @@
 //! ```text
 //! round      reads the mandate and the stack, and does what `plan::guard` decides
 //! repair     one task under the lock; the simulator runs this too
+//! bucket     whether a snapshot could be stored
 //! pace       when the next round is due
 //! telling    Events, for each change and while it lasts
 //! ```
@@ -25,11 +26,13 @@ use crate::{
     world::observed::guard::{ClusterView, GUARD_USER},
 };
 
+mod bucket;
 mod pace;
 mod repair;
 mod round;
 mod telling;
 
+use bucket::BucketTest;
 use pace::Pace;
 pub use repair::{Ended, carry_out};
 use telling::Told;
@@ -67,22 +70,19 @@ struct Guard<'a> {
     told: Told,
     /// What it may list outside its namespace, as last checked.
     view: ClusterView,
+    bucket: &'a BucketTest,
     since: Since,
     pulse: Pulse,
 }
 
 /// Guards the stack that `status` is about, until `ends` turns true. `log` gets a line for everything that
 /// happens.
-pub(crate) async fn run(
-    handle: &Handle,
-    status: &Shared,
-    log: &dyn Fn(&str),
-    mut ends: watch::Receiver<bool>,
-) {
+pub(crate) async fn run(handle: &Handle, status: &Shared, log: &dyn Fn(&str), ends: watch::Receiver<bool>) {
     let names = {
         let status = status.get();
         Names::by_default(&status.stack, &status.namespace)
     };
+    let bucket = BucketTest::default();
     let mut guard = Guard {
         handle,
         reader: handle.reader().beside_pods(),
@@ -91,33 +91,42 @@ pub(crate) async fn run(
         who: identity::of_user(GUARD_USER, handle.now()),
         status,
         log,
-        ends: ends.clone(),
+        ends,
         waits: Waits::default(),
         told: Told::default(),
         view: ClusterView::default(),
+        bucket: &bucket,
         since: Since::default(),
         pulse: Pulse::default(),
     };
-    let mut pace = Pace::default();
-    while !*ends.borrow() {
-        let next = Box::pin(guard.round()).await;
-        let (least, most) = pace.after(next, handle.now());
-        let changed = async {
-            sleep(least).await;
-            tokio::select! {
-                () = guard.reader.changed(&guard.since) => {}
-                () = guard.while_steady() => {}
-            }
-        };
-        tokio::select! {
-            () = changed => {}
-            () = sleep(most) => {}
-            _ = ends.changed() => {}
-        }
+    tokio::select! {
+        () = guard.rounds() => {}
+        never = Box::pin(bucket.run(handle, log)) => match never {},
     }
 }
 
 impl Guard<'_> {
+    async fn rounds(&mut self) {
+        let (mut pace, mut ends, mut tested) = (Pace::default(), self.ends.clone(), self.bucket.results());
+        while !*ends.borrow() {
+            let next = Box::pin(self.round()).await;
+            let (least, most) = pace.after(next, self.handle.now());
+            let changed = async {
+                sleep(least).await;
+                tokio::select! {
+                    () = self.reader.changed(&self.since) => {}
+                    () = self.while_steady() => {}
+                    _ = tested.changed() => {}
+                }
+            };
+            tokio::select! {
+                () = changed => {}
+                () = sleep(most) => {}
+                _ = ends.changed() => {}
+            }
+        }
+    }
+
     /// Returns once a member answers otherwise than it did. That needs no API server.
     async fn while_steady(&self) {
         loop {

@@ -3,6 +3,7 @@
 //! `plan::reads` says what each of them needs, and `survey` reads it.
 
 mod beside;
+mod guard;
 mod members;
 mod setbacks;
 mod snapshots;

@@ -53,6 +53,8 @@ pub(crate) enum Read {
     Volumes,
     /// Whether the guard may list nodes, volumes and classes.
     WholeGuardView,
+    /// What the guard says keeps it from its work.
+    GuardObstacles,
     /// The users and roles of etcd.
     Auth,
     /// What Kubernetes and the logs say about members that do not serve.
@@ -195,6 +197,7 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
         (Snapshots, is_behind && observed.live.snapshots == Default::default()),
         (Nodes, observed.live.nodes.found().is_none()),
         (WholeGuardView, true),
+        (GuardObstacles, observed.live.object(&desired.names.guard(Kind::Deployment)).is_some()),
         (Peers, !observed.handshakes.values().any(|said| said.contains_key(&Side::Peer))),
         (Vitals, matches!(&observed.members, Members::Read(reading) if reading.vitals.is_empty())),
     ])

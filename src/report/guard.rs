@@ -9,7 +9,7 @@ use crate::{
     desired::Desired,
     plan::guard::{Decision, Inactive, Reason},
     value::repair::Repair,
-    world::observed::{Members, Observed},
+    world::observed::{Members, Observed, guard::Obstacle},
 };
 
 /// How long an answer of the members is shown. They are not asked during a repair.
@@ -41,6 +41,7 @@ struct Seen {
     needed: BTreeSet<Repair>,
     /// `None` stands for what is wrong without a proof.
     blocked: BTreeSet<Option<Repair>>,
+    obstacles: BTreeSet<Obstacle>,
     /// When the members last confirmed it.
     confirmed_at: Timestamp,
 }
@@ -66,7 +67,13 @@ impl GuardStatus {
         (self.inactive, self.observed_at) = (decision.inactive, Some(now));
         let blocked = decision.notices.iter().filter(|notice| notice.reason == Reason::RepairBlocked);
         let (needed, blocked) = (decision.needed.clone(), blocked.map(|notice| notice.repair).collect());
-        self.seen = Some(Seen { desired, observed, needed, blocked, confirmed_at: now });
+        let obstacles = decision.notices.iter().filter_map(|notice| notice.obstacle.clone()).collect();
+        self.seen = Some(Seen { desired, observed, needed, blocked, obstacles, confirmed_at: now });
+    }
+
+    /// What kept it from its work when it last looked.
+    pub(crate) fn obstacles(&self) -> Vec<Obstacle> {
+        self.seen.iter().flat_map(|seen| &seen.obstacles).cloned().collect()
     }
 
     /// Notes why it does nothing. Unless it has just observed, nothing is known about the stack.
@@ -116,7 +123,9 @@ impl GuardStatus {
                 sample(metrics::GUARD_REPAIRS, count.into()).with("repair", repair).with("result", result),
             );
         }
-        let Some(Seen { desired, observed, needed, blocked, confirmed_at }) = &self.seen else { return all };
+        let Some(Seen { desired, observed, needed, blocked, confirmed_at, .. }) = &self.seen else {
+            return all;
+        };
         let breakers = observed.live.journal.found().map(|journal| &journal.guard.breakers);
         for repair in Repair::ALL {
             let is_open =

@@ -31,6 +31,7 @@ mod attention;
 mod clients;
 mod differences;
 mod disks;
+mod guard;
 mod member;
 mod schedule;
 mod slowness;
@@ -350,6 +351,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         plan::backup_test::failure(desired, live, status.last_backup).map(plan::backup_test::describe),
     );
     status.attention.extend(plan::guard_notices(desired, live, now));
+    guard::add(&mut status, &desired.names, live);
     if !desired.stack.hibernate {
         for (what, key) in
             [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())]

@@ -176,6 +176,9 @@ pub struct Live {
     /// Whether the guard may list nodes and volumes. It is never stored.
     #[serde(skip)]
     pub guard_view: guard::ClusterView,
+    /// What the guard says keeps it from its work; absent unless a running guard was asked. It is never stored.
+    #[serde(skip, default = "absent")]
+    pub guard_obstacles: Lookup<Vec<guard::Obstacle>>,
     /// What another tool still has around a cluster that can be adopted.
     pub former: Lookup<Former>,
     /// Kinds of the stack that this Kubernetes does not know, because the program that defines
@@ -184,6 +187,10 @@ pub struct Live {
     /// What else is in the namespace. Except for other stacks, it is only read if
     /// the stack is destroyed.
     pub neighbours: Neighbours,
+}
+
+fn absent<T>() -> Lookup<T> {
+    Lookup::Absent
 }
 
 impl Live {
@@ -223,6 +230,7 @@ impl Live {
             bound: [].into(),
             free_bytes: [].into(),
             guard_view: guard::ClusterView::default(),
+            guard_obstacles: Lookup::Absent,
             former: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),
             neighbours: Neighbours::default(),

@@ -47,6 +47,14 @@ impl Bucket {
         }
     }
 
+    /// Stores a few bytes in the way of a snapshot, from a file in this folder.
+    pub(crate) async fn put_sample(&self, folder: &Path, to: &Address) -> Result<(), Error> {
+        let in_folder = |reason| Error::File { path: folder.to_owned(), reason };
+        let sample = tempfile::NamedTempFile::new_in(folder).map_err(in_folder)?;
+        std::fs::write(&sample, "{}").map_err(in_folder)?;
+        self.put(sample.path(), to).await
+    }
+
     /// Stores a small object, over the connection that is open. Its name is never used for other contents, so
     /// one that exists counts: the answer to an earlier attempt may be lost, and a bucket may refuse to overwrite.
     pub(crate) async fn write(&self, bytes: &[u8], to: &Address) -> Result<(), Error> {

@@ -40,7 +40,7 @@ async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> 
     let served = move || {
         let status = shared.get();
         let trouble = (!status.is_ready()).then_some("the guard has stood down");
-        Served { samples: status.samples(clock.now()), trouble }
+        Served { samples: status.samples(clock.now()), trouble, obstacles: status.obstacles() }
     };
     serve(PORT, served)
         .await

@@ -8,7 +8,8 @@ use http_body_util::{BodyExt, Full, combinators::BoxBody};
 use hyper::{body::Incoming, client::conn::http1};
 use hyper_util::rt::TokioIo;
 
-use super::{Error, Stream};
+use super::{Error, READ_DEADLINE, Stream};
+use crate::{clients::input, value::limit};
 
 pub(super) type Body = BoxBody<Bytes, io::Error>;
 
@@ -16,6 +17,22 @@ pub(super) type Body = BoxBody<Bytes, io::Error>;
 pub(super) fn get(host: &str, path: &str) -> http::Result<Request<Body>> {
     let nothing = Full::default().map_err(|never| match never {}).boxed();
     Request::builder().uri(path).header("host", host).body(nothing)
+}
+
+/// Reads a whole page.
+pub(crate) async fn page(
+    stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
+    path: &str,
+) -> Result<Vec<u8>, Error> {
+    let page = async {
+        let answer = ask(stream.await, get("localhost", path)).await?;
+        if !answer.status().is_success() {
+            return Err(Error::Unusable(format!("`{path}` answered {}", answer.status())));
+        }
+        let page = input::body(answer.into_body(), limit::ETCD_REPLY).await;
+        page.map_err(|_| Error::Ambiguous(format!("`{path}` was cut off")))
+    };
+    in_time(READ_DEADLINE, page).await
 }
 
 /// Sends the one request of a connection.

@@ -1,14 +1,41 @@
 //! Lists, page by page: each page has its own deadline, and costs the server little.
 //! <https://kubernetes.io/docs/reference/using-api/api-concepts/#retrieving-large-results-sets-in-chunks>
 
+use std::collections::BTreeMap;
+
 use http::Method;
 use serde_json::Value;
 
-use super::{Error, content::Content, read::lookup, request::Http};
-use crate::{value::limit, world::observed::Lookup};
+use super::{Error, Reader, content::Content, read::lookup, request::Http};
+use crate::{
+    value::{
+        limit,
+        object::{Kind, ObjectKey},
+    },
+    world::observed::Lookup,
+};
 
 /// How many items are asked for at once, as in kubectl.
 const PAGE: usize = 500;
+
+impl Reader {
+    /// A pod with these labels that runs, and is not being deleted.
+    pub(crate) async fn running_pod(
+        &self,
+        namespace: &str,
+        labels: &BTreeMap<String, String>,
+    ) -> Result<Option<ObjectKey>, Error> {
+        let selector =
+            Vec::from_iter(labels.iter().map(|(name, value)| format!("{name}%3D{value}"))).join("%2C");
+        let path = format!("/api/v1/namespaces/{namespace}/pods?labelSelector={selector}");
+        let running = |pod: Value| {
+            let runs =
+                pod["status"]["phase"] == "Running" && pod.pointer("/metadata/deletionTimestamp").is_none();
+            Some(ObjectKey::new(Kind::Pod, namespace, pod["metadata"]["name"].as_str().filter(|_| runs)?))
+        };
+        Ok(self.http.pages(&path, Content::None, running).await?.pop())
+    }
+}
 
 impl Http {
     /// What `keep` makes of the items of a list, which is never a part of it only. No more than one

@@ -102,6 +102,11 @@ impl Guard<'_> {
         let now = self.handle.now();
         let mut decision = decide(&desired, &observed, &mut self.waits, now);
         self.check_view(&desired, &mut decision).await;
+        self.bucket.follow(&stack);
+        if let Some(why) = self.bucket.failure() {
+            let notice = |repair| Notice::without_bucket(repair, &why, &desired.names);
+            decision.notices.extend(stack.repairs_with_a_snapshot().map(notice));
+        }
         let set = observed.live.object(&self.names.stateful_set());
         (self.told.about, self.pulse) = (set.and_then(|set| set.uid()).map(str::to_owned), pulse);
         // The stack file may have changed between the two reads of the journal.

@@ -189,6 +189,9 @@ impl<'a> Survey<'a> {
             Read::WholeGuardView => {
                 answer(reader.whole_view_of_guard(desired).await, |to, it| to.live.guard_view = it)
             }
+            Read::GuardObstacles => {
+                answer(super::guard::obstacles(reader, names).await, |to, it| to.live.guard_obstacles = it)
+            }
             Read::Revisions => answer(reader.revisions(desired).await?, |to, it| to.live.revisions = it),
             Read::Former => {
                 let Some(set) = live.object(&names.stateful_set()) else { return Ok(nothing()) };

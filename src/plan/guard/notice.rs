@@ -7,9 +7,12 @@ use super::{
     proofs::{Concern, Need},
 };
 use crate::{
-    desired::{Names, guard::how_to_grant},
-    value::repair::Repair,
-    world::observed::guard::Breaker,
+    desired::{
+        Names,
+        guard::{how_to_grant, pod_labels},
+    },
+    value::{object::Kind, repair::Repair},
+    world::observed::guard::{Breaker, Obstacle},
 };
 
 /// One thing to know, which becomes an Event.
@@ -22,6 +25,8 @@ pub struct Notice {
     pub repair: Option<Repair>,
     /// The Event's message.
     pub message: String,
+    /// What `status` shows for it.
+    pub(crate) obstacle: Option<Obstacle>,
 }
 
 /// The reason of an Event.
@@ -55,12 +60,12 @@ impl fmt::Display for Reason {
 impl Notice {
     /// A notice about a repair.
     pub fn about(reason: Reason, repair: Repair, message: &str) -> Self {
-        Notice { reason, repair: Some(repair), message: format!("{repair}: {message}") }
+        Notice { reason, repair: Some(repair), message: format!("{repair}: {message}"), obstacle: None }
     }
 
     /// The guard does nothing, for this reason.
     pub fn stood_down(message: String) -> Self {
-        Notice { reason: Reason::GuardStoodDown, repair: None, message }
+        Notice { reason: Reason::GuardStoodDown, repair: None, message, obstacle: None }
     }
 
     /// The guard could not make this repair, because it may not list these resources.
@@ -93,20 +98,43 @@ impl Notice {
         Notice::about(reason, need.repair, &format!("{}. {who}. By hand: {}", need.proof, need.command))
     }
 
+    /// The guard could not make this repair, because its test of the bucket has failed for this reason.
+    pub(crate) fn without_bucket(repair: Repair, why: &str, names: &Names) -> Self {
+        let labels = Vec::from_iter(pod_labels(names).iter().map(|(name, value)| format!("{name}={value}")));
+        let text = format!(
+            "the guard cannot store the snapshot that comes before it deletes data: {}. It uses `backup.secret`, or the \
+             ServiceAccount `{}` with `guard.service_account_annotations`. It tries again every 2 minutes, but reads new \
+             keys only after `kubectl -n {} delete pod -l {}`",
+            why.trim_end_matches('.'),
+            names.guard(Kind::ServiceAccount).name,
+            names.namespace,
+            labels.join(",")
+        );
+        let notice =
+            Notice::about(Reason::RepairBlocked, repair, &format!("it cannot be made, because {text}"));
+        Notice { obstacle: Some(Obstacle { text, is_of_access: true }), ..notice }
+    }
+
     pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {
         let message = match needs.iter().find(|need| need.repair == repair) {
-            Some(need) => format!("{}, but {why}. {STATUS}", need.proof),
-            None => format!("it is unfinished, but {why}. {STATUS}"),
+            Some(need) => format!("{repair}: {}, but {why}", need.proof),
+            None => format!("{repair}: it is unfinished, but {why}"),
         };
-        Notice::about(Reason::RepairBlocked, repair, &message)
+        Notice::of(Some(repair), Obstacle { text: message, is_of_access: false })
     }
 
     pub(super) fn unproven(concern: &Concern) -> Self {
-        Notice {
-            reason: Reason::RepairBlocked,
-            repair: None,
-            message: format!("{}. {STATUS}", concern.message),
-        }
+        Notice::of(None, Obstacle { text: concern.message.clone(), is_of_access: concern.is_of_access })
+    }
+
+    /// The only notices that send a person to `status`, which asks the guard for their obstacles.
+    fn of(repair: Option<Repair>, obstacle: Obstacle) -> Self {
+        let message = if obstacle.is_of_access {
+            obstacle.text.clone()
+        } else {
+            format!("{}. {STATUS}", obstacle.text)
+        };
+        Notice { reason: Reason::RepairBlocked, repair, message, obstacle: Some(obstacle) }
     }
 
     pub(super) fn breaker(repair: Repair, breaker: &Breaker) -> Self {

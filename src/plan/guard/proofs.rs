@@ -61,6 +61,8 @@ pub struct Concern {
     pub message: String,
     /// How long the concern must last to be reported; zero if it does not pass by itself.
     pub wait: SignedDuration,
+    /// Whether the guard lacks a permission, and the message says how to grant it.
+    pub is_of_access: bool,
 }
 
 impl Need {
@@ -177,7 +179,8 @@ fn no_quorum(scene: Scene<'_>) -> Option<String> {
 /// What is wrong without being a need.
 pub fn concerns(scene: Scene<'_>) -> Vec<Concern> {
     let Scene { desired, observed, roster, now, .. } = scene;
-    let concern = |key: String, message: String| Concern { key, message, wait: up_to(scene, 60) };
+    let concern =
+        |key: String, message: String| Concern { key, message, wait: up_to(scene, 60), is_of_access: false };
     let (live, mut all) = (&observed.live, Vec::new());
     match &observed.members {
         Members::Failed(why) => {
@@ -194,11 +197,16 @@ pub fn concerns(scene: Scene<'_>) -> Vec<Concern> {
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
     all.extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} is left to a person"))));
-    all.extend(
-        bindings::states(desired, live)
-            .into_iter()
-            .filter_map(|(key, trouble)| Some(concern(key.to_string(), trouble?))),
-    );
+    for (key, trouble) in bindings::states(desired, live) {
+        let Some(trouble) = trouble else { continue };
+        all.push(match bindings::grant_for_guard(desired, &key).filter(|_| trouble.contains("forbidden")) {
+            Some(grant) => {
+                let message = format!("the guard may not renew `{key}`. To allow that, run {grant}");
+                Concern { is_of_access: true, ..concern(key.to_string(), message) }
+            }
+            None => concern(key.to_string(), trouble),
+        });
+    }
     let renewed = due_leaves(desired, live, now);
     for (key, facts) in expiring(desired, live, now).filter(|(key, _)| !renewed.contains_key(key)) {
         // Other programs renew after two thirds of a lifetime, which may be a matter of hours.

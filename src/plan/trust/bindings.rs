@@ -304,6 +304,12 @@ fn for_guard(desired: &Desired, live: &Live, binding: &Binding) -> Option<String
     })
 }
 
+/// The commands that let the guard renew this Secret, if it is in another namespace.
+pub fn grant_for_guard(desired: &Desired, key: &ObjectKey) -> Option<String> {
+    let (_, binding) = desired.bindings().into_iter().find(|(_, binding)| binding.object.key == *key)?;
+    binding.is_copy().then(|| grant(desired, &binding, ""))
+}
+
 fn grant(Desired { names, .. }: &Desired, binding: &Binding, others: &str) -> String {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
     let create = format!("kubectl -n {} create", namespace.as_deref().unwrap_or_default());

@@ -101,6 +101,19 @@ pub enum ClusterView {
     Unknown(String),
 }
 
+/// The page on which a guard lists its obstacles, as JSON.
+pub(crate) const OBSTACLES: &str = "/obstacles";
+
+/// Something that keeps a guard from its work. Only the guard knows: it has other permissions than a person.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Obstacle {
+    /// What it is, and what helps if that is known.
+    pub text: String,
+    /// Whether the guard lacks access to something. That does not pass by itself, and nothing else shows it.
+    pub is_of_access: bool,
+}
+
 impl GuardRecord {
     /// Whether there is nothing to record.
     pub fn is_empty(&self) -> bool {

@@ -31,7 +31,7 @@ pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Resul
     let served = move || {
         let health = *shared.lock().unwrap_or_else(PoisonError::into_inner);
         let trouble = (!health.is_ready(time.now())).then_some("the change log is behind");
-        Served { samples: of_streamer(&namespace, &stack, health), trouble }
+        Served { samples: of_streamer(&namespace, &stack, health), trouble, obstacles: Vec::new() }
     };
     serve(*port, served).await.map_err(|error| failed(format!("cannot serve metrics: {error}")))?;
     tokio::select! {

@@ -1,0 +1,81 @@
+//! Tests whether the guard can store a snapshot, long before a repair needs one. Rounds do not wait for that.
+
+use std::{convert::Infallible, future::pending, path::Path, time::Duration};
+
+use tokio::{
+    sync::watch,
+    time::{sleep, timeout},
+};
+
+use crate::{
+    backup::store::own_bucket,
+    desired::guard::SNAPSHOTS,
+    engine::handle::Handle,
+    stack::{Backup, Stack},
+};
+
+/// How long after a failure the bucket is tested again, and how long it may take to answer.
+const AGAIN: Duration = Duration::from_secs(120);
+
+/// The test, and its last result.
+#[derive(Default)]
+pub struct BucketTest {
+    /// The stack, if its guard saves snapshots.
+    stack: watch::Sender<Option<Stack>>,
+    /// Why the last test has failed.
+    failure: watch::Sender<Option<String>>,
+}
+
+impl BucketTest {
+    /// Tests the bucket of this stack, unless that was done.
+    pub fn follow(&self, stack: &Stack) {
+        let wanted = Some(stack).filter(|stack| stack.guard_saves_snapshots());
+        self.stack.send_if_modified(|known| std::mem::replace(known, wanted.cloned()).as_ref() != wanted);
+    }
+
+    pub fn failure(&self) -> Option<String> {
+        self.failure.borrow().clone()
+    }
+
+    /// Reports each later change of the result.
+    pub fn results(&self) -> watch::Receiver<Option<String>> {
+        self.failure.subscribe()
+    }
+
+    pub async fn run(&self, handle: &Handle, log: &dyn Fn(&str)) -> Infallible {
+        let mut stacks = self.stack.subscribe();
+        loop {
+            let stack = stacks.borrow_and_update().clone();
+            let failure = match stack.as_ref().and_then(|stack| Some((stack, stack.backup.as_ref()?))) {
+                Some((Stack { namespace, name, .. }, backup)) => {
+                    let name = format!("{namespace}_{name}.test-{}", handle.now().as_millisecond());
+                    let tested = test(backup, &name, log).await;
+                    // The same failure must give the same text, or each would be a new Event.
+                    tested
+                        .inspect(|()| log("the bucket accepts snapshots"))
+                        .err()
+                        .map(|why| why.replace(&name, ""))
+                }
+                None => None,
+            };
+            self.failure.send_if_modified(|known| std::mem::replace(known, failure.clone()) != failure);
+            let again = async { if failure.is_some() { sleep(AGAIN).await } else { pending().await } };
+            tokio::select! {
+                () = again => {}
+                _ = stacks.changed() => {}
+            }
+        }
+    }
+}
+
+/// Writes as a repair would, which needs no permission to read or list.
+async fn test(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
+    let (bucket, address) =
+        (own_bucket(backup).map_err(|error| error.to_string())?, backup.bucket.below(name));
+    bucket.await_admission(&backup.bucket, log).await;
+    let written = timeout(AGAIN, bucket.put_sample(Path::new(SNAPSHOTS), &address)).await;
+    written.map_err(|_| format!("{} does not answer", backup.bucket))?.map_err(|error| error.to_string())?;
+    // A locked bucket keeps it.
+    drop(bucket.delete(&address).await);
+    Ok(())
+}

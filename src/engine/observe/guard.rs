@@ -1,0 +1,28 @@
+//! Asks a stack's guard what keeps it from its work.
+
+use crate::{
+    clients::{etcd, kubernetes::Reader, tunnel},
+    desired::{
+        Names,
+        guard::{PORT, pod_labels},
+    },
+    world::observed::{
+        Lookup,
+        guard::{OBSTACLES, Obstacle},
+    },
+};
+
+/// Absent if no guard runs, which its Deployment shows.
+pub async fn obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obstacle>> {
+    let pod = match reader.running_pod(&names.namespace, &pod_labels(names)).await {
+        Ok(Some(pod)) => pod,
+        Ok(None) => return Lookup::Absent,
+        Err(error) => return Lookup::Failed(error.to_string()),
+    };
+    match etcd::page(tunnel::dial(reader, pod, PORT)(), OBSTACLES).await {
+        Ok(page) => serde_json::from_slice(&page)
+            .map_or_else(|error| Lookup::Failed(error.to_string()), Lookup::Found),
+        Err(etcd::Error::Unusable(_)) => Lookup::Failed("its image is of an earlier release".to_owned()),
+        Err(error) => Lookup::Failed(error.to_string()),
+    }
+}

@@ -1,0 +1,28 @@
+//! What the guard says keeps it from its work. Its Events send people here.
+
+use super::ClusterStatus;
+use crate::{
+    desired::Names,
+    world::observed::{Live, Lookup},
+};
+
+/// Anything but access follows from a fault that the status shows by itself, and may be over by now.
+pub fn add(status: &mut ClusterStatus, names: &Names, live: &Live) {
+    match &live.guard_obstacles {
+        Lookup::Found(all) => {
+            for obstacle in all {
+                match obstacle.is_of_access {
+                    true => status.attention.push(obstacle.text.clone()),
+                    false => status.notes.push(format!("the guard is blocked: {}", obstacle.text)),
+                }
+            }
+        }
+        Lookup::Failed(why) => status.notes.push(format!(
+            "whether the guard is blocked is unknown ({why}): `kubectl -n {} events --for statefulset/{}` lists what it \
+             has reported",
+            names.namespace,
+            names.stateful_set().name
+        )),
+        Lookup::Absent => {}
+    }
+}
