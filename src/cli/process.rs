@@ -86,3 +86,9 @@ pub fn end_with(parent: u32) -> bool {
 pub fn end_with(_: u32) -> bool {
     true
 }
+
+/// For pods that write to `backup.claim`, which others may mount. The volume's group keeps its access, because the
+/// pods of a stack may run as different users.
+pub fn hide_files_from_others() {
+    rustix::process::umask(rustix::fs::Mode::RWXO);
+}

@@ -11,6 +11,7 @@ use crate::{
         arguments::{Global, Guard as Arguments},
         exit::Exit,
         files::{applied, stacks},
+        process,
         terminal::{output::Output, signal::Signals},
     },
     desired::Names,
@@ -34,6 +35,7 @@ pub async fn guard(arguments: &Arguments, global: &Global, output: &Output) -> R
 }
 
 async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    process::hide_files_from_others();
     let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
     let (status, mut signals) = (Shared::new(namespace, stack), Signals::listen());
     let (shared, clock) = (status.clone(), global.connection.clock.clone());

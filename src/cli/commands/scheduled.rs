@@ -18,7 +18,7 @@ use crate::{
     cli::{
         arguments::{Color, Global, OfMembers, Scheduled},
         exit::Exit,
-        runtime,
+        process, runtime,
         terminal::{output::Output, signal::Signals},
     },
     clients::kubernetes::Clock,
@@ -30,6 +30,7 @@ use crate::{
 
 /// Runs the container's part.
 pub fn main() -> ExitCode {
+    process::hide_files_from_others();
     let global = Global {
         namespace: None,
         context: None,
