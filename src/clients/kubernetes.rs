@@ -35,6 +35,7 @@ mod pause;
 mod permissions;
 mod plugin;
 mod port_forward;
+mod prometheus;
 mod quota;
 mod quoted;
 mod read;

@@ -55,6 +55,8 @@ pub(crate) enum Read {
     WholeGuardView,
     /// What the guard says keeps it from its work.
     GuardObstacles,
+    /// The Prometheus objects, which choose the rules and monitors that are loaded.
+    Prometheuses,
     /// The users and roles of etcd.
     Auth,
     /// What Kubernetes and the logs say about members that do not serve.
@@ -197,6 +199,7 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
         (Snapshots, is_behind && observed.live.snapshots == Default::default()),
         (Nodes, observed.live.nodes.found().is_none()),
         (WholeGuardView, true),
+        (Prometheuses, desired.stack.monitoring.rules || desired.stack.monitoring.pod_monitor),
         (GuardObstacles, observed.live.object(&desired.names.guard(Kind::Deployment)).is_some()),
         (Peers, !observed.handshakes.values().any(|said| said.contains_key(&Side::Peer))),
         (Vitals, matches!(&observed.members, Members::Read(reading) if reading.vitals.is_empty())),

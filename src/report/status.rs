@@ -33,6 +33,7 @@ mod differences;
 mod disks;
 mod guard;
 mod member;
+mod monitoring;
 mod schedule;
 mod slowness;
 mod streamer;
@@ -352,6 +353,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     );
     status.attention.extend(plan::guard_notices(desired, live, now));
     guard::add(&mut status, &desired.names, live);
+    status.notes.extend(monitoring::notes(&desired.names, live));
     if !desired.stack.hibernate {
         for (what, key) in
             [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())]

@@ -32,6 +32,7 @@ mod mixup;
 mod neighbours;
 mod placing;
 mod pod;
+mod prometheus;
 mod quota;
 mod snapshots;
 mod stop_hook;
@@ -51,6 +52,7 @@ pub use mixup::Mixup;
 pub use neighbours::Neighbours;
 pub use placing::{Node, Traits, Volume};
 pub use pod::{Pod, Revision};
+pub use prometheus::{Prometheus, Selection};
 pub use quota::{Quota, Scope};
 pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
@@ -179,6 +181,9 @@ pub struct Live {
     /// What the guard says keeps it from its work; absent unless a running guard was asked. It is never stored.
     #[serde(skip, default = "absent")]
     pub guard_obstacles: Lookup<Vec<guard::Obstacle>>,
+    /// The Prometheus objects of the cluster; absent unless they were asked for. It is never stored.
+    #[serde(skip, default = "absent")]
+    pub prometheuses: Lookup<Vec<Prometheus>>,
     /// What another tool still has around a cluster that can be adopted.
     pub former: Lookup<Former>,
     /// Kinds of the stack that this Kubernetes does not know, because the program that defines
@@ -230,6 +235,7 @@ impl Live {
             bound: [].into(),
             free_bytes: [].into(),
             guard_view: guard::ClusterView::default(),
+            prometheuses: Lookup::Absent,
             guard_obstacles: Lookup::Absent,
             former: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),

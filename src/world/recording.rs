@@ -265,6 +265,7 @@ impl Recording {
             bound: [].into(),
             free_bytes: [].into(),
             guard_view: Default::default(),
+            prometheuses: Lookup::Absent,
             guard_obstacles: Lookup::Absent,
             evidence: Default::default(),
             has_snapshot: true,

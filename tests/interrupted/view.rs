@@ -106,6 +106,7 @@ impl Simulator {
             keys: None,
             free_bytes: [].into(),
             guard_view: Default::default(),
+            prometheuses: Lookup::Absent,
             guard_obstacles: Lookup::Absent,
             evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), state.evidence(*ordinal)))

@@ -42,6 +42,7 @@ fn empty() -> Observed {
         keys: None,
         free_bytes: [].into(),
         guard_view: Default::default(),
+        prometheuses: Lookup::Absent,
         guard_obstacles: Lookup::Absent,
         evidence: Default::default(),
         kubernetes: None,

@@ -192,6 +192,7 @@ impl<'a> Survey<'a> {
             Read::GuardObstacles => {
                 answer(super::guard::obstacles(reader, names).await, |to, it| to.live.guard_obstacles = it)
             }
+            Read::Prometheuses => answer(reader.prometheuses().await?, |to, it| to.live.prometheuses = it),
             Read::Revisions => answer(reader.revisions(desired).await?, |to, it| to.live.revisions = it),
             Read::Former => {
                 let Some(set) = live.object(&names.stateful_set()) else { return Ok(nothing()) };

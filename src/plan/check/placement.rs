@@ -16,7 +16,7 @@ use crate::{
     value::{object::items, quantity::Quantity},
     world::{
         observed::{Live, Node, Volume},
-        rules::placement::{agrees, bound, label, selects_node},
+        rules::placement::{bound, label, selects_labels, selects_node},
     },
 };
 
@@ -171,12 +171,7 @@ fn fits(desired: &Desired, volume: &Volume) -> bool {
 
 /// Whether a label selector matches the members' own pods.
 fn selects_members(desired: &Desired, selector: &Value) -> bool {
-    let labels = &desired.pod.body["metadata"]["labels"];
-    let has = |key: &str| labels[key].as_str();
-    let mut exact = selector["matchLabels"].as_object().into_iter().flatten();
-    selector.is_object()
-        && exact.all(|(key, value)| has(key) == value.as_str())
-        && items(&selector["matchExpressions"]).all(|one| agrees(one, has))
+    selects_labels(selector, &desired.pod.body["metadata"]["labels"])
 }
 
 /// <https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/>

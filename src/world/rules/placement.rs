@@ -42,6 +42,15 @@ pub fn selects_node(selector: &Value, node: &Node) -> bool {
     selector.is_null() || items(&selector["nodeSelectorTerms"]).any(holds)
 }
 
+/// Whether a label selector chooses an object with these labels. An absent one chooses nothing.
+pub(crate) fn selects_labels(selector: &Value, labels: &Value) -> bool {
+    let has = |key: &str| labels[key].as_str();
+    let mut exact = selector["matchLabels"].as_object().into_iter().flatten();
+    selector.is_object()
+        && exact.all(|(key, value)| has(key) == value.as_str())
+        && items(&selector["matchExpressions"]).all(|one| agrees(one, has))
+}
+
 /// Whether one expression of a selector holds.
 pub fn agrees<'a>(expression: &Value, has: impl Fn(&str) -> Option<&'a str>) -> bool {
     let found = has(expression["key"].as_str().unwrap_or_default());

@@ -286,6 +286,7 @@ pub fn empty(desired: &Desired) -> Observed {
         keys: None,
         free_bytes: [].into(),
         guard_view: Default::default(),
+        prometheuses: Lookup::Absent,
         guard_obstacles: Lookup::Absent,
         evidence: Default::default(),
         target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },

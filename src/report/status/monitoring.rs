@@ -1,0 +1,75 @@
+//! Whether any Prometheus loads the stack's alerts, and scrapes its members.
+
+use serde_json::{Value, json};
+
+use crate::{
+    desired::Names,
+    value::object::{Kind, items},
+    world::{
+        observed::{Live, Prometheus, Selection},
+        rules::placement::selects_labels,
+    },
+};
+
+/// The label that every namespace has.
+const NAME: &str = "kubernetes.io/metadata.name";
+
+/// A note for each object that no Prometheus selects. None if they cannot be listed.
+pub fn notes(names: &Names, live: &Live) -> Vec<String> {
+    let Some(all) = live.prometheuses.found() else { return Vec::new() };
+    let note = |kind: Kind, result: &str, of: fn(&Prometheus) -> &Selection| {
+        let object = live.object(&names.monitoring(kind))?;
+        let near = Vec::from_iter(all.iter().filter(|one| may_look_here(one, of(one), names, live)));
+        if near.iter().any(|one| selects_labels(&of(one).objects, &object.body["metadata"]["labels"])) {
+            return None;
+        }
+        let help = match near.iter().find_map(|one| Some((one, wanted_labels(&of(one).objects)?))) {
+            Some((one, labels)) => {
+                format!(
+                    "for Prometheus {}/{}, set `labels = {{ {labels} }}` under `[monitoring]`",
+                    one.namespace, one.name
+                )
+            }
+            None if all.is_empty() => "this Kubernetes cluster has none".to_owned(),
+            None => format!("let the selectors of one include it, and namespace {}", names.namespace),
+        };
+        Some(format!("no Prometheus selects `{}`, so {result}: {help}", object.key))
+    };
+    let rules = note(Kind::PrometheusRule, "none loads the alerts", |one| &one.rules);
+    rules.into_iter().chain(note(Kind::PodMonitor, "none scrapes the members", |one| &one.monitors)).collect()
+}
+
+/// Whether a Prometheus looks in the stack's namespace, or may: the labels of that namespace are not always read.
+fn may_look_here(
+    one: &Prometheus,
+    Selection { namespaces, .. }: &Selection,
+    names: &Names,
+    live: &Live,
+) -> bool {
+    if namespaces.is_null() {
+        return one.namespace == names.namespace;
+    }
+    match live.object(&names.namespace_key()) {
+        Some(namespace) => selects_labels(namespaces, &namespace.body["metadata"]["labels"]),
+        None => {
+            keys(namespaces).any(|key| key != NAME)
+                || selects_labels(namespaces, &json!({ NAME: names.namespace }))
+        }
+    }
+}
+
+fn keys(selector: &Value) -> impl Iterator<Item = &str> {
+    let exact =
+        selector["matchLabels"].as_object().into_iter().flat_map(|all| all.keys().map(String::as_str));
+    exact.chain(items(&selector["matchExpressions"]).filter_map(|one| one["key"].as_str()))
+}
+
+/// The labels that satisfy a selector, as TOML; `None` if it does not name them all.
+fn wanted_labels(selector: &Value) -> Option<String> {
+    let mut labels = selector["matchLabels"].as_object().cloned().unwrap_or_default();
+    for one in items(&selector["matchExpressions"]).filter(|one| one["operator"] == "In") {
+        labels.entry(one["key"].as_str()?).or_insert_with(|| one["values"][0].clone());
+    }
+    let each = Vec::from_iter(labels.iter().map(|(name, value)| format!("{} = {value}", json!(name))));
+    (!each.is_empty() && selects_labels(selector, &Value::Object(labels))).then(|| each.join(", "))
+}
