@@ -27,11 +27,11 @@ fn of_backups(stack: &Stack, names: &Names) -> [Value; 2] {
         job("status_last_schedule_time"),
         job("status_last_successful_time")
     );
-    // The StatefulSet's series shows that kube-state-metrics runs at all.
+    // The StatefulSet's series shows that kube-state-metrics runs at all. OpenShift drops `kube_*_created`.
     let is_gone = format!(
-        "max(kube_statefulset_created{{namespace=\"{namespace}\",statefulset=\"{}\"}}) unless {}",
+        "max(kube_statefulset_replicas{{namespace=\"{namespace}\",statefulset=\"{}\"}}) unless {}",
         names.stack,
-        job("created")
+        job("info")
     );
     let stopped =
         format!("{} < time() or {} == 1 or ({is_gone})", job("next_schedule_time"), job("spec_suspend"));

@@ -155,7 +155,7 @@ const HEALTHY: [(&str, &str); 28] = [
     ("kube_cronjob_status_last_successful_time{JOB}", "70x180"),
     ("kube_cronjob_next_schedule_time{JOB}", "86400x180"),
     ("kube_cronjob_spec_suspend{JOB}", "0x180"),
-    ("kube_cronjob_created{JOB}", "1x180"),
+    ("kube_cronjob_info{JOB}", "1x180"),
     ("etcdctl_stack_changes_stored_timestamp_seconds{STACK}", "0+60x180"),
     ("etcdctl_stack_application_secret_current{STACK,secret=\"Secret/db/etcd\"}", "1x180"),
     (
@@ -163,7 +163,7 @@ const HEALTHY: [(&str, &str); 28] = [
         "86400x180",
     ),
     ("kube_cronjob_status_last_schedule_time{JOB}", "60x180"),
-    ("kube_statefulset_created{namespace=\"shop\",statefulset=\"orders\"}", "1x180"),
+    ("kube_statefulset_replicas{namespace=\"shop\",statefulset=\"orders\"}", "3x180"),
 ];
 
 const AVAILABLE: &str =
