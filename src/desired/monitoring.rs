@@ -2,6 +2,7 @@
 //! someone has to be told.
 //! <https://prometheus-operator.dev/docs/api-reference/api/>
 
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{Names, guard, labels, streamer};
@@ -19,19 +20,14 @@ mod quiet_alerts;
 
 /// The objects that the stack file asks for.
 pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
-    let Monitoring { pod_monitor, rules, labels: given, .. } = &stack.monitoring;
+    let Monitoring { pod_monitor, rules, labels: given, separate_job_labels, .. } = &stack.monitoring;
     let monitor = json!({
         "selector": { "matchLabels": names.selector() },
         "podMetricsEndpoints": [{ "port": "metrics" }],
     });
-    // The labels of a guard or a streamer say which stack a number is about.
-    let of = |labels| {
-        json!({
-            "selector": { "matchLabels": labels },
-            "podMetricsEndpoints": [{ "port": "metrics", "honorLabels": true }],
-        })
-    };
-    let (of_guard, of_streamer) = (of(guard::pod_labels(names)), of(streamer::pod_labels(names)));
+    let job = |job| separate_job_labels.then_some(job);
+    let of_guard = monitor_of_tool(guard::pod_labels(names), job("stack-guard"));
+    let of_streamer = monitor_of_tool(streamer::pod_labels(names), job("stack-streamer"));
     let groups = json!({ "groups": [{ "name": "etcd", "rules": alerts(stack, names) }] });
     let all = [
         (*pod_monitor, names.monitoring(Kind::PodMonitor), monitor),
@@ -48,6 +44,19 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
         object
     });
     labelled.collect()
+}
+
+/// The PodMonitor of a guard or a streamer, whose own labels say which stack a number is about.
+///
+/// The operator names the job `NAMESPACE/NAME`, and etcd's mixin takes every target with `job=~".*etcd.*"` for a
+/// member. So a `job` that is given must contain neither of those names, nor that of this tool.
+fn monitor_of_tool(labels: impl Serialize, job: Option<&str>) -> Value {
+    let mut endpoint = json!({ "port": "metrics", "honorLabels": true });
+    if let Some(job) = job {
+        // The operator's schema would fill in `action`, and the list would then differ from ours.
+        endpoint["relabelings"] = json!([{ "action": "replace", "targetLabel": "job", "replacement": job }]);
+    }
+    json!({ "selector": { "matchLabels": labels }, "podMetricsEndpoints": [endpoint] })
 }
 
 /// Each with the time for which it must hold, and what it means. The limits for disks are

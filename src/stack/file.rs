@@ -432,9 +432,15 @@ pub(super) struct MonitoringSection {
     /// a member is missing or the database is nearly full. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub rules: Option<bool>,
-    /// Labels for both objects, in addition to `stack.labels`. Prometheus is often
-    /// configured to select objects by a label, such as `release`.
+    /// Labels for both objects, in addition to `stack.labels`. By default, kube-prometheus-stack
+    /// ignores both unless their label `release` is the name of its Helm release.
     pub labels: Option<Texts>,
+    /// Whether the series of the guard and the streamer get the `job` labels `stack-guard` and
+    /// `stack-streamer`. Otherwise their job is `NAMESPACE/NAME-guard` or `NAMESPACE/NAME-streamer`, and if
+    /// that contains `etcd`, the etcd alerts of kube-prometheus-stack take them for members.
+    /// Defaults to `false`.
+    #[schemars(extend("default" = false))]
+    pub separate_job_labels: Option<bool>,
     /// Labels to add to every alert, such as `team`, so that Alertmanager can route it to the right people.
     pub alert_labels: Option<Texts>,
     /// The page that alerts link to, with the alert's name in lower case after `#`. Defaults to

@@ -132,6 +132,9 @@ pub struct Monitoring {
     pub runbook_url: Option<String>,
     /// Labels by which Prometheus finds them.
     pub labels: BTreeMap<String, String>,
+    /// Whether the `job` labels of the guard and the streamer leave out the namespace and the stack's name.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub separate_job_labels: bool,
 }
 
 impl Monitoring {

@@ -164,6 +164,8 @@ keep = 28
 [monitoring]
 pod_monitor = true
 rules = true
+labels = {{ release = "change-me-release" }} # kube-prometheus-stack loads only what names its Helm release
+separate_job_labels = true # or its own etcd alerts take the guard for a member
 
 [guard]
 image = "{image}"
@@ -187,6 +189,9 @@ mod tests {
                      nodeSelectorTerms = [{ matchExpressions = [{ key = 'etcd', operator = 'Exists' }] }]";
         for (text, keys) in [
             (file.clone(), &[][..]),
+            // Not every Prometheus selects by a label.
+            (file.replace("\nlabels =", "\n#").replace("\nseparate_job_labels =", "\n#"), &[]),
+            (file.replace("ours-release", "change-me-release"), &["stack"]),
             (format!("{file}[tls.peer]\nmode = 'off'"), &["tls.peer.mode"]),
             (file.replace("\"certificates\", ", ""), &["guard.repairs"]),
             (format!("{file}{nodes}"), &["placement.affinity"]),

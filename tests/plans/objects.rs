@@ -5,6 +5,7 @@ pub mod earlier_defaults;
 pub mod gone;
 pub mod keys;
 pub mod meshes;
+pub mod monitoring;
 pub mod outside;
 pub mod pruned;
 pub mod quotas;

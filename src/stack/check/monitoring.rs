@@ -3,7 +3,8 @@
 use crate::stack::{Monitoring, file::MonitoringSection, finding::Finder, places::join, syntax};
 
 pub(super) fn monitoring(section: MonitoringSection, f: &mut Finder) -> Monitoring {
-    let MonitoringSection { pod_monitor, rules, labels, alert_labels, runbook_url } = section;
+    let MonitoringSection { pod_monitor, rules, labels, separate_job_labels, alert_labels, runbook_url } =
+        section;
     let (labels, alert_labels) = (labels.unwrap_or_default(), alert_labels.unwrap_or_default());
     super::labels(f, "monitoring.labels", &labels, syntax::label_value);
     for name in alert_labels.keys() {
@@ -26,6 +27,7 @@ pub(super) fn monitoring(section: MonitoringSection, f: &mut Finder) -> Monitori
         pod_monitor: pod_monitor.unwrap_or(false),
         rules: rules.unwrap_or(false),
         labels,
+        separate_job_labels: separate_job_labels.unwrap_or(false),
         alert_labels,
         runbook_url,
     }

@@ -24,8 +24,14 @@ fn soak_the_file_for_production_passes_its_check_and_runs() {
     assert!(text.lines().count() <= 40);
     fs::write(&place.file, &text).expect("a writable file");
     says(&place.tool("check", &["--production"]).expect(2), &["placeholders"]);
-    let filled =
-        [("-ssd", "local"), ("-bucket", "backups"), ("-secret", "bucket"), ("/", ""), ("-app", "shop")];
+    let filled = [
+        ("-ssd", "local"),
+        ("-bucket", "backups"),
+        ("-secret", "bucket"),
+        ("/", ""),
+        ("-app", "shop"),
+        ("-release", "prometheus"),
+    ];
     let text = filled.iter().fold(text, |text, (end, value)| text.replace(&format!("change-me{end}"), value));
     fs::write(
         &place.file,

@@ -1,0 +1,45 @@
+//! The objects for the Prometheus operator, beside other people's settings.
+
+use etcdctl_stack::value::object::Kind;
+use serde_json::{Value, json};
+
+use crate::harness::worlds::stack;
+
+/// The `spec` of each object of this kind, in a stack with a guard, a streamer and scheduled backups.
+fn specs(kind: Kind, keys: &str) -> Vec<Value> {
+    let desired = stack(&format!(
+        "[guard]\nimage = 'i'\nrepairs = ['space']\n\
+         [backup]\nbucket = 's3://b'\nimage = 'i'\nschedule = '@daily'\ncontinuous = '1h'\n\
+         [monitoring]\npod_monitor = true\nrules = true\n{keys}"
+    ));
+    let of_kind = desired.monitoring.iter().filter(|object| object.key.kind == kind);
+    of_kind.map(|object| object.body["spec"].clone()).collect()
+}
+
+#[test]
+fn the_guard_and_the_streamer_get_other_job_labels_only_on_request() {
+    let endpoints = |keys: &str| -> Vec<Value> {
+        specs(Kind::PodMonitor, keys).iter().map(|spec| spec["podMetricsEndpoints"][0].clone()).collect()
+    };
+    let (members, others) = (json!({ "port": "metrics" }), json!({ "port": "metrics", "honorLabels": true }));
+    assert_eq!(endpoints(""), [members.clone(), others.clone(), others.clone()]);
+    let with_job = |job: &str| {
+        let mut endpoint = others.clone();
+        endpoint["relabelings"] = json!([{ "action": "replace", "targetLabel": "job", "replacement": job }]);
+        endpoint
+    };
+    assert_eq!(
+        endpoints("separate_job_labels = true"),
+        [members, with_job("stack-guard"), with_job("stack-streamer")]
+    );
+}
+
+#[test]
+fn no_alert_selects_by_job_or_needs_a_series_that_openshift_drops() {
+    let rules = specs(Kind::PrometheusRule, "")[0].to_string();
+    let words: Vec<&str> = rules.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').collect();
+    assert!(words.contains(&"kube_cronjob_spec_suspend"), "{rules}");
+    let is_unreliable =
+        |word: &&str| *word == "job" || word.starts_with("kube_") && word.ends_with("_created");
+    assert_eq!(words.into_iter().find(is_unreliable), None);
+}
