@@ -21,13 +21,16 @@ use super::{
 use crate::{
     desired::{DISK, ORDINALS},
     value::{object::ObjectKey, quantity::count},
-    world::observed::{Lookup, Observed, Permission, Proposal},
+    world::observed::{Lookup, Observed, Proposal},
 };
 
 pub mod guard;
+mod permissions;
 pub mod placement;
 pub mod quota;
 mod room;
+
+pub use permissions::permissions;
 
 const NO_DEFAULT_CLASS: &str = "the cluster has no default StorageClass, and the stack file names none";
 
@@ -143,33 +146,6 @@ fn restarted(Moved { before, step, .. }: &Moved) -> Option<usize> {
         _ => None,
     });
     ordinals.into_iter().find(|ordinal| !before.silent.contains(ordinal))
-}
-
-pub fn permissions(rights: &[Permission]) -> Checked {
-    if rights.is_empty() {
-        return unchecked("rights", NOBODY_ASKED);
-    }
-    let missing: Vec<String> =
-        rights.iter().filter(|right| !right.allowed).map(describe_permission).collect();
-    if missing.is_empty() {
-        return passed("rights", format!("{} permissions", rights.len()));
-    }
-    let share = format!("{} of {}", missing.len(), rights.len());
-    let are = if missing.len() == 1 { "is" } else { "are" };
-    let blocked = Blocked::because(
-        Code::MissingPermissions,
-        format!("{share} permissions {are} missing: {}", missing.join(", ")),
-        "ask an administrator for a Role with these; `deploy/` has one to copy",
-    );
-    (Check::new("rights", Outcome::Fail, format!("{share} missing")), Some(blocked))
-}
-
-/// A permission as a person reads it: `patch statefulsets.apps in etcd-orders`.
-fn describe_permission(right: &Permission) -> String {
-    let Permission { verb, group, resource, namespace, allowed: _ } = right;
-    let group = if group.is_empty() { String::new() } else { format!(".{group}") };
-    let place = namespace.as_ref().map(|namespace| format!(" in {namespace}")).unwrap_or_default();
-    format!("{verb} {resource}{group}{place}")
 }
 
 fn storage_class(given: Given<'_>) -> Checked {

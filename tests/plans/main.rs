@@ -6,6 +6,7 @@ mod harness;
 mod members;
 mod objects;
 mod ownership;
+mod permissions;
 mod safety;
 mod stored;
 mod trust;

@@ -2,9 +2,7 @@
 
 use etcdctl_stack::{
     plan::{Intent, plan},
-    world::observed::{
-        Claim, Journal, Lookup, Members, Permission, Proposal, Unread, journal::BootstrapRecord,
-    },
+    world::observed::{Claim, Journal, Lookup, Members, Proposal, Unread, journal::BootstrapRecord},
 };
 use jiff::Timestamp;
 use serde_json::json;
@@ -156,22 +154,6 @@ fn an_object_of_another_tool_is_not_touched() {
     let reason = "`Service/etcd-orders/orders` exists and does not belong to this stack: it is managed by \
                   `Helm`";
     assert_eq!(reasons(&world.plan()), [("plan::foreign_object", reason)]);
-}
-
-#[test]
-fn every_missing_right_is_named_at_once() {
-    let mut world = World::with_namespace();
-    let denied = |verb: &str, resource: &str| Permission {
-        verb: verb.into(),
-        group: String::new(),
-        resource: resource.into(),
-        namespace: Some("etcd-orders".into()),
-        allowed: false,
-    };
-    world.live.rights = vec![denied("create", "pods/portforward"), denied("patch", "secrets")];
-    let reason = "2 of 2 permissions are missing: create pods/portforward in etcd-orders, patch secrets in \
-         etcd-orders";
-    assert_eq!(reasons(&world.plan()), [("plan::missing_rights", reason)]);
 }
 
 #[test]

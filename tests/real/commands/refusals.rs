@@ -55,10 +55,10 @@ fn missing_rights_are_all_listed() {
     says(
         &refused,
         &[
-            "patch statefulsets.apps",
-            "create pods/portforward",
-            "patch secrets",
-            "update leases.coordination.k8s.io",
+            "get, create and patch secrets, services, statefulsets.apps",
+            "get and create pods/portforward",
+            "get, create and update leases.coordination.k8s.io",
+            "`deploy/apply.yaml`",
         ],
     );
 }

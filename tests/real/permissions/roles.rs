@@ -85,7 +85,14 @@ fn who_only_plans_gets_the_plans_of_an_administrator_and_writes_nothing() {
 fn no_secret_is_read(planner: &Identity<'_>) {
     let plan = planner.tool("plan", &["--json"]).expect(1).json();
     assert_eq!((&plan["errored"], &plan["digest"]), (&json!(true), &Value::Null));
-    says(&planner.tool("plan", &[]).expect(1), &["get secrets in", "create pods/portforward in"]);
+    says(
+        &planner.tool("plan", &[]).expect(1),
+        &[
+            "get, create and patch secrets in",
+            "create pods/portforward in",
+            "`deploy/plan-only-members.yaml`",
+        ],
+    );
     for how in [&["get"][..], &["patch", "-p", "{}", "--dry-run=server"]] {
         let (verb, rest) = how.split_first().expect("a verb");
         let refused = planner.kubectl(&[&[*verb, "secret", "planned-operator", "-o", "json"], rest].concat());

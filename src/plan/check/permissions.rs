@@ -1,0 +1,115 @@
+//! Which permissions are missing, and which files of `deploy/` grant them.
+
+use super::{Checked, passed, unchecked};
+use crate::{
+    plan::{Blocked, Check, Code, Outcome, model::blocked::NOBODY_ASKED},
+    world::observed::Permission,
+};
+
+/// Counts each permission once, however many objects need it.
+pub fn permissions(rights: &[Permission]) -> Checked {
+    if rights.is_empty() {
+        return unchecked("rights", NOBODY_ASKED);
+    }
+    let all = distinct(rights);
+    let missing: Vec<&Permission> = all.iter().copied().filter(|right| !right.allowed).collect();
+    if missing.is_empty() {
+        return passed("rights", format!("{} permissions", all.len()));
+    }
+    let share = format!("{} of {} permissions", missing.len(), all.len());
+    let are = if missing.len() == 1 { "is" } else { "are" };
+    let reason = format!("{share} {are} missing: {}", describe(&missing));
+    let has_guard = all.iter().any(|right| right.resource == "roles");
+    let blocked = Blocked::because(Code::MissingPermissions, reason, help(&missing, has_guard));
+    (Check::new("rights", Outcome::Fail, format!("{share} missing")), Some(blocked))
+}
+
+/// `get and patch secrets and statefulsets.apps in etcd-orders; create namespaces`.
+fn describe(missing: &[&Permission]) -> String {
+    let kinds = grouped(missing.iter().map(|Permission { verb, group, resource, namespace, allowed: _ }| {
+        let kind = if group.is_empty() { resource.clone() } else { format!("{resource}.{group}") };
+        ((kind, namespace), verb.as_str())
+    }));
+    let alike = grouped(kinds.iter().map(|((kind, namespace), verbs)| ((verbs, namespace), kind.as_str())));
+    let phrases = alike.iter().map(|((verbs, namespace), kinds)| {
+        let place = namespace.as_ref().map(|namespace| format!(" in {namespace}")).unwrap_or_default();
+        format!("{} {}{place}", in_a_row(verbs), in_a_row(kinds))
+    });
+    phrases.collect::<Vec<_>>().join("; ")
+}
+
+/// The file of `deploy/` that grants a permission.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Grant {
+    /// `apply.yaml`, or this file for an identity that only plans.
+    Basic(&'static str),
+    /// An addition to either identity.
+    Addition(&'static str),
+    NoFile,
+}
+
+fn grant(right: &Permission, has_guard: bool) -> Grant {
+    match (right.verb.as_str(), right.resource.as_str()) {
+        ("create" | "delete", "namespaces") => Grant::NoFile,
+        (_, "pods/exec") | ("list", "secrets" | "poddisruptionbudgets") => {
+            Grant::Addition("`deploy/adopt.yaml`")
+        }
+        (_, "podmonitors" | "prometheusrules") => Grant::Addition("`deploy/monitoring.yaml`"),
+        (_, "deployments") if !has_guard => Grant::Addition("`deploy/streamer.yaml`"),
+        (_, "deployments" | "serviceaccounts" | "roles" | "rolebindings") => {
+            Grant::Addition("`deploy/apply-guard.yaml`")
+        }
+        (_, "secrets" | "pods/portforward") => Grant::Basic("`deploy/plan-only-members.yaml`"),
+        _ => Grant::Basic("`deploy/plan-only.yaml`"),
+    }
+}
+
+fn help(missing: &[&Permission], has_guard: bool) -> String {
+    let (mut files, mut to_plan, mut rest) = (Vec::new(), Vec::new(), "");
+    for grant in distinct(missing.iter().map(|right| grant(right, has_guard))) {
+        match grant {
+            Grant::Basic(file) => {
+                files.push("`deploy/apply.yaml`");
+                to_plan.push(file);
+            }
+            Grant::Addition(file) => files.push(file),
+            Grant::NoFile => rest = ". No file in `deploy/` allows creating or deleting namespaces",
+        }
+    }
+    let mut help = "ask an administrator to grant them".to_owned();
+    if !files.is_empty() {
+        help += &format!(", with {}", in_a_row(&distinct(files)));
+    }
+    if !to_plan.is_empty() {
+        help += &format!(
+            ". An identity that only plans needs {} in place of `deploy/apply.yaml`",
+            in_a_row(&to_plan)
+        );
+    }
+    help + rest
+}
+
+/// Each item once, in the order in which they first appear.
+fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    grouped(items.into_iter().map(|item| (item, ()))).into_iter().map(|(item, _)| item).collect()
+}
+
+/// The values of each key, in the order in which the keys first appear.
+fn grouped<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K, Vec<V>)> {
+    let mut groups: Vec<(K, Vec<V>)> = Vec::new();
+    for (key, value) in pairs {
+        match groups.iter_mut().find(|(known, _)| *known == key) {
+            Some((_, values)) => values.push(value),
+            None => groups.push((key, vec![value])),
+        }
+    }
+    groups
+}
+
+/// `a, b and c`.
+fn in_a_row(words: &[&str]) -> String {
+    match words {
+        [rest @ .., last] if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
+        _ => words.concat(),
+    }
+}
