@@ -30,30 +30,23 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     {
         return Some(reason);
     }
+    let quoted = |value: &str| Some(format!("\"{value}\""));
     let (key, place, old) = match (&is.claim, &wanted.claim) {
-        (None, Some(_)) => ("storage.kind", "in their pods".to_owned(), "its old value".to_owned()),
-        (Some(_), None) => ("storage.kind", "on volumes".to_owned(), "\"volume\"".to_owned()),
-        (Some(claim), Some(other)) if claim != other => (
-            "inherited.claim",
-            format!("on the PVCs `{claim}-{}-*`", desired.names.stack),
-            format!("\"{claim}\""),
-        ),
+        (None, Some(_)) => ("storage.kind", "in their pods".to_owned(), Some("its old value".to_owned())),
+        (Some(_), None) => ("storage.kind", "on volumes".to_owned(), quoted("volume")),
+        (Some(claim), Some(other)) if claim != other => {
+            ("inherited.claim", format!("on the PVCs `{claim}-{}-*`", desired.names.stack), quoted(claim))
+        }
         _ if is.folder != wanted.folder => {
-            ("inherited.data_dir", format!("in the folder `{}`", is.folder), format!("\"{}\"", is.folder))
+            ("inherited.data_dir", format!("in the folder `{}`", is.folder), quoted(&is.folder))
         }
         _ if is.log != wanted.log => match &is.log {
-            Some(log) => {
-                ("inherited.wal_dir", format!("with its log in the folder `{log}`"), format!("\"{log}\""))
-            }
-            None => (
-                "inherited.wal_dir",
-                "with its log in the usual place".to_owned(),
-                "being left out".to_owned(),
-            ),
+            Some(log) => ("inherited.wal_dir", format!("with its log in the folder `{log}`"), quoted(log)),
+            None => ("inherited.wal_dir", "with its log in the usual place".to_owned(), None),
         },
         _ => return None,
     };
-    Some(is_final(key, &place, &old))
+    Some(is_final(key, &place, old))
 }
 
 /// `path` is where members look for their data on their volumes.
@@ -64,17 +57,19 @@ fn own_folder(path: &str) -> Option<&str> {
 fn other_own_folder(desired: &Desired, is: Option<&str>) -> Option<Blocked> {
     (is != desired.names.own_folder.as_deref()).then(|| match is {
         Some(own) => {
-            is_final("cluster.data_folder", &format!("below the folder `{own}`"), &format!("\"{own}\""))
+            is_final("cluster.data_folder", &format!("below the folder `{own}`"), Some(format!("\"{own}\"")))
         }
-        None => is_final("cluster.data_folder", "in the same place on every volume", "being left out"),
+        None => is_final("cluster.data_folder", "in the same place on every volume", None),
     })
 }
 
-fn is_final(key: &str, place: &str, old: &str) -> Blocked {
+/// `old` is the value that the key had, if it had one.
+fn is_final(key: &str, place: &str, old: Option<String>) -> Blocked {
+    let undo = old.map_or_else(|| format!("remove `{key}`"), |old| format!("set `{key}` back to {old}"));
     Blocked::because(
         Code::Immutable,
         format!("`{key}` cannot change: the members keep their data {place}"),
-        format!("set `{key}` back to {old}. To move the data, restore a snapshot into a new stack"),
+        format!("{undo}. To move the data, restore a snapshot into a new stack"),
     )
     .about(key)
 }

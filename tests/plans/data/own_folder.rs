@@ -24,3 +24,17 @@ fn it_is_never_added_changed_or_removed_whether_or_not_the_journal_knows_it() {
         }
     }
 }
+
+#[test]
+fn the_help_says_whether_to_remove_the_key_or_to_set_it_back() {
+    let ours = "[cluster]\ndata_folder = 'ours'\n";
+    for (before, after, advice) in [
+        ("", ours, "remove `cluster.data_folder`."),
+        (ours, "", "set `cluster.data_folder` back to \"ours\"."),
+    ] {
+        let mut world = World::applied(before);
+        world.desired = stack(after);
+        let help = world.plan().blocked[0].help.clone().expect("a help");
+        assert!(help.starts_with(advice), "{help}");
+    }
+}
