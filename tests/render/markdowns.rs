@@ -253,6 +253,35 @@ fn a_comment_says_what_happened_to_the_plan() {
 }
 
 #[test]
+fn a_heading_counts_the_steps_once() {
+    let only_steps = || Plan { changes: Vec::new(), ..worlds::restart() };
+    let steps = only_steps().steps.len();
+    let applying = State::Applying { step: 2, of: 3, title: String::new() };
+    for (plan, state, end) in [
+        (
+            worlds::grow(),
+            State::Applied { steps: 3 },
+            "applied, 3 steps: 1 to change, voters 3 → 5".to_owned(),
+        ),
+        (worlds::grow(), applying, "applying, step 2 of 3: 1 to change, voters 3 → 5".to_owned()),
+        (only_steps(), State::Applied { steps }, format!("applied, {steps} steps")),
+    ] {
+        let text = body(&[(saved("orders.toml", plan), state)], Limit::GITHUB).text;
+        assert!(text.contains(&format!(" — {end}\n")), "{text}");
+    }
+}
+
+#[test]
+fn fields_that_read_alike_are_named_once_in_a_row() {
+    let mut plan = worlds::grow();
+    let args = |list: &str| field(&format!("spec.{list}[a].args"), Some(json!(["a"])), Some(json!(["b"])));
+    let schedule = field("spec.schedule", Some("@daily".into()), Some("@hourly".into()));
+    plan.changes[0].fields = vec![args("containers"), schedule, args("initContainers")];
+    let text = body(&[(saved("orders.toml", plan), State::Planned)], Limit::GITHUB).text;
+    assert!(text.contains("| `args` changed · `schedule` `@daily` → `@hourly` |"), "{text}");
+}
+
+#[test]
 fn a_plan_that_resumes_a_run_says_which() {
     let mut saved = saved("my stack.toml", worlds::grow());
     let Content::Plan(made) = &mut saved.content else { panic!("a plan") };

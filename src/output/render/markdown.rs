@@ -54,6 +54,8 @@ pub struct News {
     pub symbol: &'static str,
     /// In a word or two: `applied`, `failed at step 3 of 8`.
     pub words: String,
+    /// Whether those words already say how many steps there are.
+    pub counts_steps: bool,
     /// A sentence with more detail.
     pub detail: Option<String>,
     /// What was reported, as lines of output.

@@ -105,6 +105,7 @@ fn news(state: &State) -> Option<News> {
     let one = |symbol, words: String| News {
         symbol,
         words,
+        counts_steps: matches!(state, State::Applying { .. } | State::Applied { .. }),
         detail: None,
         lines: Vec::new(),
         stopped: false,

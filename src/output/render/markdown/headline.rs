@@ -50,18 +50,20 @@ pub fn subject_as(saved: &Saved, name: fn(&str) -> String) -> String {
 
 /// What happened to the plan, and the plan in numbers.
 pub fn outcome(told: &Told<'_>) -> String {
+    let are_steps_counted = told.news.as_ref().is_some_and(|news| news.counts_steps);
     let numbers = match &told.saved.content {
         Content::NoPlan(_) => "no plan".to_owned(),
-        Content::Plan(made) => numbers(&made.plan),
+        Content::Plan(made) => numbers(&made.plan, are_steps_counted),
     };
     match &told.news {
         None => numbers,
+        Some(news) if numbers.is_empty() => words(&news.words),
         Some(news) => format!("{}: {numbers}", words(&news.words)),
     }
 }
 
 /// A plan in numbers, without the zeros.
-fn numbers(plan: &Plan) -> String {
+fn numbers(plan: &Plan, are_steps_counted: bool) -> String {
     let reasons = count(reasons(plan).len(), "reason");
     match plan {
         _ if !plan.is_applicable() => return format!("**blocked** for {reasons}"),
@@ -83,7 +85,7 @@ fn numbers(plan: &Plan) -> String {
     let parts = parts.map(|(number, what, bold)| format!("{bold}{number} {what}{bold}"));
     let access = Some(plan.access_changes()).filter(|changes| *changes > 0);
     let access = access.map(|changes| count(changes, "access change"));
-    let steps = (!plan.steps.is_empty()).then(|| count(plan.steps.len(), "step"));
+    let steps = (!plan.steps.is_empty() && !are_steps_counted).then(|| count(plan.steps.len(), "step"));
     let (before, after) = (plan.voters.before, plan.voters.after);
     let voters = (before != after).then(|| format!("voters {before} → {after}"));
     end.into_iter().chain(parts).chain(access).chain(steps).chain(voters).collect::<Vec<_>>().join(", ")

@@ -1,5 +1,7 @@
 //! The objects of a plan as a table: what happens to each, and what that costs.
 
+use std::collections::BTreeSet;
+
 use serde_json::Value;
 
 use super::{
@@ -101,7 +103,10 @@ fn what(change: &Change) -> String {
         Verb::Update => None,
     };
     let ours = |field: &&FieldChange| field.source != Source::Default;
-    let fields = first(change.fields.iter().filter(ours).map(field).collect(), MaxItems(FIELDS));
+    // Only the last name of a field is shown, so the same field of two containers reads alike.
+    let mut seen = BTreeSet::new();
+    let fields = change.fields.iter().filter(ours).map(field).filter(|text| seen.insert(text.clone()));
+    let fields = first(fields.collect(), MaxItems(FIELDS));
     let told: Vec<String> = verb.into_iter().chain(changed_destinations(change)).chain(fields).collect();
     in_a_cell(&told, change, "reapplied")
 }
