@@ -282,6 +282,41 @@ fn a_deleted_file_is_reported_and_a_missing_history_is_an_error() {
 }
 
 #[test]
+fn a_folder_that_does_not_exist_is_one_error_about_a_folder() {
+    let fleet = Fleet::new();
+    fleet.commit();
+    for line in [
+        "plan none/ --out plans/",
+        "plan none/ --out plans/ --changed-since main",
+        "plan none/ --drift",
+        "apply none/",
+        "apply none/ --approved",
+        "check none/",
+        "status none/",
+        "comment none/",
+    ] {
+        let said = fleet.says(line, 1, "error: folder `none/` does not exist");
+        assert_eq!(said.matches("error").count(), 1, "{line}: {said}");
+    }
+}
+
+#[test]
+fn a_folder_that_went_with_its_last_file_is_reported_like_that_file() {
+    let fleet = Fleet::new();
+    fleet.write("few/orders.toml", "[stack]\nname = \"orders\"\nnamespace = \"shop\"\n");
+    fleet.commit();
+    fleet.git(&["rm", "few/orders.toml"]);
+    fleet.says("plan few/ --changed-since main", 0, "`few/orders.toml` was deleted");
+}
+
+#[test]
+fn a_missing_folder_of_recordings_is_not_taken_for_a_recording() {
+    let advice = "`etcdctl-stack record stacks/eu/orders.toml`";
+    let said = Fleet::new().says("plan stacks/eu --against state/", 1, advice);
+    assert!(said.contains("there is no recording `state/orders.json`"), "{said}");
+}
+
+#[test]
 fn a_mistake_in_the_file_of_the_canary_holds_all_others_back() {
     let fleet = Fleet::new();
     fleet.stack("eu/orders", "wave = 1\nmistake = true\n");

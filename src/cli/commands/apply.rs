@@ -11,7 +11,7 @@ use crate::{
         approval::Approving,
         arguments::{Applies, Apply as Arguments, Destroy, Global, snapshot_folder},
         exit::Exit,
-        files::{applied, plan_file, recording, snapshots, stacks},
+        files::{applied, folders, plan_file, recording, snapshots, stacks},
         process,
         terminal::{
             commands::{Commands, Found},
@@ -54,7 +54,7 @@ pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -
     }
     arguments.files = stacks::named(arguments.files, output)?;
     match arguments.files.as_slice() {
-        [file] if !file.is_dir() && !arguments.approved => {
+        [file] if !folders::means_folder(file) && !arguments.approved => {
             let file = file.clone();
             match chart::release_in(&file) {
                 Some(release) => Box::pin(chart::apply(release, arguments.of(file), global, output)).await,

@@ -38,7 +38,7 @@ impl Found {
 pub enum Kind {
     /// Stack files.
     Stacks,
-    /// Stack files, of which a folder may have none left.
+    /// Stack files, of which a folder may have none left. The folder may then be gone too.
     Remaining,
     /// Saved plans.
     Plans,
@@ -52,8 +52,36 @@ pub fn only<'a>(found: &'a [Found], named: &[PathBuf]) -> Option<&'a Found> {
     found.first().filter(|first| found.len() == 1 && named == [first.path.clone()])
 }
 
+/// Whether a path is a folder, or is written as one, with `/` at its end.
+pub fn means_folder(path: &Path) -> bool {
+    path.is_dir() || is_missing_folder(path)
+}
+
+/// Whether a path is written as a folder, but nothing is there.
+pub fn is_missing_folder(path: &Path) -> bool {
+    path.as_os_str().as_encoded_bytes().ends_with(b"/")
+        && fs::metadata(path).is_err_and(|error| error.kind() == io::ErrorKind::NotFound)
+}
+
+/// What to say of a folder that does not exist.
+pub fn does_not_exist(folder: &Path) -> String {
+    format!("folder `{}` does not exist", folder.display())
+}
+
+/// What to do about a folder that does not exist.
+pub const CHECK_THE_NAME: &str = "check its name. Git does not keep a folder that has no files";
+
 /// The files that were named, and those in the folders that were named, each once.
 pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
+    // Among several, a missing folder is one error beside the results of the others.
+    if let [only] = named
+        && is_missing_folder(only)
+    {
+        return match kind {
+            Kind::Remaining => Ok(Vec::new()),
+            _ => Err(output.error(&does_not_exist(only), Some(CHECK_THE_NAME))),
+        };
+    }
     let mut all = Vec::new();
     for path in named {
         // The shell puts a shared file among `stacks/*.toml`.

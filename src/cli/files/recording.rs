@@ -8,6 +8,7 @@ use std::{
 use super::{
     applied,
     disk::{self, Readers},
+    folders::means_folder,
 };
 use crate::{
     cli::{
@@ -133,7 +134,7 @@ pub fn plan(
     intent: &Intent,
     output: &Output,
 ) -> Result<Planned, String> {
-    let file = if path.is_dir() { in_folder(path, below, loaded) } else { path.to_owned() };
+    let file = if means_folder(path) { in_folder(path, below, loaded) } else { path.to_owned() };
     let recording = read(loaded, &file).map_err(|(reason, help)| {
         output.error(&reason, Some(&help));
         reason
@@ -144,7 +145,7 @@ pub fn plan(
 
 /// The keys that Helm's `global` can set, as a recorded stack has them. [`plan`] says what is wrong with a recording.
 pub fn last_file(loaded: &StackFile, path: &Path) -> Option<String> {
-    let file = if path.is_dir() { in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
+    let file = if means_folder(path) { in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
     let live = read(loaded, &file).ok()?.observed().live;
     Some(crate::stack::helm::as_running(live.object(&loaded.names().stateful_set())?))
 }

@@ -8,7 +8,11 @@ use std::{
 
 use super::{Entry, Refusal, clashes, git::Base};
 use crate::{
-    cli::{arguments::Depth, files::folders::is_hidden, terminal::output::Output},
+    cli::{
+        arguments::Depth,
+        files::folders::{self, is_hidden},
+        terminal::output::Output,
+    },
     clients::input,
     engine::stack_file::{folder_of, shared::normalized},
     stack::{Shared, Stack, Unusable, is_shared, parse_extended},
@@ -33,7 +37,13 @@ impl<'a> Changes<'a> {
             named.first().map_or(Path::new("."), |path| if path.is_dir() { path } else { folder_of(path) });
         let base = Base::find(first, other)?;
         let places: Vec<PathBuf> = named.iter().map(|path| absolute(path)).collect();
-        Ok(Changes { changed: base.changed()?, known: base.files(&places)?, base, named })
+        let known = base.files(&places)?;
+        match named {
+            [only] if known.is_empty() && folders::is_missing_folder(only) => {
+                Err(Refusal { what: folders::does_not_exist(only), help: folders::CHECK_THE_NAME })
+            }
+            _ => Ok(Changes { changed: base.changed()?, known, base, named }),
+        }
     }
 
     /// Whether the file of a stack is new or edited, or its shared files now make another stack of it.
