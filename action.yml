@@ -27,6 +27,7 @@ runs:
   steps:
     - name: Check the inputs
       shell: bash
+      id: check
       env:
         COMMAND: ${{ inputs.command }}
         HAS_KUBECONFIG: ${{ inputs.kubeconfig != '' }}
@@ -40,6 +41,10 @@ runs:
             [ "$HAS_KUBECONFIG" = true ] || { echo '::error::kubeconfig is empty; check that its secret is set' && exit 1; } ;;
           *) echo '::error::command must be plan, plan-offline, apply, drift or install' && exit 1 ;;
         esac
+        if [ "$COMMAND" != install ] && [ -z "$(find stacks/ -name '*.toml' -print -quit 2> /dev/null)" ]; then
+          echo '::warning::stacks/ has no stack file, so there is nothing to do. The cluster of a deleted file keeps running'
+          echo 'empty=true' >> "$GITHUB_OUTPUT"
+        fi
     - name: Install
       shell: bash
       env:
@@ -54,7 +59,7 @@ runs:
         echo "$PREFIX/bin" >> "$GITHUB_PATH"
 
     - name: Plan
-      if: inputs.command == 'plan'
+      if: (!steps.check.outputs.empty) && inputs.command == 'plan'
       shell: bash
       id: plan
       env:
@@ -77,7 +82,7 @@ runs:
     # GitHub Enterprise Server, whose API is at /api/v3, only supports v3 of this action. And github.com
     # fails every job that names v3, even in a step that is skipped.
     - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-      if: (!endsWith(github.api_url, '/api/v3')) && inputs.command == 'plan'
+      if: (!steps.check.outputs.empty) && !endsWith(github.api_url, '/api/v3') && inputs.command == 'plan'
       id: upload
       with:
         name: plans
@@ -85,7 +90,7 @@ runs:
         if-no-files-found: ignore
         retention-days: 14
     - name: Comment
-      if: inputs.command == 'plan'
+      if: (!steps.check.outputs.empty) && inputs.command == 'plan'
       shell: bash
       env:
         GITHUB_TOKEN: ${{ github.token }}
@@ -104,7 +109,7 @@ runs:
           ${RECURSIVE:+--recursive} ${COMBINE:+--combine}
     # 1: an error. 3: the plan is blocked, or deletes data or causes downtime that nobody allowed yet.
     - name: Exit like the plan
-      if: inputs.command == 'plan'
+      if: (!steps.check.outputs.empty) && inputs.command == 'plan'
       shell: bash
       env:
         CODE: ${{ steps.plan.outputs.code }}
@@ -112,25 +117,29 @@ runs:
 
     # Use the recorded state of the base branch: the fork could have changed its own.
     - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      if: inputs.command == 'plan-offline'
+      if: (!steps.check.outputs.empty) && inputs.command == 'plan-offline'
       with:
         ref: ${{ github.event.pull_request.base.sha }}
         path: base
         persist-credentials: false
     - name: Plan against the recordings
-      if: inputs.command == 'plan-offline'
+      if: (!steps.check.outputs.empty) && inputs.command == 'plan-offline'
       shell: bash
       env:
         RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
       run: |
+        # Under their usual name, so that the advice for a missing recording works in the repository.
+        rm -rf state
+        mkdir -p base/state
+        mv base/state state
         code=0
-        etcdctl-stack plan stacks/ ${RECURSIVE:+--recursive} --against base/state/ --format markdown > "$RUNNER_TEMP/plan.md" || code=$?
+        etcdctl-stack plan stacks/ ${RECURSIVE:+--recursive} --against state/ --format markdown > "$RUNNER_TEMP/plan.md" || code=$?
         # GitHub drops summaries larger than 1 MiB.
         head -c 1000000 "$RUNNER_TEMP/plan.md" >> "$GITHUB_STEP_SUMMARY"
         exit "$code"
 
     - name: Apply
-      if: inputs.command == 'apply'
+      if: (!steps.check.outputs.empty) && inputs.command == 'apply'
       shell: bash
       env:
         GITHUB_TOKEN: ${{ github.token }}
@@ -158,7 +167,7 @@ runs:
         if-no-files-found: ignore
 
     - name: Drift
-      if: inputs.command == 'drift'
+      if: (!steps.check.outputs.empty) && inputs.command == 'drift'
       shell: bash
       env:
         RECURSIVE: ${{ inputs.recursive == 'true' || '' }}

@@ -28,6 +28,11 @@ variables:
       # A link could lead to the credentials, which would then be printed or uploaded.
       links=$(find stacks state plans -type l -print -delete 2> /dev/null || true)
       [ -z "$links" ] || { echo 'stacks/, state/ and plans/ must not contain symbolic links' && exit 1; }
+    - |
+      if [ -z "$(find stacks/ -name '*.toml' -print -quit 2> /dev/null)" ]; then
+        echo 'stacks/ has no stack file, so there is nothing to do. The cluster of a deleted file keeps running'
+        exit 0
+      fi
     - tool=$(mktemp -d)
     - curl --fail --silent --show-error --location --retry 3 --output "$tool/archive" "$TOOL_URL"
     - echo "$TOOL_SHA256  $tool/archive" | sha256sum --check --strict

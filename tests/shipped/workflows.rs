@@ -113,6 +113,58 @@ fn the_action_refuses_an_unknown_command_and_a_missing_secret() {
     assert_eq!(tried.map(code), [0, 0, 1, 1]);
 }
 
+/// Git drops a folder with its last file.
+#[test]
+fn without_a_stack_file_every_job_passes_and_says_that_nothing_is_deleted() {
+    let runner = Runner::new(&[".gitkeep"]);
+    let check = |runner: &Runner| {
+        let ran = run(
+            runner,
+            "github-plan.yaml plan: Check the inputs",
+            &[("COMMAND", "plan"), ("HAS_KUBECONFIG", "true")],
+        );
+        (ran, fs::read_to_string(runner.path("GITHUB_OUTPUT")).unwrap_or_default())
+    };
+    for _with_and_without_the_folder in 0..2 {
+        let (checked, outputs) = check(&runner);
+        assert!(outputs.ends_with("empty=true\n"), "{outputs}");
+        let of_gitlab =
+            ["plan", "offline", "apply", "drift"].map(|job| run(&runner, &format!("{GITLAB} {job}"), &[]));
+        for ran in of_gitlab.into_iter().chain([checked]) {
+            assert!(
+                ran.code == 0 && ran.calls.is_empty() && ran.said.contains("keeps running"),
+                "{}",
+                ran.said
+            );
+        }
+        let _gone = fs::remove_dir_all(runner.path("work/stacks"));
+    }
+    assert_eq!(check(&Runner::new(&["a.toml"])).1, "");
+    for step in GITHUB.into_iter().flat_map(scripts::jobs).flat_map(|(_, job)| scripts::steps(&job)) {
+        let reads_stacks = step["run"]
+            .as_str()
+            .is_some_and(|text| text.contains(" stacks/ --") || text.contains(" stacks/ $"));
+        assert!(!reads_stacks || step["if"].to_string().contains("!steps.check.outputs.empty"), "{step}");
+    }
+}
+
+/// The advice for a missing recording then names the repository's folder, and not one of the runner.
+#[test]
+fn a_fork_is_planned_against_the_recordings_of_the_base_under_their_usual_name() {
+    let runner = Runner::new(&["a.toml"]);
+    let plan = || {
+        fs::write(runner.path("work/state/of-the-fork.json"), "{}").expect("a writable folder");
+        let ran = run(&runner, "github-plan.yaml offline: Plan against the recordings", &[("RECURSIVE", "")]);
+        assert_eq!(ran.calls[0][..4], ["plan", "stacks/", "--against", "state/"]);
+        let left = fs::read_dir(runner.path("work/state")).expect("a folder").flatten();
+        left.map(|entry| entry.file_name()).collect::<Vec<_>>()
+    };
+    fs::write(runner.path("work/base/state/a.json"), "{}").expect("a writable folder");
+    assert_eq!(plan(), ["a.json"]);
+    // Now the base has no `state/`.
+    assert!(plan().is_empty());
+}
+
 const APPLIES: [&str; 2] = ["github-apply.yaml apply: Apply", "gitlab-ci.yaml apply"];
 
 /// One command for all stacks, or waves would not hold.
