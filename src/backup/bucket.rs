@@ -199,6 +199,11 @@ impl Bucket {
         }
     }
 
+    /// Reads the first bytes of an object.
+    pub(crate) async fn start(&self, from: &Address, bytes: u64) -> Result<Vec<u8>, Error> {
+        self.range(from, 0..self.head(from).await?.size.min(bytes)).await
+    }
+
     /// Reads the last bytes of an object.
     ///
     /// # Errors

@@ -339,6 +339,15 @@ pub fn own_bucket(backup: &Backup) -> Result<Bucket, bucket::Error> {
     Bucket::open(&backup.bucket, Some(backup), Some(&authority_in_pod()))
 }
 
+/// Whether an object is in gzip or zip. The names that this tool gives to its own snapshots save the request.
+pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, Error> {
+    if [".db", crate::value::recipient::ENCRYPTED].iter().any(|end| address.path.ends_with(end)) {
+        return Ok(false);
+    }
+    let start = of_stack(address, stack, async |bucket| bucket.start(address, 2).await).await?;
+    Ok(snapshot::foreign::is_packed(&start))
+}
+
 /// Copies an object as it is.
 pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(), Error> {
     let in_file = |reason| bucket::Error::File { path: to.to_owned(), reason };

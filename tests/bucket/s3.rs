@@ -191,3 +191,31 @@ async fn the_endpoint_of_the_stack_file_comes_before_any_variable() {
     let refused = backups("AWS_CA_BUNDLE", "no-such-bundle.pem".to_owned());
     assert!(String::from_utf8_lossy(&refused.stderr).contains("no-such-bundle.pem"), "{refused:?}");
 }
+
+#[tokio::test]
+#[ignore = "needs an S3 server: make test-all"]
+async fn a_packed_snapshot_is_known_by_its_content() {
+    let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
+    let root = env!("CARGO_MANIFEST_DIR");
+    let plain = format!("{root}/tests/log/1/shop_orders-cdf818194e3a8c32-5-20261230T053942Z.db");
+    let packed = Command::new("gzip").args(["--stdout", &plain]).output().expect("gzip is there").stdout;
+    let plain = fs::read(plain).expect("a snapshot");
+    let stack = fs::read_to_string(format!("{root}/stacks/quickstart.toml")).expect("a stack file");
+    let backup = format!("[backup]\nbucket = \"s3://backups\"\nendpoint = \"{}\"\n", server.url());
+    fs::write(home.path().join("stack.toml"), stack + &backup).expect("room for it");
+    for (name, bytes) in
+        [("Full-0-5-1.gz.final", &packed), ("nightly", &packed), ("Full-0-5-1.final", &plain)]
+    {
+        fs::write(server.folder.path().join("data/backups").join(name), bytes).expect("room for it");
+        let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
+        tool.args(["plan", "stack.toml", "--json", "--against", &format!("{root}/state/quickstart.json")]);
+        tool.args(["--restore", &format!("s3://backups/{name}")]).env("ESTACK_SNAPSHOT_DIR", "copies");
+        tool.current_dir(home.path())
+            .envs([("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)]);
+        let ended = tool.output().expect("it starts");
+        let plan = String::from_utf8_lossy(&ended.stdout);
+        // A restore needs allowances.
+        assert_eq!(ended.status.code(), Some(3), "{name}: {}", String::from_utf8_lossy(&ended.stderr));
+        assert_eq!(plan.contains("is now the snapshot"), *bytes == packed, "{name}: {plan}");
+    }
+}

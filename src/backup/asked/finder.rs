@@ -137,7 +137,7 @@ impl<'a> Finder<'a> {
             Snapshot::Latest => self.latest(point).await,
             Snapshot::File(file) => self.unpacked(snapshot, file),
             Snapshot::Address(address)
-                if self.allows_bare || [".gz", ".zip"].iter().any(|end| address.path.ends_with(end)) =>
+                if self.allows_bare || store::is_packed(address, self.stack).await? =>
             {
                 let failed = |error| Error::File { path: address.name().into(), error };
                 let name = std::path::absolute(self.folder()?.join("packed.db"));

@@ -43,6 +43,14 @@ impl Unfit {
     }
 }
 
+const GZIP: [u8; 2] = [0x1f, 0x8b];
+const ZIP: [u8; 2] = *b"PK";
+
+/// Whether a file that starts with these bytes has to be unpacked.
+pub(crate) fn is_packed(start: &[u8]) -> bool {
+    start.starts_with(&GZIP) || start.starts_with(&ZIP)
+}
+
 /// The file itself if it is none of these, or else a snapshot that is made of it in `folder`.
 pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
     // Whoever verifies it says why it cannot be read.
@@ -51,8 +59,8 @@ pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<Path
     };
     let mut start = [0; 2];
     match file.read_exact_at(&mut start, 0).map(|()| start) {
-        Ok([0x1f, 0x8b]) => save(flate2::read::MultiGzDecoder::new(file), folder, allows_bare),
-        Ok([b'P', b'K']) => {
+        Ok(GZIP) => save(flate2::read::MultiGzDecoder::new(file), folder, allows_bare),
+        Ok(ZIP) => {
             let mut archive = zip::ZipArchive::new(file).map_err(broken)?;
             // RKE adds the state of its cluster, and macOS its own files.
             let is_extra = |name: &str| {
