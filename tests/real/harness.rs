@@ -14,6 +14,7 @@ pub mod load;
 pub mod nodes;
 pub mod own_cluster;
 pub mod policies;
+pub mod production;
 pub mod s3;
 pub mod second;
 pub mod snapshots;

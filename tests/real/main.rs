@@ -10,7 +10,6 @@ mod commands;
 mod data;
 mod faults;
 #[path = "../forge/github.rs"]
-#[expect(dead_code, reason = "the tests of comments use the rest")]
 mod github;
 mod guard;
 mod harness;
@@ -19,6 +18,7 @@ mod members;
 mod objects;
 mod ownership;
 mod permissions;
+mod platform;
 #[path = "../bucket/port.rs"]
 mod port;
 #[path = "../forge/server.rs"]

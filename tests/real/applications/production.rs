@@ -5,6 +5,7 @@ use std::fs;
 use crate::{
     harness::{
         kubernetes::{Place, kubectl, says},
+        production::{filled_in, starter},
         s3::{KEYS, SECRET, server, store_keys},
     },
     objects::monitoring::kinds,
@@ -19,25 +20,11 @@ fn soak_the_file_for_production_passes_its_check_and_runs() {
         &place.tool("check", &["--production"]).expect(2),
         &["`backup.schedule`", "16Gi of memory but request 512Mi"],
     );
-    let text =
-        place.types(&format!("etcdctl-stack init - --production -n {}", place.namespace)).expect(0).stdout;
+    let text = starter(&place);
     assert!(text.lines().count() <= 40);
     fs::write(&place.file, &text).expect("a writable file");
     says(&place.tool("check", &["--production"]).expect(2), &["placeholders"]);
-    let filled = [
-        ("-ssd", "local"),
-        ("-bucket", "backups"),
-        ("-secret", "bucket"),
-        ("/", ""),
-        ("-app", "shop"),
-        ("-release", "prometheus"),
-    ];
-    let text = filled.iter().fold(text, |text, (end, value)| text.replace(&format!("change-me{end}"), value));
-    fs::write(
-        &place.file,
-        text.replace("[backup]", &format!("[backup]\nendpoint = 'http://{}'", server.address)),
-    )
-    .expect("a writable file");
+    fs::write(&place.file, filled_in(&place, &server)).expect("a writable file");
     assert_eq!(place.tool("check", &["--production"]).expect(0).stdout.lines().count(), 1);
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     kinds(&place);

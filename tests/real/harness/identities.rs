@@ -13,7 +13,8 @@ pub struct Identity<'a> {
     place: &'a Place,
     /// As RBAC and policies know it.
     pub user: String,
-    kubeconfig: String,
+    /// The path of its kubeconfig.
+    pub kubeconfig: String,
     files: Vec<String>,
 }
 
@@ -31,9 +32,12 @@ impl<'a> Identity<'a> {
         let mut made = Identity { place, user, kubeconfig: String::new(), files: Vec::new() };
         files.iter().for_each(|file| made.add(file));
         let token = kubectl(&["-n", &home, "create", "token", account]).expect(0).stdout;
-        made.kubeconfig = kubeconfig(place, |config| {
+        let written = kubeconfig(place, |config| {
             config["users"][0]["user"] = json!({ "token": token.trim() });
         });
+        // A test may have several identities.
+        made.kubeconfig = format!("{written}.{account}");
+        fs::rename(written, &made.kubeconfig).expect("a writable folder");
         made
     }
 
