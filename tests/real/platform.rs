@@ -2,6 +2,8 @@
 //! `tests/cluster/build platform`.
 
 mod act;
+mod alerts;
+mod operator;
 mod workflows;
 
 use std::path::PathBuf;

@@ -48,9 +48,13 @@ impl Prometheus {
         let jobs: Vec<Value> = monitors.iter().map(|name| job(place, name)).collect();
         let every = json!({ "scrape_interval": "1s", "evaluation_interval": "1s" });
         let config = json!({ "global": every, "rule_files": [rules], "scrape_configs": jobs });
+        Prometheus::start(program("prometheus"), folder, &config)
+    }
+
+    /// Keeps its configuration and its series in this folder.
+    pub fn start(mut server: Command, folder: &Path, config: &Value) -> Self {
         let address = port::reserved(Ipv4Addr::LOCALHOST).to_string();
-        let mut server = program("prometheus");
-        server.arg("--config.file").arg(write(folder, "prometheus.json", &config));
+        server.arg("--config.file").arg(write(folder, "prometheus.json", config));
         server.arg("--storage.tsdb.path").arg(folder.join("series")).args(["--web.listen-address", &address]);
         Prometheus(server.stderr(Stdio::null()).spawn().expect("the server starts"), address)
     }
