@@ -10,4 +10,5 @@ pub mod outside;
 pub mod pruned;
 pub mod quotas;
 pub mod remade;
+pub mod selected;
 pub mod user_ids;

@@ -215,7 +215,7 @@ fn a_snapshot_must_fit_next_to_the_current_data() {
     }
     let mut world = restored();
     world.intent.restore = snapshot();
-    assert!(world.plan().warnings.concat().contains("room for another copy"));
+    assert!(world.plan().warnings.concat().contains("still hold data from before an earlier restore"));
 }
 
 #[test]

@@ -191,3 +191,12 @@ fn with_folders_of_their_own_only_a_volume_that_was_created_for_a_new_claim_is_g
     assert_eq!(on(Some("another"), "local-7"), [].into());
     assert_eq!(on(Some("another"), "pvc-UID"), [Repair::LostVolume].into());
 }
+
+#[test]
+fn a_volume_that_refuses_to_be_written_is_no_proof_of_loss() {
+    for refusal in ["no space left on device", "read-only file system", "permission denied"] {
+        let mut guard = Guard::with(LOST_VOLUME);
+        dies(&mut guard.world, 1, &format!("failed to read WAL, cannot be repaired: {refusal}"));
+        guard.is_blocked("nothing proves that its data is lost");
+    }
+}

@@ -149,8 +149,9 @@ impl World {
     pub fn plan(&self) -> Plan {
         let plan = plan(&self.desired, &self.observed(), &self.intent, NOW);
         told::valid(&plan);
-        // A recording has no keys.
-        if self.live.keys.is_some() { plan } else { recorded::agreed(self, plan) }
+        // A recording has no keys, and nothing that a kubelet has measured.
+        let is_live_only = self.live.keys.is_some() || !self.live.free_bytes.is_empty();
+        if is_live_only { plan } else { recorded::agreed(self, plan) }
     }
 
     /// Puts an object there as the API server would keep it.

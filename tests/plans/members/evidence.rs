@@ -165,6 +165,7 @@ fn nobody_is_led_to_replace_a_member_whose_volume_only_refuses_to_be_written() {
         let stack = "go.etcd.io/bbolt.(*DB).grow(0x1)\n\tgo.etcd.io/bbolt@v1.4.3/db.go:1 +0x1";
         crashing(&mut world, 1, 3, stack).log =
             Some(logged("error", "growing db size failed", Some(refusal)));
-        assert!(!reasons(&world.plan()).iter().any(|(code, _)| code == "plan::member_lost"), "{refusal}");
+        let plan = etcdctl_stack::plan::plan(&world.desired, &world.observed(), &world.intent, NOW);
+        assert!(!reasons(&plan).iter().any(|(code, _)| *code == "plan::member_lost"), "{refusal}");
     }
 }

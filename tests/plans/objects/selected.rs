@@ -1,0 +1,59 @@
+//! Whether a Prometheus selects the stack's alerts and its monitor.
+
+use etcdctl_stack::{
+    report::status,
+    world::observed::{Lookup, Prometheus, Selection},
+};
+use serde_json::{Value, json};
+
+use crate::harness::worlds::{NOW, World};
+
+fn prometheus(objects: Value, namespaces: Value) -> Prometheus {
+    let both = Selection { objects, namespaces };
+    Prometheus { namespace: "monitoring".into(), name: "main".into(), rules: both.clone(), monitors: both }
+}
+
+fn notes(labels: &str, listed: Lookup<Vec<Prometheus>>) -> Vec<String> {
+    let mut world = World::applied(&format!("[monitoring]\npod_monitor = true\nrules = true\n{labels}\n"));
+    world.live.prometheuses = listed;
+    let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+    assert!(!status.needs_attention());
+    status.notes.into_iter().filter(|note| note.contains("Prometheus")).collect()
+}
+
+#[test]
+fn status_names_the_label_that_a_prometheus_wants_and_that_label_ends_the_note() {
+    let exact = json!({ "matchLabels": { "release": "kps" } });
+    let one_of =
+        json!({ "matchExpressions": [{ "key": "release", "operator": "In", "values": ["kps", "old"] }] });
+    for selector in [exact, one_of] {
+        let listed = || Lookup::Found(vec![prometheus(selector.clone(), json!({}))]);
+        let said = notes("", listed());
+        assert!(
+            said.len() == 2 && said[0].contains("none loads the alerts: for Prometheus monitoring/main"),
+            "{said:?}"
+        );
+        let advice = said[0].split('`').nth(3).expect("a line for the stack file");
+        assert_eq!(notes(advice, listed()), [""; 0], "{advice}");
+    }
+}
+
+#[test]
+fn absent_selectors_choose_nothing_and_empty_ones_everything() {
+    let elsewhere = json!({ "matchLabels": { "kubernetes.io/metadata.name": "other" } });
+    for (objects, namespaces, expected) in [
+        (json!({}), json!({}), 0),
+        (Value::Null, json!({}), 2),
+        (json!({}), Value::Null, 2),
+        (json!({}), elsewhere, 2),
+    ] {
+        let one = prometheus(objects, namespaces);
+        assert_eq!(notes("", Lookup::Found(vec![one.clone()])).len(), expected, "{one:?}");
+    }
+}
+
+#[test]
+fn nothing_is_said_about_what_cannot_be_listed() {
+    assert_eq!(notes("", Lookup::Failed("not allowed".into())), [""; 0]);
+    assert!(notes("", Lookup::Found(Vec::new()))[0].ends_with("this Kubernetes cluster has none"));
+}
