@@ -14,6 +14,7 @@ mod deploy;
 mod from_charts;
 mod kept_values;
 mod parts;
+mod policy;
 mod promises;
 mod reference;
 mod release;
