@@ -79,12 +79,13 @@ fn too_full<'a>(given: Given<'a>, intent: &Intent) -> Option<(&'a Known<'a>, Qua
 }
 
 fn amount(intent: &Intent) -> String {
-    let log = Quantity::in_mebibytes(NEW_LOG);
     match size(intent) {
-        0 => format!("room for a copy of the database, and {log} for etcd's log"),
-        bytes => {
-            let all = Quantity::in_mebibytes(bytes.saturating_add(NEW_LOG));
-            format!("{all}: the size of the snapshot, and {log} for etcd's log")
+        0 => {
+            format!("room for a copy of the database, and {} for etcd's log", Quantity::in_mebibytes(NEW_LOG))
         }
+        bytes => format!(
+            "{} for the snapshot and etcd's log",
+            Quantity::in_mebibytes(bytes.saturating_add(NEW_LOG))
+        ),
     }
 }
