@@ -42,13 +42,13 @@ impl Detour {
         self
     }
 
-    /// After a pod had the snapshot, and could not store it. A bucket that refuses backups is a reason to stop.
-    pub fn without_bucket(mut self, why: &str) -> Self {
-        self.failed(Carrier::Pod, why);
-        if self.fallback == Fallback::Folder {
+    /// After a pod has run, and could not store the snapshot. If that pod was the planned way, the folder will not do:
+    /// a bucket that refuses backups is a reason to stop.
+    pub fn pod_failed(&mut self, why: &str) {
+        if self.reasons.is_empty() && self.fallback == Fallback::Folder {
             self.fallback = Fallback::Stop;
         }
-        self
+        self.failed(Carrier::Pod, why);
     }
 
     /// The carrier to try.
@@ -119,11 +119,22 @@ mod tests {
         assert_eq!(to_bucket(Fallback::Folder).carriers, [Pod, Machine]);
         assert_eq!(to_bucket(Fallback::Folder).without_member("refused", false).carriers, [Pod, Machine]);
         assert_eq!(to_bucket(Fallback::Folder).without_member("refused", true).carriers, [Machine, Pod]);
-        assert_eq!(to_bucket(Fallback::Folder).without_bucket("denied").carriers, [Machine]);
         assert_eq!(
             detour("claim = 'backups'", Fallback::Folder).without_member("refused", true).carriers,
             [Pod]
         );
+    }
+
+    #[test]
+    fn a_bucket_that_refuses_the_planned_pod_stops_any_run_unless_this_machine_can_store() {
+        let stops = |mut detour: Detour| {
+            detour.pod_failed("denied");
+            assert_eq!((detour.next(), detour.refusal()), (Some(Machine), None));
+            detour.failed(Machine, "no keys");
+            detour.refusal().is_some()
+        };
+        assert!(stops(to_bucket(Fallback::Folder)));
+        assert!(!stops(to_bucket(Fallback::Folder).without_member("refused", false)));
     }
 
     #[test]

@@ -44,7 +44,7 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>, is_strict:
             let fate =
                 fate.map_or(" on the machine that applies this plan".to_owned(), |fate| format!(", {fate}"));
             format!(
-                "`{bucket}`. If it cannot get there, `--strict-snapshot` stops the run; without that flag, it stays in `{folder}`{fate}"
+                "`{bucket}`. If it cannot get there, the run may continue with the snapshot in `{folder}`{fate}; `--strict-snapshot` stops it instead"
             )
         }
         (Route::ByPod(_), _) => format!("`{bucket}`. If it cannot get there, the run stops"),

@@ -27,13 +27,16 @@ impl LiveWorld {
         let bytes = u64::try_from(self.status(via).await?.db_size).unwrap_or(stack.etcd.quota);
         let has_quorum = confirmed == Confirmed::ByQuorum;
         let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
-        let (pod, detour) = (saver(&self.names), Detour::new(stack, fallback));
+        let (pod, mut detour) = (saver(&self.names), Detour::new(stack, fallback));
         let detour =
             match self.in_pod(&pod, source.save_by_pod(pod.clone(), saving, self.snapshots.idle)).await? {
                 Ok(stored) => return Ok(Some(stored)),
                 Err(backup::Error::NeedsHelp(why)) => detour
                     .without_member(&why, Store::in_bucket(stack).is_some_and(|it| it.has_credentials())),
-                Err(backup::Error::NotStored(why)) => detour.without_bucket(&why),
+                Err(backup::Error::NotStored(why)) => {
+                    detour.pod_failed(&why);
+                    detour
+                }
                 Err(error) => {
                     return Err(refused(format!(
                         "{error}; `--snapshot-dir` saves the snapshot on this machine instead"
@@ -74,7 +77,14 @@ impl LiveWorld {
             let stored = match carrier {
                 Carrier::Pod => {
                     let stored = source.store_by_pod(saved, self.snapshots.idle);
-                    self.in_pod(&saver(&self.names), stored).await?.map_err(|error| error.to_string())
+                    match self.in_pod(&saver(&self.names), stored).await? {
+                        Ok(there) => Ok(there),
+                        Err(backup::Error::NeedsHelp(why)) => Err(why),
+                        Err(error) => {
+                            detour.pod_failed(&error.to_string());
+                            continue;
+                        }
+                    }
                 }
                 Carrier::Machine => {
                     let stored = Box::pin(store::upload(&saved.path, &source.desired.stack));
