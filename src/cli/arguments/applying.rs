@@ -176,6 +176,7 @@ pub struct RunFlags {
     ///
     /// The run then stops before it deletes or replaces data. Without this flag, the snapshot stays on
     /// this machine, and the run continues with a warning. Use it where the machine is not kept, as in CI.
+    /// A plan only names the bucket if `backup.image` is set.
     #[arg(long)]
     pub strict_snapshot: bool,
     /// Print events to standard output as JSON, one per line

@@ -181,6 +181,7 @@ fn present<'a>(
     let is_strict = approving.arguments.how.strict_snapshot;
     snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder, is_strict);
     snapshots::check_folder(&mut proposal.planned.plan, &loaded.checked.stack, folder);
+    snapshots::check_resumed(&mut proposal.planned, folder, is_strict);
     Commands::of(loaded, global).in_planned(&mut proposal.planned, output.now());
     show(&proposal, turn, loaded, approving, global, output)?;
     proposal.ready().map_err(|why| not_ready(&why, None, approving, output))

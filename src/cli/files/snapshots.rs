@@ -18,9 +18,10 @@ use crate::{
         exit::Exit,
         terminal::{output::Output, transfers::shown},
     },
-    engine::stack_file::StackFile,
+    engine::{observe::Planned, stack_file::StackFile},
     plan::{Blocked, Code, Intent, Plan, Step},
-    stack::{Stack, helm::Release},
+    stack::{Cloud, Stack, helm::Release},
+    world::observed::Journal,
 };
 
 /// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
@@ -65,6 +66,28 @@ pub fn check_folder(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     if let Some(Err(why)) = stack.backup.as_ref().filter(|_| is_sent).map(may_get_database) {
         let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
         plan.blocked.push(Blocked::because(Code::NoSnapshot, why.to_string(), help));
+    }
+}
+
+/// Minds a plan that resumes a run whose snapshot has stayed on this machine, and relies on that.
+pub fn check_resumed(
+    Planned { plan, desired, observed }: &mut Planned,
+    given: Option<&Path>,
+    is_strict: bool,
+) {
+    let run =
+        observed.live.journal.found().and_then(Journal::unfinished).filter(|_| observed.live.has_snapshot);
+    let here = run.and_then(|run| run.snapshot.as_ref()).filter(|saved| Cloud::of(&saved.path).is_none());
+    let is_promised = Route::of(&desired.stack, Saver::Run(folder_from(given), Risk::None)) != Route::Folder;
+    let relies = !plan.steps.is_empty() && !plan.steps.iter().any(Step::saves_snapshot);
+    let Some(saved) = here.filter(|_| is_promised && relies) else { return };
+    let what =
+        format!("the snapshot of the unfinished run is not in the bucket, but only in `{}`", saved.path);
+    if is_strict {
+        let help = "copy it to a place that is kept, and resume without `--strict-snapshot`";
+        plan.blocked.push(Blocked::because(Code::NoSnapshot, what, help));
+    } else {
+        plan.warnings.push(what);
     }
 }
 
