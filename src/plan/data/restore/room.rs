@@ -11,6 +11,9 @@ use crate::{
     },
 };
 
+/// What a member frees when it stops: the next file of its log.
+const NEXT_FILE: u64 = NEW_LOG / 2;
+
 /// Why a snapshot cannot fit next to the database that is on the first member's volume, whatever else is there.
 pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let first = roster.at(0)?;
@@ -31,7 +34,8 @@ pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
 /// Why members that serve are not stopped: a kubelet has measured too little room. A cluster that is down has
 /// nothing to lose by trying.
 pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
-    let (known, free) = too_full(given, intent).filter(|_| given.roster.has_quorum())?;
+    let (known, free) = too_full(given, size(intent).saturating_add(NEW_LOG - NEXT_FILE))
+        .filter(|_| given.roster.has_quorum())?;
     let reason = format!(
         "the volume of {} (PVC {}) has {free} free, but the restore needs {}",
         known.name,
@@ -56,11 +60,14 @@ pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
         given.observed.live.journal.found().is_some_and(|it| it.set_aside.values().any(is_on_it));
     let earlier =
         if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
-    let verdict = match (too_full(given, intent), staying(given).find_map(unmeasured)) {
-        (Some((known, free)), _) => format!("That of {} has only {free}", known.name),
-        (None, Some(why)) => format!("Check that yourself, because it was not measured{why}{earlier}"),
-        (None, None) => "The kubelets have measured that much".to_owned(),
-    };
+    let verdict =
+        match (too_full(given, size(intent).saturating_add(NEW_LOG)), staying(given).find_map(unmeasured)) {
+            (Some((known, free)), _) => {
+                format!("That of {} has only {free}, besides what its member frees by stopping", known.name)
+            }
+            (None, Some(why)) => format!("Check that yourself, because it was not measured{why}{earlier}"),
+            (None, None) => "The kubelets have measured that much".to_owned(),
+        };
     Some(format!("on each member's volume, the restore needs {}. {verdict}", amount(intent)))
 }
 
@@ -69,12 +76,11 @@ fn staying<'a>(Given { desired, roster, .. }: Given<'a>) -> impl Iterator<Item =
     roster.members().take(desired.stack.members.into()).filter(|known| known.claim.is_some())
 }
 
-/// The first member with too little room, and how much it has.
-fn too_full<'a>(given: Given<'a>, intent: &Intent) -> Option<(&'a Known<'a>, Quantity)> {
+/// The first member with less room than that, and how much it has.
+fn too_full<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity)> {
     staying(given).filter(|_| needs_etcdutl(given)).find_map(|known| {
         let free = *given.observed.live.free_bytes.get(&known.name)?.as_ref().ok()?;
-        (free < size(intent).saturating_add(NEW_LOG))
-            .then(|| (known, Quantity::in_mebibytes(free >> 20 << 20)))
+        (free < needs).then(|| (known, Quantity::in_mebibytes(free >> 20 << 20)))
     })
 }
 
