@@ -87,8 +87,8 @@ pub fn end_with(_: u32) -> bool {
     true
 }
 
-/// For pods that write to `backup.claim`, which others may mount. The volume's group keeps its access, because the
+/// For pods that write to `backup.claim`, which others may mount. The volume's group can still read, because the
 /// pods of a stack may run as different users.
 pub fn hide_files_from_others() {
-    rustix::process::umask(rustix::fs::Mode::RWXO);
+    rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::RWXO);
 }
