@@ -9,8 +9,9 @@ use std::{
 use serde_json::{Value, json};
 
 use crate::harness::{
-    kubernetes::{Ended, Place, kubectl, run, says, wait_until},
+    kubernetes::{Ended, Place, kubectl, may_break, run, says, wait_until},
     load::Load,
+    s3::{SECRET, server, store_keys},
     typing::{after, quoted},
 };
 
@@ -288,4 +289,26 @@ fn soak_an_uninstall_stops_only_what_its_release_has_applied() {
         &place.tool("destroy", &["-n", &place.namespace, "--auto-approve"]).expect(1),
         &["is not the name of a stack"],
     );
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_the_job_takes_a_snapshot_to_the_bucket_if_no_other_pod_can() {
+    if !may_break("a bucket") {
+        return;
+    }
+    let (server, place) = (server(), place("round"));
+    store_keys(&place, SECRET);
+    let backup = format!(
+        "backup.bucket=s3://backups,backup.endpoint=http://{},backup.secret=bucket,backup.image=localhost/no-such-tool:1",
+        server.address
+    );
+    place
+        .helm(&format!("install round {CHART} --set tool.image={IMAGE},storage.size=1Gi,{backup}"))
+        .expect(0);
+    let shrink = "--reuse-values --set cluster.members=1,tool.allow.downtime=true";
+    place.helm(&format!("upgrade round {CHART} {shrink}")).expect(0);
+    says(&place.by_name("history", "").expect(0), &["s3://backups/"]);
+    let files = fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
+    assert_eq!(files.filter(|file| file.path().extension().is_some_and(|end| end == "db")).count(), 1);
 }

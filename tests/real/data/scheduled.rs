@@ -132,7 +132,7 @@ fn with_an_image_snapshots_take_the_short_way() {
     place.write(&file("localhost/no-such-tool:1"));
     says(&tool("backup", &["--no-drill"]).expect(0), &["so it goes through this machine", "s3://backups/"]);
     let long_way = applying(&["--restore", saved]).ends_with(0);
-    assert!(long_way.contains("goes through this machine") && long_way.contains("saved /"), "{long_way}");
+    assert!(long_way.contains("goes through this machine") && long_way.contains("saved s3://"), "{long_way}");
 
     // No pod can reach the members of a stack that is being destroyed.
     place.write(&file(IMAGE));

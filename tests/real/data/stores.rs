@@ -146,6 +146,9 @@ fn soak_a_full_claim_is_called_full_and_keeps_its_snapshots() {
     let files = || run(Command::new("find").args([folder.trim(), "-type", "f"])).expect(0).stdout;
     let before = files();
     assert!(before.contains(".db.age"), "{before}");
+    let open =
+        run(Command::new("find").args([folder.trim(), "-mindepth", "1", "-perm", "/o=rwx,g=w"])).expect(0);
+    assert_eq!(open.stdout, "", "other users have access");
 
     // A small snapshot is written at once, and a large one in parts.
     run(&mut place.filler(&["-size", "100000", "-keys", "30"])).expect(0);

@@ -110,7 +110,7 @@ fn hibernating_on_local_volumes_needs_an_allowance() {
             &[&["--auto-approve", "--allow-downtime"], more].concat(),
         )
     };
-    says(&apply(&[]), &["no pod can save the snapshot in the bucket"]);
+    says(&apply(&[]), &["the snapshot cannot get into the bucket", "because of the autoscaler"]);
     assert!(place.is_ready("emptied-0"));
     says(&apply(&["--snapshot-dir", "kept"]).expect(3), &["kubectl annotate", &allow.join(" ")]);
     apply(&["--snapshot-dir", "kept", allow[0], allow[1]]).expect(0);

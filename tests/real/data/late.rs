@@ -1,0 +1,122 @@
+//! Pods that a packet filter admits late or never, and snapshots that have to take another way then.
+
+use std::{
+    io::{BufRead as _, BufReader},
+    process::Command,
+};
+
+use crate::harness::{
+    kubernetes::{Ended, Place, fault, may_break, run, says, wait_until},
+    s3::{IMAGE, KEYS, SECRET, Server, server, store_keys, with_keys},
+    snapshots::{ALLOWED, has, saved},
+};
+
+fn file(server: &Server, image: &str, more: &str) -> String {
+    let bucket =
+        format!("bucket = 's3://backups'\nendpoint = 'http://{}'\nsecret = 'bucket'", server.address);
+    format!("[cluster]\nmembers = 1\n[backup]\n{bucket}\nimage = '{image}'\nschedule = '0 0 29 2 *'\n{more}")
+}
+
+fn backed_up(name: &str, server: &Server) -> Place {
+    let place = Place::new(name, &file(server, IMAGE, ""));
+    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    store_keys(&place, SECRET);
+    says(&place.apply(&[]), &["the backup has passed its test"]);
+    place
+}
+
+fn snapshots(server: &Server) -> usize {
+    let files = std::fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
+    files.filter(|file| file.path().extension().is_some_and(|end| end == "db")).count()
+}
+
+/// A restore, which saves a snapshot first. The machine has this secret for the bucket.
+fn restoring(place: &Place, snapshot: &str, secret: &str) -> Command {
+    let mut command = place.apply_command();
+    command.args(["--restore", snapshot]).args(ALLOWED).envs(KEYS).env("AWS_SECRET_ACCESS_KEY", secret);
+    command
+}
+
+fn restore(place: &Place, snapshot: &str, secret: &str, flags: &[&str]) -> Ended {
+    run(restoring(place, snapshot, secret).args(flags))
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_backup_whose_pod_is_rejected_at_first_is_stored_by_that_same_pod() {
+    if !may_break("a packet filter") {
+        return;
+    }
+    let server = server();
+    let place = backed_up("late", &server);
+    fault(&["reject", &place.namespace, "late-0"]);
+    place.kubectl(&["create", "job", "once", "--from=cronjob/late-backup"]).expect(0);
+    wait_until("the pod is rejected", 120, || {
+        place.kubectl(&["logs", "job/once", "-c", "save"]).stdout.contains("Connection refused")
+    });
+    fault(&["admit", &place.namespace, "late-0"]);
+    place.kubectl(&["wait", "job/once", "--for=condition=Complete", "--timeout=180s"]).expect(0);
+    let pods = place.kubectl(&["get", "pods", "-l", "job-name=once", "-o", "name"]).expect(0).stdout;
+    assert_eq!((pods.lines().count(), snapshots(&server)), (1, 1), "{pods}");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_backup_that_reaches_no_member_fails_its_test_and_a_safety_snapshot_goes_round() {
+    if !may_break("a packet filter") {
+        return;
+    }
+    let server = server();
+    let place = backed_up("never", &server);
+    let first = place.tool("backup", &["--snapshot-dir", "kept"]).expect(0).stdout.trim().to_owned();
+    fault(&["reject", &place.namespace, "never-0"]);
+    place.write(&file(&server, IMAGE, "keep = 9"));
+    says(&place.apply(&[]), &["has failed its test", "never-0: cannot be reached: Connection refused"]);
+    says(&place.tool("status", &["--detailed-exitcode"]).expect(2), &["has failed its test"]);
+
+    // The bucket refuses this machine, so a second pod stores what this machine has got from the member.
+    let restored = restore(&place, &first, "another", &["--strict-snapshot"]).expect(0);
+    println!("{}", restored.stderr);
+    says(&restored, &["no pod can get it from a member", "which keeps a copy", "saved s3://backups/"]);
+    assert_eq!(snapshots(&server), 1);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_snapshot_that_nobody_can_store_stops_a_strict_run_and_warns_in_another() {
+    if !may_break("a bucket") {
+        return;
+    }
+    let server = server();
+    let place = Place::new("stays", "[cluster]\nmembers = 1\n");
+    place.apply(&[]);
+    let before = saved(&place);
+    place.put(&["key", "new"]);
+    store_keys(&place, SECRET);
+    place.write(&file(&server, "localhost/no-such-tool:1", ""));
+
+    let stopped = restore(&place, &before, "another", &["--strict-snapshot"]).expect(5);
+    println!("{}", stopped.stderr);
+    says(&stopped, &["cannot get into the bucket", "cannot be pulled", "SignatureDoesNotMatch"]);
+    assert_eq!(has(&place, "key"), "new");
+
+    let warned = restore(&place, &before, "another", &["--json"]).expect(0);
+    says(&warned, &["apply::snapshot_not_in_bucket", "only on this machine"]);
+    assert_eq!((has(&place, "key").as_str(), snapshots(&server)), ("", 0));
+
+    // The rest of such a run has no step that saves a snapshot.
+    let mut killed = restoring(&place, &before, "another").arg("--json").spawn().expect("the tool starts");
+    let mut events = BufReader::new(killed.stdout.take().expect("it is piped")).lines().map_while(Result::ok);
+    let is_recorded = ["step_saved", "step_complete"].map(|kind| events.any(|event| event.contains(kind)));
+    killed.kill().and_then(|()| killed.wait()).expect("our own child");
+    assert_eq!(is_recorded, [true; 2]);
+    let resume = |flags: &[&str]| run(place.apply_command().args(ALLOWED).args(flags).envs(KEYS));
+    says(
+        &resume(&["--strict-snapshot"]).expect(3),
+        &["the snapshot of the unfinished run is not in the bucket"],
+    );
+    says(&resume(&[]).expect(0), &["the snapshot of the unfinished run is not in the bucket"]);
+
+    says(&restore(&place, &before, SECRET, &["--strict-snapshot"]).expect(0), &["saved s3://backups/"]);
+    assert_eq!(with_keys(&place, "backups", &["--json"]).expect(0).json().as_array().map(Vec::len), Some(1));
+}
