@@ -11,6 +11,7 @@ use crate::harness::{
     s3::{Server, store_keys},
 };
 
+mod access;
 mod drains;
 mod meanwhile;
 mod people;

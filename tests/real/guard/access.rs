@@ -1,0 +1,58 @@
+//! What a guard may not use although its repairs need it. Only the guard can find that out, and `status` asks it.
+
+use super::{MEMORY, bucket, guarded};
+use crate::harness::{
+    kubernetes::{Place, kubectl, may_break, says},
+    s3::{SECRET, server, store_keys},
+    typing::quoted,
+};
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_bucket_that_refuses_the_guard_is_an_event_at_its_start_and_other_repairs_continue() {
+    if !may_break("a guard") {
+        return;
+    }
+    let server = server();
+    let keys =
+        "repairs = ['lost-pod', 'history']\nservice_account_annotations.'example.test/role' = 'backups'";
+    let place = guarded(&format!("{MEMORY}{}", bucket(&server)), keys);
+    assert_eq!(
+        place.get("serviceaccount", "orders-guard")["metadata"]["annotations"]["example.test/role"],
+        "backups"
+    );
+    let log = || place.kubectl(&["logs", "deployment/orders-guard"]).stdout;
+    place.until("the guard has tested the bucket", 60, || log().contains("the bucket accepts snapshots"));
+
+    store_keys(&place, "another");
+    place.restart_guard();
+    place.tells("RepairBlocked", "history: it cannot be made, because the guard cannot store the snapshot");
+    assert_eq!(place.metric("guard_repair_blocked", "history"), Some(1.0));
+    let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
+    println!("{}", status.stdout);
+    says(&status, &["the guard cannot store the snapshot", "SignatureDoesNotMatch"]);
+    place.mends("lost-pod", 3, || drop(place.kubectl(&["delete", "pod", "orders-1"]).expect(0)));
+
+    store_keys(&place, SECRET);
+    place.types(&quoted(&status.stdout, "kubectl")[0]).expect(0);
+    place.until("the guard has tested the bucket", 120, || log().contains("the bucket accepts snapshots"));
+    assert!(!place.tool("status", &[]).expect(0).stdout.contains("cannot store"));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_status_has_the_commands_that_let_the_guard_renew_a_secret_in_another_namespace() {
+    if !may_break("a guard") {
+        return;
+    }
+    let shop = Place::new("shop", "");
+    kubectl(&["create", "namespace", &shop.namespace]).expect(0);
+    let user = format!("[[tls.users]]\nname = 'shop'\nsecret = 'etcd'\nnamespace = '{}'\n", shop.namespace);
+    let place = guarded(&user, "repairs = ['certificates']\nwait = '3s'");
+    place.tells("RepairBlocked", "create rolebinding etcd");
+    let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
+    println!("{}", status.stdout);
+    says(&status, &["the guard may not renew"]);
+    quoted(&status.stdout, "kubectl").iter().for_each(|command| drop(place.types(command).expect(0)));
+    place.until("the guard may", 120, || !place.tool("status", &[]).stdout.contains("may not renew"));
+}
