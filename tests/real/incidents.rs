@@ -3,6 +3,7 @@
 
 mod damage;
 mod deletions;
+mod full_disks;
 mod idle;
 mod mixups;
 mod obstacles;

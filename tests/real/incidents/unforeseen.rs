@@ -143,7 +143,8 @@ fn soak_full_volumes_that_cannot_grow_are_left_for_larger_ones() {
         place.kubectl(&["delete", "pod", member, "--grace-period=1"]).expect(0);
     }
     place.write(&file(&person.is_told_to_set("storage.size")));
-    person.follows(&["--recover --allow-data-loss"]);
+    let status = person.sees(&["Next: free space on the volume of brim-0", "--recover --allow-data-loss"]);
+    person.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]);
     assert_eq!(place.get("pvc", "data-brim-2")["spec"]["resources"]["requests"]["storage"], "512Mi");
     assert_eq!(person.ends("full volumes that cannot grow", 3), 0);
 }
