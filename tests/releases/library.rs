@@ -62,6 +62,11 @@ mod of_f8bd728 {
     include!("f8bd728/library.rs");
 }
 
+mod of_e6660dd {
+    use super::*;
+    include!("e6660dd/library.rs");
+}
+
 /// A struct may gain fields, but a private one would end this way to build it.
 fn structs_are_built_from_others() {
     use lib::world::roster::Known;
