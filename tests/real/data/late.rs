@@ -104,12 +104,13 @@ fn soak_a_snapshot_that_nobody_can_store_stops_a_strict_run_and_warns_in_another
     says(&warned, &["apply::snapshot_not_in_bucket", "only on this machine"]);
     assert_eq!((has(&place, "key").as_str(), snapshots(&server)), ("", 0));
 
-    // The rest of such a run has no step that saves a snapshot.
+    // Once the member has stopped, the rest of such a run has no step that saves a snapshot.
     let mut killed = restoring(&place, &before, "another").arg("--json").spawn().expect("the tool starts");
     let mut events = BufReader::new(killed.stdout.take().expect("it is piped")).lines().map_while(Result::ok);
-    let is_recorded = ["step_saved", "step_complete"].map(|kind| events.any(|event| event.contains(kind)));
+    let is_recorded =
+        ["step_saved", "step_complete", "step_complete"].map(|kind| events.any(|event| event.contains(kind)));
     killed.kill().and_then(|()| killed.wait()).expect("our own child");
-    assert_eq!(is_recorded, [true; 2]);
+    assert_eq!(is_recorded, [true; 3]);
     let resume = |flags: &[&str]| run(place.apply_command().args(ALLOWED).args(flags).envs(KEYS));
     says(
         &resume(&["--strict-snapshot"]).expect(3),

@@ -240,10 +240,8 @@ fn soak_a_bucket_that_cannot_work_is_named_and_a_stored_server_gets_no_token() {
         place.types(&format!("{before} etcdctl-stack {verb} -n {}", place.namespace))
     };
     by_name("", "backups").expect(0);
-    says(
-        &by_name("AWS_SESSION_TOKEN=dummy", "backups").expect(1),
-        &["token is not sent", "AWS_ENDPOINT_URL="],
-    );
+    // The token is not sent, so a pod reads the bucket with the stack's own keys.
+    says(&by_name("AWS_SESSION_TOKEN=dummy", "backups").expect(0), &["waiting for pod tested-store-0"]);
     says(
         &by_name("", "destroy tested --auto-approve").expect(3),
         &["the database is not sent", "AWS_ENDPOINT_URL="],

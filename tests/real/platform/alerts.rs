@@ -42,9 +42,15 @@ fn soak_the_operator_loads_the_alerts_and_a_broken_backup_fires_one() {
     let monitoring = Monitoring::watching(&place);
     let loaded = monitoring.loaded("the operator writes a configuration", |_| true);
     assert_eq!((loaded.jobs().len(), loaded.rules.len()), (0, 0));
+    let status = place.tool("status", &[]).expect(0);
+    says(
+        &status,
+        &["so none loads the alerts", r#"set `labels = { "release" = "prometheus" }` under `[monitoring]`"#],
+    );
 
     apply(&without_key);
     let loaded = monitoring.loaded("the label is enough", |it| (it.jobs().len(), it.rules.len()) == (3, 1));
+    assert!(!place.tool("status", &[]).expect(0).stdout.contains("no Prometheus"));
     let prometheus = monitoring.prometheus(loaded);
     has(&prometheus, &format!("{OF_THE_MIXIN} == 1"), 5);
 
