@@ -56,7 +56,9 @@ impl Stored {
         let read = |path: PathBuf| {
             (SegmentName::parse(name(&path)).expect("a segment"), fs::read(&path).expect("a file"))
         };
-        let segments = files(&timeline).iter().flat_map(|hour| files(hour)).map(read).collect();
+        // Since format 1.1, notes lie beside the folders of the hours.
+        let hours = files(&timeline).into_iter().filter(|path| path.is_dir());
+        let segments = hours.flat_map(|hour| files(&hour)).map(read).collect();
         Stored {
             base,
             cluster: TimelineName::parse(name(&timeline)).expect("a timeline").cluster_id,
