@@ -81,10 +81,10 @@ fn of_a_member(
         });
     }
     // A member that runs has its data, and a new one would meet the same cause.
-    let may_help = is_down(known)
-        && !(known.pod.is_some_and(Pod::runs) && cure.is_some())
-        && !known.shown_cause().is_some_and(Cause::is_of_network)
-        && !down().any(|one| one.is_hindered());
+    let is_elsewhere = known.pod.is_some_and(Pod::runs) && cure.is_some()
+        || known.shown_cause().is_some_and(Cause::is_of_network)
+        || down().any(|one| one.is_hindered());
+    let may_help = is_down(known) && !is_elsewhere;
     let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
     what += &new_pods(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
