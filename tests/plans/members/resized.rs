@@ -5,6 +5,7 @@ use etcdctl_stack::{
     plan::{Change, Confidence, Digest, Plan, Verb},
     report::{Allowances, in_numbers},
     value::vitals::Vitals,
+    world::observed::Permission,
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -91,7 +92,9 @@ fn a_smaller_stack_is_shown_with_its_costs() {
     world.reading().vitals =
         (0..5).map(|ordinal| (format!("orders-{ordinal}"), Ok(vitals.clone()))).collect();
     world.reading().statuses.values_mut().flatten().for_each(|status| status.db_size = 1_288_490_189);
-    world.live.rights = vec![world.live.rights[0].clone(); 30];
+    let first = world.live.rights[0].clone();
+    world.live.rights =
+        (0..30).map(|n| Permission { resource: format!("kind{n}"), ..first.clone() }).collect();
     let permissions = Allowances::default();
     let about = About { file: "orders.toml", permissions: &permissions, unfinished: None };
     let plan = Plan { digest: Some(Digest("7f3a91c2".repeat(8))), ..world.plan() };
