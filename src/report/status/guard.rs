@@ -6,7 +6,7 @@ use crate::{
     world::observed::{Live, Lookup},
 };
 
-/// Anything but access follows from a fault that the status shows by itself, and may be over by now.
+/// Anything but access follows from a fault that the status shows by itself, and may already be over.
 pub fn add(status: &mut ClusterStatus, names: &Names, live: &Live) {
     match &live.guard_obstacles {
         Lookup::Found(all) => {
