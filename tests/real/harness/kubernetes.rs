@@ -13,6 +13,9 @@ use std::{
 
 use serde_json::Value;
 
+/// Without keys, a client of S3 would ask the machine's metadata service.
+pub const NO_METADATA: (&str, &str) = ("AWS_METADATA_ENDPOINT", "http://127.0.0.1:9");
+
 /// A stack file in a folder of its own, for a namespace of its own. Dropped,
 /// both are removed.
 pub struct Place {
@@ -90,8 +93,7 @@ impl Place {
         let mut program = Command::new(&self.program);
         program.arg(command).arg(&self.file).args(rest).current_dir(self.folder.path());
         program.stdin(Stdio::null()).env_remove("CI").env("NO_COLOR", "1");
-        // Without keys, a client of S3 would ask the machine's metadata service.
-        program.env("AWS_METADATA_ENDPOINT", "http://127.0.0.1:9");
+        program.envs([NO_METADATA]);
         // Snapshots go with the place.
         program.env("XDG_STATE_HOME", self.folder.path()).envs(self.variables.clone());
         program

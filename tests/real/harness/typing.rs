@@ -2,7 +2,7 @@
 
 use std::{env, iter, process::Command};
 
-use crate::harness::kubernetes::{Ended, Place, run};
+use crate::harness::kubernetes::{Ended, NO_METADATA, Place, run};
 
 impl Place {
     /// What `status` prints once it says these words: members take a while to fail.
@@ -30,7 +30,7 @@ impl Place {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("{line}{yes}")]).env("PATH", env::join_paths(path).expect("plain names"));
         shell.env("XDG_STATE_HOME", self.file.with_file_name("")).env("NO_COLOR", "1").env_remove("CI");
-        let ended = run(shell.envs(self.variables.clone()));
+        let ended = run(shell.envs([NO_METADATA]).envs(self.variables.clone()));
         println!("$ {line}\n{}{}", ended.stdout, ended.stderr);
         ended
     }
