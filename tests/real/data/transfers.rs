@@ -145,7 +145,7 @@ fn a_run_that_is_killed_in_a_transfer_resumes_and_one_that_leaves_the_cluster_do
     fs::write(&short, &fs::read(&file).expect("the snapshot")[..1 << 20]).expect("a writable folder");
     says(
         &place.tool("apply", &["--auto-approve", "--restore", &short.to_string_lossy()]).expect(1),
-        &["does not end with a SHA-256"],
+        &["is cut short"],
     );
 
     link.break_snapshots(true);

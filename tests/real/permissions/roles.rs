@@ -231,7 +231,7 @@ fn elsewhere_it_may_do_nothing(deployer: &Identity<'_>) {
     let elsewhere = Place::new("elsewhere", "[cluster]\nmembers = 1\n");
     kubectl(&["create", "namespace", &elsewhere.namespace]).expect(0);
     let refused = deployer.tool_on(&elsewhere, "plan", &[]).expect(1);
-    says(&refused, &["get secrets in", "patch statefulsets.apps in"]);
+    says(&refused, &["get, create and patch secrets, services, statefulsets.apps and"]);
     for what in
         [["create", "namespaces"], ["delete", "nodes"], ["create", "clusterroles"], ["escalate", "roles"]]
     {
