@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use http::Method;
 use serde_json::Value;
 
-use super::{Error, Reader, content::Content, read::lookup, request::Http};
+use super::{Error, Reader, content::Content, path, read::lookup, request::Http};
 use crate::{
     value::{
         limit,
@@ -25,15 +25,12 @@ impl Reader {
         namespace: &str,
         labels: &BTreeMap<String, String>,
     ) -> Result<Option<ObjectKey>, Error> {
-        let selector =
-            Vec::from_iter(labels.iter().map(|(name, value)| format!("{name}%3D{value}"))).join("%2C");
-        let path = format!("/api/v1/namespaces/{namespace}/pods?labelSelector={selector}");
         let running = |pod: Value| {
             let runs =
                 pod["status"]["phase"] == "Running" && pod.pointer("/metadata/deletionTimestamp").is_none();
             Some(ObjectKey::new(Kind::Pod, namespace, pod["metadata"]["name"].as_str().filter(|_| runs)?))
         };
-        Ok(self.http.pages(&path, Content::None, running).await?.pop())
+        Ok(self.http.pages(&path::pods_with(namespace, labels), Content::None, running).await?.pop())
     }
 }
 

@@ -1,5 +1,7 @@
 //! URLs of objects.
 
+use std::collections::BTreeMap;
+
 use crate::{
     desired::FIELD_MANAGER,
     value::object::{Kind, ObjectKey},
@@ -20,6 +22,12 @@ pub fn collection(kind: Kind, namespace: Option<&str>) -> String {
         Some(namespace) => format!("{root}/namespaces/{namespace}/{}", kind.plural()),
         None => format!("{root}/{}", kind.plural()),
     }
+}
+
+/// The URL that lists the pods with all of these labels.
+pub fn pods_with(namespace: &str, labels: &BTreeMap<String, String>) -> String {
+    let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name}%3D{value}")).collect();
+    format!("{}?labelSelector={}", collection(Kind::Pod, Some(namespace)), labels.join("%2C"))
 }
 
 /// The URL of an object.

@@ -328,8 +328,7 @@ struct OwnedClaim {
 pub(super) fn pods_of(names: &Names) -> String {
     let own = [(STACK_LABEL.to_owned(), names.stack.clone())].into();
     let labels = if names.inherited.labels.is_empty() { &own } else { &names.inherited.labels };
-    let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name}%3D{value}")).collect();
-    format!("{}?labelSelector={}", path::collection(Kind::Pod, Some(&names.namespace)), labels.join("%2C"))
+    path::pods_with(&names.namespace, labels)
 }
 
 /// The number of claims with data of each other stack.
