@@ -20,6 +20,7 @@ use crate::value::{
 
 mod started;
 
+pub(crate) use started::with_a_shell;
 pub use started::{Refusal, Started, Starts, Unseen, unseen};
 
 /// Variables that tune the Go runtime of etcd.
@@ -134,15 +135,30 @@ pub fn data_outside(container: &Value, volume: &str) -> Option<String> {
     literal_data_path(container).filter(|path| mounted(container, volume, path).is_none())
 }
 
-/// The mount of a volume that a path is in, and the rest of the path. Another volume may be mounted
-/// further down.
+/// The name of the volume that has etcd's data, if it is certainly on one.
+pub(crate) fn holding_volume(container: &Value) -> Option<&str> {
+    deepest_mount(container, &literal_data_path(container)?)?.0["name"].as_str()
+}
+
+/// Whether a path is in the folder of this entry of `volumeMounts`.
+pub(crate) fn is_below(path: &str, mount: &Value) -> bool {
+    below(path, mount).is_some()
+}
+
+fn below<'a>(path: &'a str, mount: &Value) -> Option<&'a str> {
+    let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
+    (rest.is_empty() || rest.starts_with('/')).then_some(rest)
+}
+
+/// The mount that a path is in, and the rest of the path. Another volume may be mounted further down.
+fn deepest_mount<'c, 'p>(container: &'c Value, path: &'p str) -> Option<(&'c Value, &'p str)> {
+    let all = items(&container["volumeMounts"]).filter_map(|mount| Some((mount, below(path, mount)?)));
+    all.min_by_key(|(_, rest)| rest.len())
+}
+
+/// The same, if that is a mount of this volume.
 fn mounted<'a>(container: &'a Value, volume: &str, path: &'a str) -> Option<(&'a Value, &'a str)> {
-    let below = |mount: &'a Value| {
-        let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
-        (rest.is_empty() || rest.starts_with('/')).then_some((mount, rest))
-    };
-    let deepest = items(&container["volumeMounts"]).filter_map(below).min_by_key(|(_, rest)| rest.len());
-    deepest.filter(|(mount, _)| mount["name"] == volume)
+    deepest_mount(container, path).filter(|(mount, _)| mount["name"] == volume)
 }
 
 fn literal_data_path(container: &Value) -> Option<String> {

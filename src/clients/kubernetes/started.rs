@@ -29,6 +29,7 @@ use crate::{
 };
 
 mod config_file;
+mod data_path;
 mod process;
 mod sources;
 #[cfg(test)]
@@ -118,7 +119,14 @@ impl Reader {
             (options, is_secret) = self.config_file(member, &path, shell).await?;
             secrets.extend(options.values().filter(|_| is_secret).cloned());
         }
-        Ok(Started { options: shown(options, &secrets), variables: sources.other_variables(&process) })
+        let path = data_path::of(&options, &process.links, member.etcd);
+        let data_mounts = Some(data_path::mounts(member.etcd, &path));
+        options.insert("data-dir".to_owned(), path);
+        Ok(Started {
+            options: shown(options, &secrets),
+            variables: sources.other_variables(&process),
+            data_mounts,
+        })
     }
 
     /// etcd's process, or why no shell can read it.

@@ -39,6 +39,7 @@ use crate::{
 };
 
 pub mod addresses;
+mod data_location;
 pub mod former_owners;
 mod refusals;
 mod running_options;
@@ -46,7 +47,10 @@ mod running_options;
 pub use refusals::refused;
 
 /// The way out if a cluster cannot be adopted.
-const INTO_A_NEW_STACK: &str = "stop the clients, save a snapshot with `etcdctl-stack backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
+const INTO_A_NEW_STACK: &str = "move it into a new stack with `--move-in`, which keeps every write and its revision, as \
+                                docs/moving.md describes. Before etcd 3.4, stop the clients, save a snapshot with \
+                                `etcdctl-stack backup FILE --no-drill`, and restore it into a new stack with \
+                                `--restore SNAPSHOT`";
 
 /// The StatefulSet of another tool that is to be adopted.
 pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) -> Option<&'a Object> {
@@ -65,7 +69,9 @@ pub fn is_self_signed(set: &Object, live: &Live) -> bool {
 /// Why members would not find their data, although their adoption has begun: an earlier release may
 /// have begun it without knowing their options.
 pub fn loses_data(desired: &Desired, live: &Live, set: &Object) -> Option<Blocked> {
-    let first = running_options::misplaced_data(desired, live, &live.as_started(set)).into_iter().next()?;
+    let set = &*live.as_started(set);
+    let misplaced = || running_options::misplaced_data(desired, live, set).into_iter().next();
+    let first = data_location::refusal(desired, live, set).or_else(misplaced)?;
     Some(refusals::cannot_adopt(set, first))
 }
 

@@ -11,7 +11,7 @@ use std::{collections::BTreeMap, mem::discriminant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{LIMITS_ON_ACCESS, NEVER_SECRET, in_capitals, option_of_variable};
+use super::{LIMITS_ON_ACCESS, NEVER_SECRET, in_capitals, is_below, option_of_variable};
 use crate::value::object::{NOT_SHOWN, Object, etcd_container, items};
 
 /// What each member was started with, by the name of its pod.
@@ -20,11 +20,16 @@ pub type Starts = BTreeMap<String, Result<Started, Unseen>>;
 /// What a member was started with.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Started {
-    /// Every option that is set, named without dashes. A value from a Secret is [`NOT_SHOWN`].
+    /// Every option that is set, named without dashes. A value from a Secret is [`NOT_SHOWN`]. `data-dir` is where
+    /// the process writes, whether or not it was set.
     pub options: BTreeMap<String, String>,
     /// Those of [`OF_GO`](super::OF_GO) and [`OF_STOP_HOOKS`](super::OF_STOP_HOOKS) that its pod sets.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub variables: BTreeMap<String, String>,
+    /// The mounts of its pod that `data-dir` is in. The template may have changed since the pod was made. `None` if
+    /// they were not read.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub data_mounts: Option<Vec<Value>>,
 }
 
 impl Started {
@@ -39,6 +44,10 @@ impl Started {
         container.retain(|field, _| field != "args" && field != "envFrom");
         container.insert("command".to_owned(), json!(["etcd"]));
         container.insert("env".to_owned(), others.cloned().chain(known).collect());
+        if let Some((path, mounts)) = self.options.get("data-dir").zip(self.data_mounts.as_ref()) {
+            let others = items(&declared["volumeMounts"]).filter(|mount| !is_below(path, mount));
+            container.insert("volumeMounts".to_owned(), mounts.iter().chain(others).cloned().collect());
+        }
         container.into()
     }
 
@@ -120,10 +129,6 @@ pub fn unseen(namespace: &str, starts: &Starts) -> Vec<Refusal> {
 
 fn refusal(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
     let unknown = format!("the options of {} are unknown", pods.join(", "));
-    let for_each = |command: &dyn Fn(&str) -> String| {
-        let all = pods.iter().map(|pod| format!("`kubectl --namespace {namespace} {}`", command(pod)));
-        all.collect::<Vec<_>>().join(", then ")
-    };
     match why {
         Unseen::NotRunning => None,
         Unseen::Unasked { container, source, reason } => Some(Refusal {
@@ -131,9 +136,7 @@ fn refusal(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
             help: format!(
                 "the tool needs the permissions in deploy/adopt.yaml, and a shell that can see etcd's process. \
                  This adds such a shell without a restart: {}",
-                for_each(&|pod| format!(
-                    "debug {pod} --target={container} --profile=general --image=busybox -- sleep 86400"
-                ))
+                with_a_shell(namespace, container, pods)
             ),
         }),
         Unseen::Changed { object } => Some(Refusal {
@@ -143,8 +146,21 @@ fn refusal(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
             help: format!(
                 "check that the file still has the `data-dir` and `wal-dir` that the members use. Then restart \
                  one member at a time, and wait until it serves again: {}",
-                for_each(&|pod| format!("delete pod {pod}"))
+                for_each(namespace, pods, |pod| format!("delete pod {pod}"))
             ),
         }),
     }
+}
+
+/// The commands that give these pods a shell which sees etcd's process.
+pub(crate) fn with_a_shell(namespace: &str, container: &str, pods: &[impl AsRef<str>]) -> String {
+    let debug = |pod: &str| {
+        format!("debug {pod} --target={container} --profile=general --image=busybox -- sleep 86400")
+    };
+    for_each(namespace, pods, debug)
+}
+
+fn for_each(namespace: &str, pods: &[impl AsRef<str>], command: impl Fn(&str) -> String) -> String {
+    let all = pods.iter().map(|pod| format!("`kubectl --namespace {namespace} {}`", command(pod.as_ref())));
+    all.collect::<Vec<_>>().join(", then ")
 }

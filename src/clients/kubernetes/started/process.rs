@@ -6,9 +6,9 @@ use serde_json::Value;
 
 use crate::value::{object::items, options::option_of_variable};
 
-/// Prints the folder, the arguments and the variables of each process that may be etcd, each after
-/// a [`SEPARATOR`]. With `own`, it leaves out other containers, which a pod can let it see. It
-/// changes nothing, and needs no program but `cat`.
+/// Prints the folder, the arguments, the variables and the links of each process that may be etcd, each
+/// after a [`SEPARATOR`]. With `own`, it leaves out other containers, which a pod can let it see. It
+/// changes nothing, and needs no program but `cat`. Without `ls`, there are no links.
 pub const SCRIPT: &str = r#"for process in /proc/[0-9]*; do
   { read -r name < "$process/comm"; } 2> /dev/null || continue
   case $name in etcd | etcd[-_.]*) ;; *) continue ;; esac
@@ -18,6 +18,9 @@ pub const SCRIPT: &str = r#"for process in /proc/[0-9]*; do
     printf '\n-- etcdctl-stack --\n'
     cat "$process/$file" || exit
   done
+  printf '\n-- etcdctl-stack --\n'
+  QUOTING_STYLE=literal ls -l "$process/cwd" "$process/fd" 2> /dev/null || :
+  cat "$process/mounts" 2> /dev/null || :
 done"#;
 
 const SEPARATOR: &str = "\n-- etcdctl-stack --\n";
@@ -28,6 +31,8 @@ pub struct Process {
     /// Its arguments, without the name of the program.
     pub arguments: Vec<String>,
     pub variables: BTreeMap<String, String>,
+    /// Its working folder and its open files, as `ls -l` prints them, and its mounts. Empty if no shell has listed them.
+    pub links: String,
 }
 
 impl Process {
@@ -35,18 +40,18 @@ impl Process {
     pub fn printed(text: &str) -> Result<(Process, String), String> {
         let parts: Vec<&str> = text.split(SEPARATOR).skip(1).collect();
         // A script has its own name as a process, but its first argument is its shell.
-        let is_etcd = |[_, arguments, _]: &&[&str; 3]| {
+        let is_etcd = |[_, arguments, ..]: &&[&str; 4]| {
             let program = arguments.split('\0').next().and_then(|path| path.rsplit('/').next());
             program.is_some_and(|name| name.starts_with("etcd"))
         };
-        let found: Vec<&[&str; 3]> = parts.as_chunks().0.iter().filter(is_etcd).collect();
-        let [[folder, arguments, variables]] = found.as_slice() else {
+        let found: Vec<&[&str; 4]> = parts.as_chunks().0.iter().filter(is_etcd).collect();
+        let [[folder, arguments, variables, links]] = found.as_slice() else {
             return Err(format!("a shell in its pod sees {} processes of etcd", found.len()));
         };
         let arguments = arguments.split_terminator('\0').skip(1).map(str::to_owned).collect();
         let variables = variables.split('\0').filter_map(|one| one.split_once('='));
         let variables = variables.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-        Ok((Process { arguments, variables }, (*folder).to_owned()))
+        Ok((Process { arguments, variables, links: (*links).to_owned() }, (*folder).to_owned()))
     }
 
     /// The last start in a log. etcd logs the variables that it uses, or the file, and then its arguments.
@@ -67,6 +72,7 @@ impl Process {
                     last = Some(Process {
                         arguments: arguments.collect(),
                         variables: std::mem::take(&mut variables),
+                        links: String::new(),
                     });
                 }
                 _ => {}

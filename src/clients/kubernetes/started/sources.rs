@@ -104,7 +104,7 @@ impl Sources<'_> {
         let variables = self.variables();
         let arguments = command_line(etcd).skip(1).map(|word| expanded(word, &variables)).collect();
         let variables = variables.into_iter().filter_map(|(name, one)| Some((name, one.value?)));
-        Ok(Process { arguments, variables: variables.collect() })
+        Ok(Process { arguments, variables: variables.collect(), links: String::new() })
     }
 
     /// The values that Secrets give its variables, today and when it started. Otherwise a Secret that

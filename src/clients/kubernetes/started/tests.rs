@@ -43,19 +43,20 @@ fn in_one_line(options: BTreeMap<String, String>) -> String {
 
 #[test]
 fn the_process_is_told_from_the_script_that_started_it() {
-    let printed = |processes: &[[&str; 3]]| {
+    let printed = |processes: &[[&str; 4]]| {
         let parts = processes.iter().flatten();
         Process::printed(&parts.map(|part| format!("\n-- etcdctl-stack --\n{part}")).collect::<String>())
     };
-    let script = ["/proc/1", "/bin/sh\0/etcd-start.sh\0", "ETCD_NAME=script\0"];
+    let script = ["/proc/1", "/bin/sh\0/etcd-start.sh\0", "ETCD_NAME=script\0", ""];
     let etcd = [
         "/proc/7",
         "/usr/bin/etcd\0--name\0a b\0-pre-vote\0--max-wals=1\0--max-wals\x002\0--cors\0\0",
         "ETCD_WAL_DIR=/log\0ETCD_MAX_WALS=9\0ETCD_CERT_FILE=\0ETCD_ROOT_PASSWORD=hunter2\0ETCD_SERVICE_PORT=1\0",
+        "cwd -> /",
     ];
     let (process, folder) = printed(&[script, etcd]).unwrap();
     assert_eq!(in_one_line(process.options()), "max-wals=2 name=a b pre-vote=true wal-dir=/log");
-    assert_eq!(folder, "/proc/7");
+    assert_eq!([folder, process.links], ["/proc/7", "cwd -> /"]);
     assert_eq!(printed(&[script]).err().unwrap(), "a shell in its pod sees 0 processes of etcd");
     assert_eq!(printed(&[etcd, etcd]).err().unwrap(), "a shell in its pod sees 2 processes of etcd");
 }
@@ -136,6 +137,7 @@ fn values_from_secrets_are_hidden_even_if_the_secret_has_changed() {
     let process = Process {
         arguments: vec!["--auth-token=jwt,hunter2".to_owned(), "--name=bold".to_owned()],
         variables: variables.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
+        links: String::new(),
     };
     let secrets = with_sources(&pod, &[all], |sources| sources.secrets(&process).unwrap());
     assert_eq!(

@@ -2,7 +2,10 @@
 
 use serde_json::Value;
 
-use super::{INTO_A_NEW_STACK, addresses, folder_of, former_owners, is_self_signed, running_options, theirs};
+use super::{
+    INTO_A_NEW_STACK, addresses, data_location, folder_of, former_owners, is_self_signed, running_options,
+    theirs,
+};
 use crate::{
     desired::Desired,
     plan::{Blocked, Code, Intent, ownership::adopt},
@@ -11,7 +14,7 @@ use crate::{
         certificate::Side,
         member::Role,
         object::{Object, etcd_container, items},
-        options::{Refusal, data_folder, data_outside, port_of},
+        options::{Refusal, data_folder, port_of},
         quantity::count,
         version::Version,
     },
@@ -40,6 +43,11 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     let mut all: Vec<Blocked> =
         other_names(desired, found).into_iter().map(|(key, one)| blocked(one).about(key)).collect();
     all.extend(folders.map(|one| blocked(one).about("inherited.data_dir")));
+    if let Some(one) = data_location::refusal(desired, &observed.live, found) {
+        // No folder in the stack file would help.
+        all.retain(|reason| reason.key.as_deref() != Some("inherited.data_dir"));
+        all.push(blocked(one));
+    }
     all.extend(other_port(desired, &observed.live).map(|one| blocked(one).about("inherited.client_service")));
     all.extend(former_owners::still_applied(desired, &observed.live, found));
     all.extend(
@@ -97,7 +105,6 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)
     let names = &desired.names;
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
     let claim = found.claim_template();
-    let etcd = found.etcd();
     let folder = folder_of(found);
     let service = text("/spec/serviceName").map(str::to_owned);
     let all = [
@@ -105,10 +112,6 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)
         ("inherited.claim", "its claim template", claim.map(str::to_owned), names.inherited.claim.clone()),
         ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
     ];
-    let outside = etcd.zip(claim).and_then(|(etcd, claim)| data_outside(etcd, claim)).map(|path| {
-        let why = format!("its data is in `{path}`, which is not on the volume of its first claim template");
-        ("inherited.claim", refusal(why, format!("before any pod restarts, {INTO_A_NEW_STACK}")))
-    });
     let is_hidden = claim.is_some() && all[2].2.is_none() && names.inherited.data_dir.is_none();
     let hidden = is_hidden.then(|| {
         let help = "set `inherited.data_dir` to that folder, relative to the volume";
@@ -121,7 +124,7 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)
             refusal(format!("{what} is `{has}`, not `{wanted}`"), format!("set `{key}` to \"{has}\"")),
         ))
     };
-    all.into_iter().filter_map(differs).chain(outside.or(hidden)).collect()
+    all.into_iter().filter_map(differs).chain(hidden).collect()
 }
 
 /// A Service whose clients would be cut off, because the stack gives it etcd's own port.
@@ -166,7 +169,7 @@ fn against_members(
             INTO_A_NEW_STACK,
         ));
     } else if found.claim_template().is_none() {
-        why.extend(against_new_volumes(desired, &observed.live, roster, replicas));
+        why.extend(against_new_volumes(desired, &observed.live, roster, found));
     }
     if replicas != members {
         why.push(refusal(
@@ -287,14 +290,9 @@ fn listed_port(roster: &Roster<'_>) -> Option<u16> {
 }
 
 /// Why members that keep their data in their pods cannot join again, each with a new volume.
-fn against_new_volumes(
-    desired: &Desired,
-    live: &Live,
-    roster: &Roster<'_>,
-    replicas: usize,
-) -> Option<Refusal> {
-    let they = "its members keep their data in their pods";
-    if replicas < 3 {
+fn against_new_volumes(desired: &Desired, live: &Live, roster: &Roster<'_>, set: &Object) -> Option<Refusal> {
+    let they = format!("its members keep their data {}", data_location::without_a_claim(set));
+    if set.replicas().unwrap_or(1) < 3 {
         return Some(refusal(
             format!("{they}, and with fewer than 3 there is no quorum while one gets a volume"),
             INTO_A_NEW_STACK,

@@ -153,3 +153,24 @@ fn an_older_recording_does_not_say_that_no_options_are_set() {
     world.live.former = Lookup::Found(former);
     assert!(refusal(&world).contains("its members were not asked"));
 }
+
+#[test]
+fn no_folder_in_the_stack_file_adopts_a_member_that_may_not_write_to_its_volume() {
+    for (path, why) in [
+        ("/orders-0.etcd", "its data is in `/orders-0.etcd`, which is not on the volume"),
+        ("orders-0.etcd", "orders-0 writes to `orders-0.etcd` in a working folder that cannot be read"),
+    ] {
+        let said = refusal(&asked(theirs(), [started(&[("data-dir", path)]), started(&[]), started(&[])]));
+        assert!([why, "do not delete", "--move-in"].iter().all(|words| said.contains(words)), "{said}");
+        assert!(!said.contains("inherited.data_dir"), "{said}");
+    }
+}
+
+/// Someone has corrected the template, and the pods are still the old ones.
+#[test]
+fn the_mounts_of_the_pods_count_and_not_those_of_the_template() {
+    let unmounted = || started(&[]).map(|it| Started { data_mounts: Some(Vec::new()), ..it });
+    assert!(
+        refusal(&asked(theirs(), [started(&[]), unmounted(), started(&[])])).contains("not on the volume")
+    );
+}

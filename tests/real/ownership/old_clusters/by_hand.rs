@@ -3,7 +3,10 @@
 use std::{fs, path::PathBuf};
 
 use super::described;
-use crate::harness::kubernetes::{Place, kubectl, says, wait_until};
+use crate::harness::{
+    kubernetes::{Place, kubectl, says, wait_until},
+    typing::quoted,
+};
 
 const MANIFEST: &str = include_str!("by-hand.yaml");
 const ADOPT: [&str; 2] = ["--adopt", "StatefulSet/locks"];
@@ -88,4 +91,49 @@ fn a_member_that_cannot_be_asked_is_adopted_once_it_has_a_debug_container() {
     place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(0);
     says(&place.etcdctl(&["get", "lock"]).expect(0), &["mine"]);
     assert!(place.get("pod", "locks-0").to_string().contains("--max-txn-ops=100"));
+}
+
+/// Without `--data-dir`, etcd writes beside its volume, and the stack file cannot change that.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_member_whose_volume_is_empty_is_never_restarted() {
+    let place = running(&[(", --data-dir=/volume/data", "")]);
+    let pods = place.pods();
+    described(&place);
+    let text = fs::read_to_string(&place.file).expect("a stack file");
+    fs::write(&place.file, text.replace("[inherited]\n", "[inherited]\ndata_dir = \".\"\n")).expect("a file");
+    let adopts =
+        || place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(3);
+    let unknown = adopts();
+    println!("{}", unknown.stdout);
+    says(&unknown, &["`locks-0.etcd` in a working folder that cannot be read", "do not delete", "--move-in"]);
+    for advice in quoted(&unknown.stdout, "kubectl") {
+        place.types(&advice.replace("busybox", "localhost/old-etcd:3.4")).expect(0);
+    }
+    wait_until("the member can be asked", 40, || !adopts().stdout.contains("working folder"));
+    println!("{}", adopts().stdout);
+    says(&adopts(), &["/locks-0.etcd`, which is not on the volume", "do not delete", "--move-in"]);
+    assert_eq!(place.pods(), pods);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_default_folder_on_the_volume_is_found_and_adopted() {
+    let place = running(&[(", --data-dir=/volume/data]", "]\n          workingDir: /volume")]);
+    described(&place);
+    place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(0);
+    says(&place.etcdctl(&["get", "lock"]).expect(0), &["mine"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_data_in_a_folder_of_the_node_is_offered_a_move() {
+    let (_, templates) = MANIFEST.split_once("  volumeClaimTemplates:").expect("claims come last");
+    let folder = format!("/tmp/locks-{}", std::process::id());
+    let volume = format!("      volumes: [{{ name: volume, hostPath: {{ path: {folder} }} }}]\n");
+    let place = running(&[(&format!("  volumeClaimTemplates:{templates}"), &volume)]);
+    described(&place);
+    let refused = place.tool("plan", &ADOPT).expect(3);
+    println!("{}", refused.stdout);
+    says(&refused, &[&format!("in the folder `{folder}` of their nodes"), "--move-in"]);
 }

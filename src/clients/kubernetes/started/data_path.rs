@@ -1,0 +1,112 @@
+//! Where a running etcd really writes its data.
+//!
+//! Its options need not say. Without `--data-dir` it uses `NAME.etcd`, and a relative path depends on a working
+//! folder that the image or a script may have chosen.
+//! <https://etcd.io/docs/v3.6/op-guide/configuration/#member>
+
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
+
+use serde_json::{Value, json};
+
+use crate::value::{
+    object::items,
+    options::{is_below, runs_etcd_directly},
+};
+
+/// The database, below the folder with the data.
+const DATABASE: &str = "/member/snap/db";
+
+/// The folder with the data. It is a relative path if the working folder is unknown.
+///
+/// `links` is what `ls -l` has printed for the working folder and the open files of the process, and its table of
+/// mounts, if a shell could list them. `etcd` is its container.
+pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> String {
+    let targets = || links.lines().filter_map(|line| line.split_once(" -> "));
+    if let Some(folder) = targets().find_map(|(_, target)| target.strip_suffix(DATABASE)) {
+        return as_declared(folder, links, etcd).unwrap_or_else(|| folder.to_owned());
+    }
+    let name = options.get("name").map_or("default", String::as_str);
+    let path = options.get("data-dir").cloned().unwrap_or_else(|| format!("{name}.etcd"));
+    let listed = targets().find(|(link, _)| link.ends_with("/cwd")).map(|(_, target)| target);
+    // A script may have changed to another folder.
+    let declared = etcd["workingDir"].as_str().filter(|_| runs_etcd_directly(etcd));
+    match listed.or(declared) {
+        Some(working) if !path.starts_with('/') && !path.contains("..") => {
+            let parts = working.split('/').chain(path.split('/')).filter(|part| !["", "."].contains(part));
+            parts.map(|part| format!("/{part}")).collect()
+        }
+        _ => path,
+    }
+}
+
+/// The same folder below a `mountPath` that leads through a symbolic link, as `/var/run/etcd` does in most images.
+/// The kernel only has resolved paths, so such a mount is in its table under a path that the pod does not declare.
+fn as_declared(folder: &str, links: &str, etcd: &Value) -> Option<String> {
+    let mounted: Vec<&Path> =
+        links.lines().filter(|line| !line.contains(" -> ")).filter_map(mount_point).collect();
+    let declared: Vec<&Path> =
+        items(&etcd["volumeMounts"]).filter_map(|mount| mount["mountPath"].as_str()).map(Path::new).collect();
+    let folder = Path::new(folder);
+    let innermost = folder.ancestors().find(|path| mounted.contains(path))?;
+    let is_it = |path: &&Path| !mounted.contains(path) && path.file_name() == innermost.file_name();
+    let [linked] = declared.iter().copied().filter(is_it).collect::<Vec<_>>()[..] else { return None };
+    let path: PathBuf =
+        linked.components().chain(folder.strip_prefix(innermost).ok()?.components()).collect();
+    (!declared.contains(&innermost)).then(|| path.display().to_string())
+}
+
+/// The second word in a line of `/proc/PID/mounts`.
+fn mount_point(line: &str) -> Option<&Path> {
+    line.split(' ').nth(1).map(Path::new)
+}
+
+/// The mounts of a container that this path is in.
+pub fn mounts(etcd: &Value, path: &str) -> Vec<Value> {
+    let kept = |mount: &Value| {
+        let fields = ["name", "mountPath", "subPath", "subPathExpr"].into_iter();
+        json!(fields.filter_map(|field| Some((field, mount.get(field)?))).collect::<BTreeMap<_, _>>())
+    };
+    items(&etcd["volumeMounts"]).filter(|mount| is_below(path, mount)).map(kept).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_open_database_comes_before_the_options_and_nothing_is_guessed() {
+        let open = "lrwx------ 1 0 0 64 Jan  1 10:00 9 -> /real place/member/snap/db\n";
+        let working = "lrwxrwxrwx 1 0 0 0 Jan  1 10:00 /proc/1/cwd -> /\n";
+        let direct = json!({ "command": ["etcd"], "workingDir": "/data/" });
+        let script = json!({ "command": ["sh"], "workingDir": "/data" });
+        for (option, links, etcd, expected) in [
+            (("data-dir", "/link"), open, &script, "/real place"),
+            (("data-dir", "/db"), working, &direct, "/db"),
+            (("name", "kv-0"), working, &direct, "/kv-0.etcd"),
+            (("name", "kv-0"), "", &direct, "/data/kv-0.etcd"),
+            (("data-dir", "./db"), "", &direct, "/data/db"),
+            (("data-dir", "../db"), "", &direct, "../db"),
+            (("cors", "*"), "", &script, "default.etcd"),
+        ] {
+            let options = [(option.0.to_owned(), option.1.to_owned())].into();
+            assert_eq!(of(&options, links, etcd), expected, "{option:?}");
+        }
+    }
+
+    #[test]
+    fn a_volume_is_recognised_behind_a_link_but_not_by_its_name_alone() {
+        let etcd = json!({ "volumeMounts": [{ "name": "data", "mountPath": "/var/run/etcd" }] });
+        for (mounted, expected) in
+            [("/run/etcd", "/var/run/etcd/a.etcd"), ("/var/run/etcd", "/run/etcd/a.etcd")]
+        {
+            let links = format!(
+                "lrwx------ 1 0 0 64 Jan  1 10:00 9 -> /run/etcd/a.etcd/member/snap/db\n\
+                 overlay / overlay rw 0 0\n/dev/sdb {mounted} ext4 rw 0 0\n"
+            );
+            assert_eq!(of(&BTreeMap::new(), &links, &etcd), expected);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+//! Is each member's data on the volume that it would restart with?
+//!
+//! A StatefulSet can have a volume that etcd never writes to. The member's container then has the only copy, and
+//! the first restart of an adoption deletes it. No key of the stack file can mend that, so the adoption is refused
+//! unless the running process is known to write to the volume.
+
+use serde_json::Value;
+
+use super::INTO_A_NEW_STACK;
+use crate::{
+    desired::Desired,
+    value::{
+        object::{Object, items},
+        options::{Refusal, data_outside, data_path, holding_volume, with_a_shell},
+    },
+    world::observed::Live,
+};
+
+/// Why a member may restart without its data. Members without a claim template join again instead.
+pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> {
+    let (claim, asked) = (set.claim_template()?, live.as_each_started(set));
+    let mut each = asked.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
+    if let Some((etcd, path)) = each.find_map(|etcd| Some((etcd, data_outside(etcd, claim)?))) {
+        return Some(Refusal {
+            why: format!("its data is in `{path}`, which is not on the volume of its first claim template"),
+            help: match folder_of_node(set, etcd) {
+                Some(_) => INTO_A_NEW_STACK.to_owned(),
+                None => format!(
+                    "do not delete or restart its pods, which may have the only copy. Instead, {INTO_A_NEW_STACK}"
+                ),
+            },
+        });
+    }
+    let relative = |(pod, set): &(&str, Object)| {
+        let path = data_path(set.etcd()?).filter(|path| !path.starts_with('/'))?;
+        Some((pod.to_string(), path))
+    };
+    let (pods, paths): (Vec<String>, Vec<String>) = asked.iter().filter_map(relative).unzip();
+    let (pod, path) = pods.first().zip(paths.first())?;
+    let container = set.etcd()?["name"].as_str().unwrap_or("etcd");
+    Some(Refusal {
+        why: format!(
+            "{pod} writes to `{path}` in a working folder that cannot be read, so its data may not be on its volume"
+        ),
+        help: format!(
+            "do not delete or restart its pods, which may have the only copy. To find out, add a shell without a \
+             restart, and plan again with the permissions in deploy/adopt.yaml: {}. Or {INTO_A_NEW_STACK}",
+            with_a_shell(&desired.names.namespace, container, &pods)
+        ),
+    })
+}
+
+/// Where members without a claim template keep their data, in words that follow "keep their data".
+pub fn without_a_claim(set: &Object) -> String {
+    match set.etcd().and_then(|etcd| folder_of_node(set, etcd)) {
+        Some(folder) => format!("in the folder `{folder}` of their nodes"),
+        None => "in their pods".to_owned(),
+    }
+}
+
+/// The `hostPath` that has the data, if one has.
+fn folder_of_node<'a>(set: &'a Object, etcd: &Value) -> Option<&'a str> {
+    let name = holding_volume(etcd)?;
+    let volume = items(&set.body["spec"]["template"]["spec"]["volumes"]).find(|one| one["name"] == name)?;
+    volume["hostPath"]["path"].as_str()
+}
