@@ -77,11 +77,14 @@ pub(crate) use approval::same_action::destroys_other;
 pub use approval::same_action::{action_hashes, is_left_of, not_ours, owes_snapshot, removed, resumes};
 pub(crate) use check::guard::notices as guard_notices;
 pub use compare::predict::predict;
+pub use data::folders::in_its_folder;
 pub(crate) use data::keys::means_keys;
 pub use data::keys::to_compare;
 pub use data::restore::restoring_pod;
 pub(crate) use data::restore::{recovering_pod, snapshot_pods};
-pub(crate) use data::{backup_test, move_in, vanished::snapshot as snapshot_of_vanished, way_back};
+pub(crate) use data::{
+    backup_test, folders, move_in, served, vanished::snapshot as snapshot_of_vanished, way_back,
+};
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
 pub use make::plan;

@@ -229,7 +229,7 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
     ("options", &["object", "version"]),
     ("member", &["quantity", "version"]),
     ("quantity", &[]),
-    ("source", &["member"]),
+    ("source", &["member", "version"]),
     ("certificate", &[]),
     ("version", &[]),
     ("crash_log", &[]),

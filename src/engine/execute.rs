@@ -13,7 +13,7 @@
 //! wait, awaited      what must hold after it; `diagnose` says why it does not
 //! deliver, moving    a snapshot on its way
 //! until, held        how it waits; the lock, checked before every write
-//! record_*           the journal
+//! record_*           the journal, and the record on the first member's PVC
 //! world, live, fake  what a run can read and write: the trait, the cluster, and one for tests
 //! ```
 
@@ -65,6 +65,7 @@ mod read_volumes;
 mod record_bootstrap;
 mod record_objects;
 mod record_run;
+mod record_served;
 mod recreate;
 mod remove_field;
 mod remove_member;
@@ -178,6 +179,8 @@ struct Run<'a, W> {
     /// The pods that replaced those of the plan, in this run: the uid in the plan, and the
     /// new one.
     replaced: BTreeMap<String, String>,
+    /// Whether this is the run of a guard.
+    is_repair: bool,
     /// The pod that this run has started ahead of its snapshot, by uid.
     waiting_pod: Option<String>,
 }
@@ -210,9 +213,7 @@ pub(crate) async fn execute_after<W: World>(
     let ended = run.whole(plan, &mut done).await;
     if ended.is_err() {
         run.report_outage(plan, done).await;
-        if let Some(text) = crate::plan::move_in::outage(&run.journal) {
-            (run.events)(Event::Warning { code: "apply::source_fenced".to_owned(), text });
-        }
+        run.report_unfinished_move().await;
     }
     let left: Vec<String> = plan.steps[done..].iter().map(|step| step.title.clone()).collect();
     let title = left.first().cloned().unwrap_or_default();
@@ -266,6 +267,7 @@ impl<'a, W: World> Run<'a, W> {
             answered: None,
             left_alone: BTreeSet::new(),
             replaced: BTreeMap::new(),
+            is_repair: false,
             waiting_pod: None,
         }
     }
@@ -329,6 +331,7 @@ impl<'a, W: World> Run<'a, W> {
         for (_, wait) in step.after.iter().enumerate().filter(|(index, _)| !awaited.contains(index)) {
             self.wait(wait).await?;
         }
+        self.record_return(step).await?;
         self.step_done().await
     }
 

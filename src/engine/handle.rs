@@ -27,6 +27,7 @@ use crate::{
     backup::route::{FolderFrom, Risk, Route, Saver},
     backup::snapshot,
     clients::kubernetes::{Answers, Clock, Cluster, Connect, Error, Reader, Writer},
+    plan::move_in::{Stage, Unfinished},
     plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile},
     report::{Allowances, Event, Report},
     stack::{Cloud, Stack},
@@ -282,9 +283,11 @@ impl<'a> Proposal<'a> {
     /// If the plan cannot be applied, or is not the approved one.
     pub fn ready(self) -> Result<Option<Ready<'a>>, NotReady> {
         let digest = self.digest()?;
-        let Planned { plan, observed, .. } = &self.planned;
+        let Planned { plan, desired, observed } = &self.planned;
         let is_begun = observed.live.journal.found().and_then(Journal::unfinished).is_some();
-        if plan.is_empty() && self.intent.end.is_some() && !is_begun {
+        // Even without a step, `destroy` records that this copy is given up.
+        let has_copy = Unfinished::of(desired, observed).is_some_and(|moving| moving.stage == Stage::Stopped);
+        if plan.is_empty() && self.intent.end.is_some() && !is_begun && !has_copy {
             return Ok(None);
         }
         match missing_snapshot(plan) {

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use super::{
     Intent, Plan, action_hashes,
     data::{
-        data_place, move_in, restore,
+        data_place, move_in, restore, served,
         snapshot::{self, Snapshot},
     },
     ending::end_of_stack,
@@ -29,6 +29,7 @@ use crate::{
 
 mod changing;
 mod emptied_nodes;
+mod giving_up;
 mod onward;
 mod repairing;
 mod request;
@@ -48,6 +49,8 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     let accepted = restored::accepted(desired, observed, &claims);
     let mut plan = plan_for_intent(desired, &addresses::corrected(desired, &accepted), intent, &claims, now);
     emptied_nodes::add_risk(&mut plan, desired, &observed.live, intent);
+    served::check(&mut plan, desired, observed, intent);
+    giving_up::add_warnings(&mut plan, desired, observed, intent);
     // A reviewer would have to notice that a step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
         plan.warnings
@@ -73,14 +76,14 @@ fn plan_for_intent(
     if intent.end != Some(Ending::Release) {
         blocked.extend(data_place::moved(desired, live));
     }
+    blocked.extend(giving_up::refused(desired, observed, intent));
     if !blocked.is_empty() {
         return end_of_stack::blocked(desired, observed, intent, blocked);
     }
-    if let Some(mut plan) = end_of_stack::ending(desired, observed, intent) {
-        plan.warnings.extend(move_in::left_fenced(live));
+    if let Some(plan) = end_of_stack::ending(desired, observed, intent) {
         return plan;
     }
-    if let Some(instead) = move_in::instead(desired, live, intent) {
+    if let Some(instead) = move_in::instead(desired, observed, intent) {
         let mut plan = end_of_stack::blocked(desired, observed, intent, Vec::new());
         match instead {
             Ok(step) => plan.steps.push(step),

@@ -107,8 +107,8 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
     {
         return None;
     }
-    if let Some(what) = super::move_in::way_on(live) {
-        return Some(Remedy::ByHand { what });
+    if let Some(moving) = super::move_in::Unfinished::of(desired, observed) {
+        return Some(Remedy::ByHand { what: moving.way_on() });
     }
     let (recorded, intended) = (plain.recorded, &plain.intended);
     let given = Given {
@@ -123,7 +123,7 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         return Some(remedy);
     }
     if intended.restore.is_none() {
-        if let Some(remedy) = last_copy::to_keep(given) {
+        if let Some(remedy) = choices::between_folders(given, plain).or_else(|| last_copy::to_keep(given)) {
             return Some(remedy);
         }
         if vanished::snapshot(desired, live).is_some() {

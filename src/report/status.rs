@@ -270,8 +270,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let remedy = clients::remedy(desired, live)
         .or_else(|| plan::remedy(desired, observed, plan, now))
         .or_else(|| resuming(plan, next));
-    let fenced = live.journal.found().and_then(plan::move_in::outage);
-    let is_down = state == State::Unhealthy || fenced.is_some();
+    let moving = plan::move_in::Unfinished::of(desired, observed);
+    let is_down = state == State::Unhealthy || moving.is_some();
     let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
     let remedy = remedy.or_else(|| needs_advice.then(|| plan::last_resort(plan, busy, now)));
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
@@ -321,7 +321,13 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
         status.problems.push(format!("it does not exist, but snapshots of it do; the newest has {newest}"));
     }
-    status.problems.extend(fenced);
+    if let Some(moving) = moving {
+        let list = if moving.is_outage() { &mut status.problems } else { &mut status.attention };
+        list.push(moving.describe());
+    }
+    status
+        .attention
+        .extend(plan::served::gap(desired, observed).map(|gap| gap.of("the next start would serve")));
     status.notes.extend(super::helm::last_release(live).iter().flat_map(|release| release.warnings()));
     let is_said = |unread: &String| status.notes.iter().any(|note| note.contains(unread));
     let unsearched = live.snapshots.unread.clone().filter(|unread| !is_said(unread));
@@ -391,10 +397,15 @@ impl ClusterStatus {
 /// show otherwise could be read.
 fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
-    let founded = recorded_cluster(desired, live);
     let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
     let nobody = observed.members == Members::NotRunning;
-    absent && nobody && plan.unread.is_empty() && matches!(founded, Ok(None))
+    absent && nobody && plan.unread.is_empty() && !has_cluster(desired, live)
+}
+
+/// Whether a cluster is recorded, or its data is on the first member's volume.
+fn has_cluster(desired: &Desired, live: &Live) -> bool {
+    !matches!(recorded_cluster(desired, live), Ok(None))
+        || plan::folders::has_unrecorded_cluster(desired, live)
 }
 
 /// What is wrong with the cluster, apart from single members.
@@ -416,16 +427,16 @@ fn problems(
         }
         Members::NotRunning => {
             let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
-            let founded = recorded_cluster(desired, &observed.live);
-            let known = stateful_set.is_some_and(|one| one.found().is_some()) || !matches!(founded, Ok(None));
+            let known =
+                stateful_set.is_some_and(|one| one.found().is_some()) || has_cluster(desired, &observed.live);
             let last = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
             let destroyed =
                 last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));
             let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
-                format!(
-                    "it was destroyed by {}; if all PVCs were kept, `apply` brings it back",
-                    short_name(&run.who)
-                )
+                let is_plain = plan::served::gap(desired, observed).is_none()
+                    && plan::move_in::Unfinished::of(desired, observed).is_none();
+                let back = if is_plain { "; if all PVCs were kept, `apply` brings it back" } else { "" };
+                format!("it was destroyed by {}{back}", short_name(&run.who))
             });
             (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
         }

@@ -2,7 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::member::{Alarm, DataHash, Id, Status};
+use super::{
+    member::{Alarm, Contents, DataHash, Id, Status},
+    version::Version,
+};
 
 /// Why a source without endpoints cannot be read.
 pub(crate) const UNNAMED: &str = "ETCDCTL_ENDPOINTS is not set";
@@ -34,6 +37,22 @@ impl SourceReading {
     pub(crate) fn bytes(&self) -> u64 {
         self.statuses().map(|status| status.db_size.unsigned_abs()).max().unwrap_or(0)
     }
+
+    pub(crate) fn demands(&self) -> Demands {
+        let minor = |status: &Status| Some(status.storage_version.parse::<Version>().ok()?.minor);
+        let contents =
+            Contents { format: self.statuses().find_map(minor), downgrade: None, has_auth: self.has_auth };
+        Demands { bytes: self.bytes(), contents }
+    }
+}
+
+/// What a stack file has to provide for the data of a source.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Demands {
+    /// The size of its database.
+    pub bytes: u64,
+    pub contents: Contents,
 }
 
 /// An alarm `CORRUPT` in the source. It stops writes, and leases from being granted or ending.
@@ -50,6 +69,13 @@ impl Fence {
     /// As etcd lists it.
     pub fn alarm(self) -> Alarm {
         Alarm { member_id: self.member_id, name: "CORRUPT".to_owned() }
+    }
+}
+
+impl Alarm {
+    /// Whether it looks like a fence. etcd itself blames a member for corruption, or 0 if it cannot tell which.
+    pub(crate) fn is_fence(&self, is_member: impl Fn(Id) -> bool) -> bool {
+        self.is_of_corruption() && self.member_id.0 != 0 && !is_member(self.member_id)
     }
 }
 

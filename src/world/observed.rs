@@ -34,10 +34,12 @@ mod placing;
 mod pod;
 mod prometheus;
 mod quota;
+mod served;
 mod snapshots;
 mod stop_hook;
 mod trouble;
 mod unread;
+mod volume_record;
 
 pub use ancestry::Ancestry;
 pub use claim::{Claim, StorageClass};
@@ -54,10 +56,12 @@ pub use placing::{Node, Traits, Volume};
 pub use pod::{Pod, Revision};
 pub use prometheus::{Prometheus, Selection};
 pub use quota::{Quota, Scope};
+pub(crate) use served::Served;
 pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
 pub use trouble::Trouble;
 pub use unread::{Tried, Unread, each_once, without_names};
+pub(crate) use volume_record::VolumeRecord;
 
 /// The answer to "does it exist?".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -246,6 +250,13 @@ impl Live {
     /// Whether the journal says that the current cluster began with a snapshot.
     pub fn is_restored(&self) -> bool {
         self.journal.found().is_some_and(Journal::is_restored)
+    }
+
+    /// Whether the journal or the lock exists. What stands in for a deleted journal lists no runs or objects.
+    pub(crate) fn has_records(&self) -> bool {
+        let is_stored =
+            |journal: &Journal| journal.run.is_some() || journal.inventory.keys().next().is_some();
+        self.journal.found().is_some_and(is_stored) || self.lease.found().is_some()
     }
 
     /// The etcd version that an unfinished upgrade or downgrade began with: [`Journal::from_version`].

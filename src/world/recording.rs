@@ -39,7 +39,7 @@ use journal::Past;
 
 /// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
 /// tools do not read; a new major is another format.
-pub const FORMAT_VERSION: &str = "1.7";
+pub const FORMAT_VERSION: &str = "1.8";
 
 /// The live state of one stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -9,5 +9,6 @@ pub mod recovering;
 pub mod remains;
 pub mod restoring;
 pub mod restoring_versions;
+mod served;
 pub mod staging;
 pub mod too_early;

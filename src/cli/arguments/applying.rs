@@ -232,7 +232,7 @@ pub struct Release {
     pub file: PathBuf,
     #[command(flatten)]
     pub how: RunFlags,
-    /// Do not resume an unfinished run; drop its one-time operations
+    /// Release the stack as it is, even if an unfinished restore or move keeps it down
     #[arg(long)]
     pub abandon: bool,
 }

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
-    desired::{CLUSTER_ID, FOLDER, OWN_FOLDER, STACK_LABEL, missing_protection},
+    desired::{CLUSTER_ID, FOLDER, OWN_FOLDER, STACK_LABEL, VOLUME_RECORD, missing_protection},
     value::{
         certificate::Side,
         claim_metadata::ClaimMetadata,
@@ -288,6 +288,7 @@ pub fn claim(value: &Value) -> Claim {
         cluster_id: annotation(CLUSTER_ID).and_then(|id| id.parse().ok()),
         folder: annotation(FOLDER).map(str::to_owned),
         own_folder: annotation(OWN_FOLDER).map(str::to_owned),
+        record: annotation(VOLUME_RECORD).map(str::to_owned),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
         owners: owners(value).map(describe).collect(),
         class: text(value, "/spec/storageClassName"),

@@ -187,6 +187,9 @@ impl<W: World> Run<'_, W> {
         fill: &[Fill],
         take: &[Conflict],
     ) -> Result<(), Halt> {
+        if object.key == self.names.stateful_set() {
+            Box::pin(self.record_on_volume(self.news_of(object))).await?;
+        }
         self.repeated(SOON, async |run| {
             let live = run.expected(object, expects).await?;
             let mut body = run.filled(object, fill, live.as_ref())?;

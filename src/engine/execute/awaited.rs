@@ -53,8 +53,8 @@ impl<W: World> Run<'_, W> {
         status.forget_alarms_of_space();
         if status.repeats_alarms() {
             return Err(Halt::because(format!(
-                "the data of {name} came with an alarm ({}): if you trust that data, run `etcdctl-stack connect \
-                 FILE --member {name} -- etcdctl alarm disarm` and apply again",
+                "the data of {name} came with an alarm ({}): if you trust that data, and no other copy of it serves, run \
+                 `etcdctl-stack connect FILE --member {name} -- etcdctl alarm disarm` and apply again",
                 status.errors.join(", ").trim_end()
             )));
         }

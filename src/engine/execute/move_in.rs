@@ -3,11 +3,15 @@
 
 use super::{
     Halt, Run, World,
+    record_served::News,
     until::{Probe, SECOND, SOON, or_later},
 };
 use crate::{
     clients::etcd::Change,
-    plan::MovePart,
+    plan::{
+        MovePart,
+        move_in::{Stage, Unfinished},
+    },
     report::Event,
     value::{
         canonical::sha256,
@@ -15,7 +19,7 @@ use crate::{
         object::Object,
         source::{Copied, Fence, Moving, Phase, Position, Question},
     },
-    world::rules::source::unfit,
+    world::{observed::Served, rules::source::unfit},
 };
 
 /// How often the copy is repeated for a source that keeps changing.
@@ -50,14 +54,26 @@ impl<W: World> Run<'_, W> {
     }
 
     async fn prepare_move(&mut self, cluster_id: Id, claim: &Object, pod: &Object) -> Result<(), Halt> {
-        let member_id = sha256(&self.world.token().into())[..16].parse().unwrap_or(Id(1));
-        self.record_move(Fence { cluster_id, member_id }, Phase::Open, None).await?;
+        match self.fence_left_raised().await? {
+            Some(fence) => self.record_move(fence, Phase::Fenced, None).await?,
+            None => {
+                let member_id = sha256(&self.world.token().into())[..16].parse().unwrap_or(Id(1));
+                self.record_move(Fence { cluster_id, member_id }, Phase::Open, None).await?;
+            }
+        }
         let began = self.world.now();
         let pod = self.moving(async |world| world.try_source(cluster_id, pod).await).await??;
         let seconds = self.world.now().duration_since(began).as_secs();
         self.note(format!("the trial took {seconds} s. Writes will pause for about as long, plus the time to stop the source"));
         self.claim_exists(claim).await?;
         self.start_receiver(&pod).await
+    }
+
+    /// The fence of a move that was given up, if the source still has it.
+    async fn fence_left_raised(&mut self) -> Result<Option<Fence>, Halt> {
+        let Some(Moving { fence, phase: Phase::Fenced, .. }) = self.journal.moving else { return Ok(None) };
+        let source = self.repeated(SECOND, async |run| Ok(run.world.read_source().await)).await?;
+        Ok(source.alarms.contains(&fence.alarm()).then_some(fence))
     }
 
     async fn fence(&mut self) -> Result<(), Halt> {
@@ -69,6 +85,7 @@ impl<W: World> Run<'_, W> {
         if let Some((reason, help)) = unfit(&source, Some(fence)) {
             return Err(Halt::Stopped { reason, details: vec![help.to_owned()] });
         }
+        self.record_on_volume(News::Source(source.demands())).await?;
         self.record_move(fence, Phase::Fenced, None).await?;
         self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, true).await)).await
     }
@@ -170,6 +187,7 @@ impl<W: World> Run<'_, W> {
                 hash.hash, copied.hash.hash
             )));
         }
+        self.record_on_volume(News::MayServe).await?;
         drop(or_later(self.world.change(0, &Change::Disarm(fence.alarm())).await)?);
         // Any change of a pod makes the kubelet probe it at once, instead of up to five seconds later.
         if let Some(pod) = self.pod(0).await? {
@@ -177,5 +195,22 @@ impl<W: World> Run<'_, W> {
             drop(self.world.annotate(&self.names.pod(0), &pod.uid, &note).await);
         }
         Ok(true)
+    }
+
+    /// Says who accepts writes, after a run that has ended early.
+    pub(super) async fn report_unfinished_move(&mut self) {
+        if self.journal.moving.is_none() {
+            return;
+        }
+        let unknown = Served::by_journal(&self.journal, self.names.data_folder());
+        let served = self.served().await.unwrap_or(unknown);
+        let Some(mut moving) = Unfinished::recorded(&self.journal, &served) else { return };
+        let fence = moving.moving.fence.alarm();
+        if moving.stage == Stage::MayServe
+            && self.world.alarms(0).await.is_ok_and(|all| !all.contains(&fence))
+        {
+            moving.stage = Stage::Serves;
+        }
+        (self.events)(Event::Warning { code: "apply::source_fenced".to_owned(), text: moving.describe() });
     }
 }

@@ -1,7 +1,7 @@
 //! What a run records in the journal: its start, members, each completed
 //! step, and its end.
 
-use super::{Failure, Halt, Options, Run, World, until::SECOND};
+use super::{Failure, Halt, Options, Run, World, record_served::News, until::SECOND};
 use crate::{
     desired::{CLUSTER_ID, FOLDER},
     plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed},
@@ -21,10 +21,17 @@ const KEPT: usize = 30;
 impl<W: World> Run<'_, W> {
     pub(super) async fn begin(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
+        self.is_repair = !plan.intended.repairs.is_empty();
+        self.recall_folders().await?;
         self.follow_folder().await?;
         self.end_former_pods(plan).await?;
-        if self.journal.place.is_none() || self.journal.cluster_id.is_none() {
-            self.journal.place = Some(self.names.data_place());
+        let place = Some(self.names.data_place());
+        if self.journal.place.is_none() {
+            self.journal.place = place;
+        } else if !self.journal.has_data() && self.journal.place != place {
+            // The members would not find a snapshot that was restored to the old place.
+            self.journal.set_aside.retain(|_, one| !one.is_new);
+            self.journal.place = place;
         }
         // If the journal was deleted, the ID comes from wherever else it is recorded. An
         // adoption records it itself, after its snapshot.
@@ -33,6 +40,7 @@ impl<W: World> Run<'_, W> {
         if !adopts {
             self.journal.cluster_id = self.journal.cluster_id.or(plan.recorded);
         }
+        self.record_what_runs(plan).await?;
         let Options { approved, steps_before, who, tool_version, stack, .. } = self.options;
         let run = journal::Run {
             digest: approved.clone(),
@@ -76,6 +84,11 @@ impl<W: World> Run<'_, W> {
         }
         if has_restarted {
             self.journal.from_version = None;
+        }
+        let is_destroyed =
+            self.journal.run.as_ref().is_some_and(|run| run.intended.end == Some(Ending::Destroy));
+        if is_destroyed && self.journal.moving.is_some() && self.served().await?.is_nothing() {
+            self.journal.give_up_copy();
         }
         let now = self.world.now();
         if let Some(run) = &mut self.journal.run {
@@ -128,11 +141,17 @@ impl<W: World> Run<'_, W> {
         self.apply(&claim, &Expects::Uid(found.uid), &[Fill::ClusterId], &take).await
     }
 
-    /// Writes the journal, and repeats that if the outcome is unknown.
+    /// Writes the journal, and then what the first member's PVC keeps of it.
     pub(super) async fn write_journal(&mut self) -> Result<(), Halt> {
         if !self.world.has_records() {
             return Ok(());
         }
+        self.store_journal().await?;
+        self.record_on_volume(News::Journal).await
+    }
+
+    /// Repeats the write if its outcome is unknown.
+    async fn store_journal(&mut self) -> Result<(), Halt> {
         // Not a wait of the run: what was done is recorded even if the run is asked to stop at once.
         for _ in 0..5 {
             match self.world.write_journal(&self.journal).await {

@@ -202,7 +202,8 @@ impl<W: World> Run<'_, W> {
         // no bootstrap list, but may have its claims.
         let live = self.look(&self.names.bootstrap()).await?;
         let in_use = live.as_ref().and_then(data_folder).or_else(|| claim.as_ref()?.folder.as_deref());
-        let in_use = in_use.or(self.journal.cluster_id.map(|_| self.names.data_folder()));
+        let was_used = self.journal.cluster_id.is_some() || self.journal.founding.is_some();
+        let in_use = in_use.or(was_used.then(|| self.names.data_folder()));
         self.journal.folder = self.journal.folder.take().or(in_use.map(str::to_owned));
         self.journal.set_aside.retain(|_, one| !one.is_new);
         self.journal.set_aside.insert(folder, restored);
@@ -222,7 +223,10 @@ impl<W: World> Run<'_, W> {
         else {
             return Ok(());
         };
-        self.journal.use_folder(&folder);
+        if self.journal.set_aside.contains_key(&folder) {
+            let last_served = self.stored_record().await?.and_then(|record| record.served.last);
+            self.journal.use_folder_after(&folder, last_served.as_deref());
+        }
         // A new journal does not know of an earlier restore.
         if self.journal.folder.is_none() && folder != self.names.data_folder() {
             self.journal.folder = Some(folder);

@@ -28,14 +28,14 @@ use crate::{
         etcd,
         kubernetes::{Error, Reader},
     },
-    desired::{Desired, ORDINALS, data_folder},
+    desired::{Desired, ORDINALS, holder, restorer, saver, volume_reader},
     plan::{
-        Intent, Plan, adoptions, plan, questions,
+        Intent, Plan, adoptions, in_its_folder, plan, questions,
         reads::{self, Milestone, Read, Reads},
         recovering_pod, settle, snapshot_pods, to_compare,
     },
     value::object::{Kind, ObjectKey},
-    world::observed::{Live, Lookup, Members, Observed},
+    world::observed::{Live, Members, Observed},
 };
 
 /// One look at a stack.
@@ -106,7 +106,7 @@ impl<'a> Survey<'a> {
             let first = reads::due(set, Milestone::File, wanted, &observed, intent);
             let live = reader.live(wanted, observed.live.target.clone(), pods.clone());
             let (live, answers) = try_join(live, self.answers(first, wanted, &observed)).await?;
-            observed.live = in_its_folder(live, wanted);
+            observed.live = in_its_folder(wanted, live);
             drop(is_read.send(observed.live.journal.found().cloned()));
             answers.into_iter().for_each(|answer| answer(&mut observed));
             self.read(reads::due(set, Milestone::Objects, wanted, &observed, intent), wanted, &mut observed)
@@ -236,7 +236,13 @@ impl<'a> Survey<'a> {
             Read::Neighbours => {
                 // Objects with one of the stack's names, whoever created them. The plan judges each.
                 let claims = (0..ORDINALS).map(|ordinal| names.claim(ordinal));
-                let ours: Vec<_> = live.objects.keys().cloned().chain(claims).collect();
+                // The run begins by deleting the pods that an unfinished one has left.
+                let is_unfinished =
+                    live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
+                let left =
+                    is_unfinished.then(|| [restorer, holder, saver, volume_reader].map(|pod| pod(names)));
+                let ours: Vec<_> =
+                    live.objects.keys().cloned().chain(claims).chain(left.into_iter().flatten()).collect();
                 answer(reader.neighbours(names, &ours).await?, |to, it| to.live.neighbours = it)
             }
             Read::Setbacks => answer(setbacks(reader, names, live).await, |to, (pods, refusals)| {
@@ -302,13 +308,4 @@ fn answer<T: Send + 'static>(found: T, note: fn(&mut Observed, T)) -> Answer {
 
 fn nothing() -> Answer {
     Box::new(|_| {})
-}
-
-/// The bootstrap list says which folder the members use, so the journal follows it.
-fn in_its_folder(mut live: Live, wanted: &Desired) -> Live {
-    let folder = live.object(&wanted.names.bootstrap()).and_then(data_folder).map(str::to_owned);
-    if let (Lookup::Found(journal), Some(folder)) = (&mut live.journal, folder) {
-        journal.use_folder(&folder);
-    }
-    live
 }

@@ -90,7 +90,10 @@ pub fn in_total(plan: &Plan) -> String {
     };
     let restarts = match plan.restarts().len() {
         _ if plan.shuts_down() => "Shuts down the cluster.".to_owned(),
-        _ if plan.intended.end == Some(Ending::Release) => "The cluster keeps running.".to_owned(),
+        _ if plan.intended.end == Some(Ending::Release) => match &plan.etcd {
+            Some(etcd) if etcd.has_quorum => "The cluster keeps running.".to_owned(),
+            _ => "No member is stopped or started.".to_owned(),
+        },
         0 => plan
             .pause()
             .map_or("No restart.".to_owned(), |when| format!("The cluster is unavailable {when}.")),

@@ -1,9 +1,10 @@
-//! Where the members keep their data, which never changes once a cluster is recorded.
+//! Where the members keep their data, which never changes once there is any.
 //!
 //! With a stack file that points somewhere else, the data would look lost or deleted, and any
 //! further advice would do harm. So this is the only reason given. Without a journal, `compare` and
 //! `destroy` fall back on the StatefulSet and the bootstrap list.
 
+use super::folders::has_unrecorded_cluster;
 use crate::{
     desired::Desired,
     plan::{Blocked, Code},
@@ -13,9 +14,12 @@ use crate::{
 
 /// Why the stack file no longer points to the data that the journal records.
 pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
-    let journal = live.journal.found().filter(|journal| journal.cluster_id.is_some());
+    let journal = live.journal.found().filter(|journal| journal.has_data());
     let Some(is) = journal.and_then(|journal| journal.place.as_ref()) else {
         let Some(set) = live.object(&desired.names.stateful_set()) else {
+            if has_unrecorded_cluster(desired, live) {
+                return other_own_folder(desired, own_folder(&live.journal.found()?.place.as_ref()?.folder));
+            }
             let kept = live.claims.found()?.iter().find(|claim| claim.cluster_id.is_some())?;
             return other_own_folder(desired, kept.own_folder.as_deref());
         };

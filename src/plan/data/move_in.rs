@@ -6,23 +6,26 @@
 //!
 //! A client cannot silence etcd, so no member starts before that stop is confirmed. Until then the fence can be lifted.
 
-use super::restore::{in_use, over_quota, unusable};
+use super::{
+    folders,
+    restore::{in_use, over_quota, unusable},
+};
 use crate::{
     desired::{Desired, moving_pod},
     plan::{Action, Blocked, Code, Command, Cost, Intent, MovePart, Restore, Step, model::given::Given},
     value::{
-        member::Contents,
         quantity::{Quantity, count},
-        source::{Moving, Phase, SourceReading, UNNAMED},
-        version::Version,
+        source::{Demands, Moving, Phase, SourceReading, UNNAMED},
     },
     world::{
-        observed::{Intended, Journal, Live},
-        rules::source::unfit,
+        observed::{Intended, Journal, Live, Observed},
+        rules::source::{misnamed, unfit},
     },
 };
 
-const BY_HAND: &str = "`etcdctl alarm disarm` at the source lifts the fence";
+mod unfinished;
+
+pub use unfinished::{Stage, Unfinished};
 
 fn moving(live: &Live) -> Option<&Moving> {
     live.journal.found()?.moving.as_ref()
@@ -42,8 +45,7 @@ fn is_wanted(live: &Live, intent: &Intent) -> bool {
 
 /// Whether a plan has to ask the source.
 pub fn is_about_source(live: &Live, intent: &Intent) -> bool {
-    let is_over =
-        phase(live) == Phase::Stopped || live.journal.found().is_some_and(|it| it.cluster_id.is_some());
+    let is_over = live.journal.found().is_some_and(|it| it.cluster_id.is_some());
     !is_over && intent.end.is_none() && (is_wanted(live, intent) || phase(live) > Phase::Open)
 }
 
@@ -68,39 +70,51 @@ fn finish() -> Command {
 }
 
 /// What takes the place of the usual plan: why there is no move, or the step that gives the source back.
-pub fn instead(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
-    let has_data = in_use(desired, live).is_some();
-    match phase(live) {
-        Phase::Open if has_data && (is_begun(live) || !is_wanted(live, intent)) => None,
-        Phase::Stopping if is_wanted(live, intent) && live.source == Some(Err(UNNAMED.to_owned())) => {
-            Some(Err(cannot(
-                format!("whether the source still runs is unknown: {UNNAMED}"),
-                "set the ETCDCTL_ variables as when the move began, even if the source has stopped",
-            )))
+pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Result<Step, Blocked>> {
+    let live = &observed.live;
+    let Some(moving) = Unfinished::of(desired, observed) else {
+        return before_the_fence(desired, live, intent);
+    };
+    if is_wanted(live, intent) {
+        return may_continue(desired, live, moving).err().map(Err);
+    }
+    Some(match moving.stage {
+        Stage::Serves => Err(cannot(
+            "the move can no longer be given up: this stack accepts writes, which its source lacks",
+            moving.way_on(),
+        )),
+        Stage::Stopped | Stage::MayServe => Err(cannot(
+            "a move is unfinished, and its source was stopped",
+            format!("{}. {}", moving.way_on(), moving.way_back()),
+        )),
+        Stage::BeforeTheStop if intent.restore.is_some() || intent.scope.is_some() => {
+            Err(cannot("a move is unfinished", moving.way_on()))
         }
-        Phase::Stopping | Phase::Stopped if is_wanted(live, intent) => None,
-        _ if is_wanted(live, intent) => check(desired, live, has_data).err().map(Err),
-        Phase::Open if !is_begun(live) || intent.restore.is_some() => None,
-        Phase::Stopped => Some(Err(cannot(
-            "the move can no longer be given up: the source has stopped, and a member may have started here",
-            format!("finish it with {}. Or destroy this stack first; then {BY_HAND}", finish()),
-        ))),
-        _ if intent.restore.is_some() || intent.scope.is_some() => {
-            Some(Err(cannot("a move is unfinished", way_on(live).unwrap_or_default())))
-        }
-        Phase::Open => {
-            Some(Ok(Step::new("give up the move; the source was not fenced", vec![Action::GiveSourceBack])))
-        }
-        Phase::Fenced | Phase::Stopping => Some(source(live).map(|_| {
+        Stage::BeforeTheStop => source(live).map(|_| {
             let title =
                 "lift the fence: the source accepts writes again. This stack's objects and its PVC stay";
             Step::new(title, vec![Action::GiveSourceBack])
-        })),
+        }),
+    })
+}
+
+/// The same while the source is not fenced: before a move, at its beginning, or once its cluster is recorded.
+fn before_the_fence(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
+    let has_data = in_use(desired, live).is_some();
+    if has_data && is_begun(live) {
+        None
+    } else if is_wanted(live, intent) {
+        may_begin(desired, live, has_data).err().map(Err)
+    } else {
+        let title = "give up the move; the source was not fenced";
+        (is_begun(live) && intent.restore.is_none())
+            .then(|| Ok(Step::new(title, vec![Action::GiveSourceBack])))
     }
 }
 
-fn check(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> {
-    if has_data || moving(live).is_none() && live.claims.found().is_some_and(|all| !all.is_empty()) {
+fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> {
+    let is_ours = moving(live).is_some() || is_begun(live);
+    if has_data || !is_ours && live.claims.found().is_some_and(|all| !all.is_empty()) {
         let reason = format!("stack `{}` already has a cluster or PVCs", desired.stack.name);
         return Err(cannot(reason, "move into a stack with another name, or leave out `--move-in`"));
     }
@@ -109,19 +123,68 @@ fn check(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> 
             .about("storage.kind"));
     }
     let (source, begun) = (source(live)?, moving(live).filter(|it| it.phase > Phase::Open || is_begun(live)));
-    let format =
-        source.statuses().find_map(|status| Some(status.storage_version.parse::<Version>().ok()?.minor));
-    let why = unfit(source, begun.map(|it| it.fence)).map(|(reason, help)| cannot(reason, help));
-    why.or_else(|| unusable(desired, Contents { format, downgrade: None, has_auth: source.has_auth }))
-        .or_else(|| over_quota(desired, source.bytes()))
-        .map_or(Ok(()), Err)
+    match unfit(source, begun.map(|it| it.fence)) {
+        Some((reason, help)) => Err(cannot(reason, help)),
+        None => has_room_for(desired, source.demands()),
+    }
+}
+
+fn has_room_for(desired: &Desired, Demands { bytes, contents }: Demands) -> Result<(), Blocked> {
+    unusable(desired, contents).or_else(|| over_quota(desired, bytes)).map_or(Ok(()), Err)
+}
+
+/// Checks today's file and variables as the first plan did, as far as a source that may have stopped allows.
+fn may_continue(desired: &Desired, live: &Live, moving: Unfinished<'_>) -> Result<(), Blocked> {
+    let (phase, fence) = (moving.moving.phase, moving.moving.fence);
+    if phase == Phase::Fenced {
+        return may_begin(desired, live, in_use(desired, live).is_some());
+    }
+    if moving.stage == Stage::Serves {
+        return Ok(());
+    }
+    // Only the run that has recorded the stop may rely on that record alone.
+    if live.source == Some(Err(UNNAMED.to_owned())) && (phase == Phase::Stopping || !is_begun(live)) {
+        return Err(cannot(
+            format!("whether the source still runs is unknown: {UNNAMED}"),
+            "set the ETCDCTL_ variables as when the move began, even if the source has stopped",
+        ));
+    }
+    if phase == Phase::Stopped && moving.source.is_some() {
+        let reason = "the source answers again, and its copy is never served beside it";
+        return Err(cannot(reason, format!("{}. {}", moving.way_on(), moving.way_back())));
+    }
+    if let (Phase::Stopping, Some(Ok(source))) = (phase, &live.source)
+        && let Some((reason, help)) = misnamed(source, fence.cluster_id)
+    {
+        return Err(cannot(reason, help));
+    }
+    let recorded = || folders::record(desired, live).ok()?.demands;
+    moving.source.map(SourceReading::demands).or_else(recorded).map_or(Ok(()), |it| has_room_for(desired, it))
+}
+
+/// Says that a plan starts the copy of a move whose run is gone. The source may have served in between, and no
+/// longer answers.
+pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
+    let moving = Unfinished::of(desired, observed).filter(|_| !is_begun(&observed.live))?;
+    let is_unchecked = moving.moving.phase >= Phase::Stopping && moving.source.is_none();
+    let (id, revision) = (intended.moves_in()?, moving.copied_revision()?);
+    (is_unchecked && moving.stage != Stage::Serves).then(|| {
+        format!(
+            "this plan starts the copy that an earlier move made of cluster {id} at revision {revision}. It leaves out \
+             whatever that source has accepted since. To compare the two, start the source, and plan again"
+        )
+    })
 }
 
 /// What is left to do before a member may start.
 pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
     match intended.moves_in().map(|_| phase(&observed.live)) {
-        Some(Phase::Open) => vec![MovePart::Prepare, MovePart::Fence, MovePart::Copy, MovePart::Stop],
-        Some(Phase::Fenced) => vec![MovePart::Fence, MovePart::Copy, MovePart::Stop],
+        Some(Phase::Fenced) if is_begun(&observed.live) => {
+            vec![MovePart::Fence, MovePart::Copy, MovePart::Stop]
+        }
+        Some(Phase::Open | Phase::Fenced) => {
+            vec![MovePart::Prepare, MovePart::Fence, MovePart::Copy, MovePart::Stop]
+        }
         Some(Phase::Stopping) => vec![MovePart::Stop],
         Some(Phase::Stopped) | None => Vec::new(),
     }
@@ -147,7 +210,8 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
 
 /// Which source it is, and what its clients need.
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
-    if let (Phase::Stopping, Some(Err(why))) = (phase(&observed.live), &observed.live.source) {
+    if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) = (phase(&observed.live), &observed.live.source)
+    {
         return vec![format!(
             "the source cannot be compared with its copy: {why}. If anyone has disarmed its alarm, start it \
              before you go on, or the writes since then are lost"
@@ -172,31 +236,4 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     let plain = "the source accepts clients without TLS, but this stack will not: give them certificates, or change `tls.client.mode`";
     let more = [source.has_auth.then_some(tokens), (is_plain && needs_tls).then_some(plain)];
     all.into_iter().chain(more.into_iter().flatten().map(str::to_owned)).collect()
-}
-
-/// Says that clients have nowhere to write.
-pub fn outage(journal: &Journal) -> Option<String> {
-    let id = journal.moving.as_ref().filter(|it| it.phase > Phase::Open)?.fence.cluster_id;
-    Some(format!(
-        "a move has fenced its source, cluster {id}: writes stay down until the move is finished or abandoned"
-    ))
-}
-
-/// How to end that.
-pub fn way_on(live: &Live) -> Option<String> {
-    match phase(live) {
-        Phase::Open => None,
-        Phase::Stopped => Some(format!("finish the move with {}", finish())),
-        Phase::Fenced | Phase::Stopping => Some(format!(
-            "set the source's ETCDCTL_ variables. Then finish the move with {} and the flags that began it, \
-             or give the source back with {}",
-            finish(),
-            Command::abandon()
-        )),
-    }
-}
-
-/// For a plan that deletes the journal.
-pub fn left_fenced(live: &Live) -> Option<String> {
-    (phase(live) > Phase::Open).then(|| format!("the source of an unfinished move stays fenced: {BY_HAND}"))
 }

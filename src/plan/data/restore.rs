@@ -13,6 +13,7 @@ use crate::{
     desired::Desired,
     plan::{
         Blocked, Code, Command, Intent, OPERATIONS, Restore,
+        data::folders,
         model::{
             blocked,
             facts::{can_log_in, data_folder, recorded_cluster},
@@ -30,7 +31,7 @@ use crate::{
     world::{
         observed::{
             Claim, DormantCluster, Intended, Journal, Live, Observed,
-            journal::{Restored, Source},
+            journal::{Restored, Run, Source},
         },
         roster::{Known, Roster},
     },
@@ -101,7 +102,13 @@ fn requested(
     let mut blocked = Vec::new();
     let source = match &intent.restore {
         None | Some(Restore::Revision(_)) => {
-            let left = intent.unfinished_run(live).and_then(|run| pending(desired, live, &run.intended));
+            // The stack file may have changed, and no member has shown yet that it can serve the snapshot.
+            let is_left = |run: &&Run| {
+                pending(desired, live, &run.intended).is_some()
+                    || live.journal.found().is_some_and(|journal| journal.cluster_id.is_none())
+            };
+            let left =
+                intent.unfinished_run(live).filter(is_left).and_then(|run| run.intended.restore.as_ref());
             if let Some(Restored { source: Source::Snapshot { contents, .. }, .. }) = left {
                 blocked.extend(unusable(desired, *contents));
             }
@@ -225,7 +232,8 @@ pub fn pending<'a>(desired: &Desired, live: &Live, intended: &'a Intended) -> Op
 pub(super) fn in_use(desired: &Desired, live: &Live) -> Option<String> {
     let was_there = !matches!(recorded_cluster(desired, live), Ok(None));
     let is_there = live.object(&desired.names.bootstrap()).is_some();
-    (is_there || was_there).then(|| data_folder(desired, live))
+    (is_there || was_there || folders::has_unrecorded_cluster(desired, live))
+        .then(|| data_folder(desired, live))
 }
 
 /// The ID that the cluster will have, if it is known.

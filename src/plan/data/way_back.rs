@@ -19,9 +19,7 @@ fn cluster(desired: &Desired, live: &Live) -> Option<Id> {
 }
 
 pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
-    let run = live.journal.found().and_then(Journal::unfinished).filter(|run| run.intended.restore.is_some());
-    // The names of snapshots have whole seconds.
-    let rescued = run.and_then(|run| jiff::Timestamp::from_second(run.changing_since().as_second()).ok());
+    let rescued = live.journal.found().and_then(Journal::rescued_since);
     Judge::knowing(&live.snapshots, cluster(desired, live), rescued)
 }
 

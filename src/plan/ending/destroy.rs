@@ -9,6 +9,10 @@ use crate::{
     desired::{Desired, ORDINALS},
     plan::{
         Blocked, Code, Intent, Plan,
+        data::{
+            move_in::{Stage, Unfinished},
+            served,
+        },
         model::{facts, object_owner::why_not_ours},
         order::{
             self,
@@ -77,9 +81,10 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     } else if goes.snapshot {
         goes.disconnect = clients::disconnect(desired, observed, &goes);
     }
-    let records = live.journal.found().is_some() || live.lease.found().is_some();
+    // The run writes a journal if there is none, and that would miss the deleted data.
+    let records = live.has_records() || !goes.claims.is_empty();
     goes.records = records && goes.namespace.is_none() && left_claims(live, &goes).next().is_none();
-    warn_of_what_stays(plan, desired, live, roster, &goes);
+    warn_of_what_stays(plan, desired, observed, roster, &goes);
     let found = |target: &Target| live.object(&target.key);
     let gone = goes.applied().chain(&goes.namespace).filter_map(found);
     plan.changes = gone.map(|object| delete(object, "")).collect();
@@ -251,14 +256,18 @@ fn kept(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<String> {
 fn warn_of_what_stays(
     plan: &mut Plan,
     desired: &Desired,
-    live: &Live,
+    observed: &Observed,
     roster: &Roster<'_>,
     goes: &Deletions,
 ) {
+    let live = &observed.live;
+    let is_copy = Unfinished::of(desired, observed).is_some_and(|moving| moving.stage != Stage::Serves);
     let kept = kept(desired, live, goes);
     if !kept.is_empty() {
         let apply = if left_claims(live, goes).next().is_none() {
             "`apply` would use them for a new, empty cluster"
+        } else if goes.claims.is_empty() && (is_copy || served::gap(desired, observed).is_some()) {
+            "The PVCs keep all their data"
         } else if goes.claims.is_empty() {
             "`apply` with the same stack file brings the cluster back with them"
         } else {
@@ -281,7 +290,11 @@ fn warn_of_what_stays(
     }
     let unknown = roster.members().filter(|known| known.has_started() && known.record.is_none());
     let unknown: Vec<&str> = unknown.map(|known| known.name.as_str()).collect();
-    if !unknown.is_empty() && !kept.is_empty() {
+    // The run records healthy voters before they stop.
+    let is_healthy = |name: &&str| {
+        plan.etcd.as_ref().is_some_and(|etcd| etcd.has_quorum && etcd.healthy.iter().any(|one| one == name))
+    };
+    if !unknown.iter().all(is_healthy) && !kept.is_empty() && !is_copy {
         plan.warnings.push(format!(
             "the journal has no record of {}: run `apply` first, because only the volumes of recorded \
              members can be used again",

@@ -6,15 +6,16 @@
 
 use super::destroy::claim_key;
 use crate::{
-    desired::Desired,
+    desired::{Desired, Window},
     plan::{
-        Change, Plan, Verb,
+        Change, Command, Intent, Plan, Verb,
+        data::served,
         model::object_owner::why_not_ours,
         order::{self, end_of_stack::Target},
         ownership::{inventory::known, prune::delete},
     },
     value::{object::Kind, version::minor_of},
-    world::observed::{Intended, Journal, Lookup, Members, Observed, journal::Ending},
+    world::observed::{Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
 };
 
 /// Makes the plan that releases a stack.
@@ -31,15 +32,18 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
             Some(why) => plan.warnings.push(format!("`{}` is left alone, because {why}", object.key)),
         }
     }
-    let records = live.journal.found().is_some() || live.lease.found().is_some();
+    let records = live.has_records();
     if targets.is_empty() && !records {
         return;
     }
-    if live.journal.found().and_then(Journal::previous).is_some() {
+    let is_on_volume = live.claims.found().into_iter().flatten().any(|claim| claim.record.is_some());
+    let will_be_on_volume = is_on_volume || served::gap(desired, observed).is_some();
+    if live.journal.found().and_then(Journal::previous).is_some() && !will_be_on_volume {
         let warning = "the journal is deleted, so `--restore previous` can never return to the data from before \
                        the last restore";
         plan.warnings.push(warning.to_owned());
     }
+    plan.warnings.extend(half_joined(desired, live));
     plan.warnings.extend(downgrade(observed));
     let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
     targets.extend(claims.map(|claim| Target { key: claim_key(desired, claim), uid: claim.uid.clone() }));
@@ -53,6 +57,20 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
         deleted.chain(released.iter().map(|target| Change::new(&target.key, Verb::Release))).collect();
     plan.steps.extend(order::end_of_stack::stop_guard(&Vec::from_iter(&guard)));
     plan.steps.extend(order::end_of_stack::release(&released));
+}
+
+/// An interrupted run can leave a member free to start without data, which no later plan would accept as its own.
+fn half_joined(desired: &Desired, live: &Live) -> Option<String> {
+    let key = desired.names.bootstrap();
+    let is_open = Window::read(&desired.names, live.object(&key)?) != Some(Window::Sealed);
+    let is_marked = live.claims.found().into_iter().flatten().any(|claim| claim.cluster_id.is_some());
+    (is_open || !is_marked && !live.is_restored() && !desired.names.data_in_pods).then(|| {
+        format!(
+            "a run was interrupted while a member joined, so `--adopt` could not take `{key}` back. To avoid that, \
+             finish it first with {}",
+            Command::apply(Intent::default())
+        )
+    })
 }
 
 /// An interrupted run can leave a downgrade enabled, even during an upgrade.

@@ -1,6 +1,8 @@
 //! The plan for a cluster that continues with other data. What its members are like now hardly
 //! matters: nothing is upgraded, and no peer URL or user is changed.
 
+use std::collections::BTreeSet;
+
 use super::request::{Parts, Request};
 use crate::{
     desired::ORDINALS,
@@ -9,7 +11,7 @@ use crate::{
         actions::Inputs,
         compare::Comparison,
         data::{
-            keys, move_in,
+            folders, keys, move_in,
             restore::{self, Delivery, Remains},
             snapshot::Snapshot,
         },
@@ -118,7 +120,11 @@ fn state(
                 return Err(vec![Blocked::because(Code::NothingToRestore, why, help)]);
             }
             let names = earlier.into_iter().flat_map(|earlier| earlier.members.keys());
-            Some(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
+            let mut members: BTreeSet<usize> =
+                names.filter_map(|name| desired.names.ordinal_named(name)).collect();
+            // A run records the cluster before its first member.
+            members.extend(earlier.and_then(|earlier| earlier.cluster_id).map(|_| 0));
+            Some(members)
         }
     };
     let Remains { answering, volumes, stops_first } =
@@ -143,6 +149,7 @@ fn state(
         has_survivors: restore::already_saved(given).is_some(),
         to_delete,
         to_move: move_in::parts(given),
+        replaces_served: folders::is_replaced(desired, live),
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.

@@ -34,7 +34,7 @@ use crate::{
         object::Object,
     },
     world::{
-        observed::{Claim, Live, Lookup, Members, Observed, Pod, journal::Replaced},
+        observed::{Claim, Journal, Live, Lookup, Members, Observed, Pod, journal::Replaced},
         roster::Known,
     },
 };
@@ -287,18 +287,30 @@ const NOT_KNOWN: Id = Id(0);
 /// does not let it in again.
 fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
-    let knows = match &live.journal {
-        Lookup::Found(journal) => journal.founding.is_some() || !journal.members.is_empty(),
-        Lookup::Absent => false,
+    let none = Journal::default();
+    let journal = match &live.journal {
+        Lookup::Found(journal) => journal,
+        Lookup::Absent => &none,
         // A journal that could not be read may know them.
-        Lookup::Failed(_) => true,
+        Lookup::Failed(_) => return BTreeSet::new(),
     };
-    let claims = live.claims.found().map_or(&[][..], Vec::as_slice);
-    if knows || claims.iter().any(|claim| claim.cluster_id.is_none() || claim.terminating) {
+    if !journal.members.is_empty() || journal.founding.is_some() && journal.cluster_id.is_none() {
+        return BTreeSet::new();
+    }
+    let counts = |claim: &&Claim| !claim.cluster_id.is_some_and(|id| journal.is_dormant(id));
+    let mut claims = live.claims.found().into_iter().flatten();
+    // A run records the cluster, and then its first member. In between, that member is the only one.
+    if let Some(first) = journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref()) {
+        let is_there = claims.clone().any(|claim| claim.uid == *first && !claim.terminating);
+        let is_alone = claims.filter(counts).all(|claim| claim.uid == *first);
+        return if is_there && is_alone { [0].into() } else { BTreeSet::new() };
+    }
+    if claims.any(|claim| counts(&claim) && (claim.cluster_id.is_none() || claim.terminating)) {
         return BTreeSet::new();
     }
     // Ordinals have no gaps, so a lower one without a claim has lost it.
-    let highest = roster.members().filter(|known| known.claim.is_some()).map(|known| known.ordinal).max();
+    let highest =
+        roster.members().filter(|known| known.claim.iter().any(counts)).map(|known| known.ordinal).max();
     highest.into_iter().flat_map(|highest| 0..=highest).collect()
 }
 
@@ -308,7 +320,9 @@ pub fn known_by_claims_warning(given: Given<'_>) -> Option<String> {
     let ordinals = known_by_claims(given);
     let known = roster.members().filter(|known| ordinals.contains(&known.ordinal) && known.claim.is_some());
     let names: Vec<&str> = known.map(|known| known.name.as_str()).collect();
-    (observed.members == Members::NotRunning && !names.is_empty()).then(|| {
+    let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
+    let is_deleted = founding.is_none_or(|founding| founding.claim_uid.is_none());
+    (observed.members == Members::NotRunning && !names.is_empty() && is_deleted).then(|| {
         format!(
             "the journal, which records the members, was deleted: each member whose PVC is marked as \
              holding this cluster's data will come back ({})",
@@ -347,10 +361,14 @@ fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<us
     given.intended.replace.iter().filter_map(how).collect()
 }
 
-/// Voters that the journal does not have, or has with another ID or URL, or whose claims name another folder.
+/// Voters that the journal does not have, or has with another ID or URL, or whose claims do not name this
+/// cluster and its folder.
 fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
     let folder = data_folder(given.desired, &given.observed.live);
-    let misleads = |claim: &Claim| claim.folder.as_ref().is_some_and(|named| *named != folder);
+    let misleads = |claim: &Claim| {
+        let names_cluster = given.desired.names.data_in_pods || claim.cluster_id == given.recorded;
+        !names_cluster || claim.folder.as_ref().is_some_and(|named| *named != folder)
+    };
     let is_known = |known: &Known<'_>, id: Id| {
         let url = given.desired.names.peer_url(known.ordinal);
         // Someone may have finished a change of `tls.peer.mode` by hand.

@@ -92,6 +92,7 @@ codes! {
     TwoClusters: "plan::two_clusters",
     UnfinishedDestroy: "plan::unfinished_destroy",
     UnfinishedRelease: "plan::unfinished_forget",
+    UnfinishedRestore: "plan::unfinished_restore",
     Unhealthy: "plan::unhealthy",
     UnknownVersion: "plan::unknown_version",
     UnreadableCluster: "plan::unreadable_cluster",

@@ -214,7 +214,7 @@ pub fn release(targets: &[Target]) -> Vec<Step> {
     let one = |target: &Target| Action::Release { key: target.key.clone(), uid: target.uid.clone() };
     let actions: Vec<Action> = targets.iter().map(one).collect();
     let title = format!(
-        "release {} objects: they keep running as they are, and this tool no longer manages them",
+        "release {} objects: they stay as they are, and this tool no longer manages them",
         actions.len()
     );
     (!actions.is_empty()).then(|| Step::new(title, actions)).into_iter().chain([records()]).collect()

@@ -262,7 +262,7 @@ fn against_service(wanted: &Object, found: &Object) -> Option<String> {
 
 /// A list that is not sealed, or not ours, would let a member start without data.
 fn against_bootstrap_list(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
-    if !matches!(recorded_cluster(desired, live), Ok(Some(_))) {
+    if !matches!(recorded_cluster(desired, live), Ok(Some(_))) && !live.is_restored() {
         return Some("no cluster is recorded here, so it cannot be this stack's bootstrap list".to_owned());
     }
     let sealed = Window::read(&desired.names, found) == Some(Window::Sealed);
@@ -276,26 +276,33 @@ fn against_members(desired: &Desired, live: &Live, wanted: &Object, found: &Obje
     if !desired.names.inherited.is_nothing() {
         return None;
     }
-    let recorded = live.journal.found().and_then(|journal| journal.cluster_id);
-    // `release` deletes the journal.
-    let recorded = recorded.or_else(|| live.claims.found()?.iter().find_map(|claim| claim.cluster_id));
-    let Some(recorded) = recorded else {
-        return Some("no cluster is recorded here, and the stack file has no `[inherited]`".to_owned());
-    };
-    match found.annotation(CLUSTER_ID).map(str::parse) {
-        Some(Ok(id)) if recorded == id => {}
-        Some(_) => {
-            return Some(format!(
-                "it belongs to another cluster, but cluster {recorded} is recorded \
-                                        here"
-            ));
-        }
-        None => {
-            return Some(format!(
-                "it has no `{CLUSTER_ID}` annotation to show that it belongs to cluster {recorded}"
-            ));
-        }
+    if let Some(why) = of_another_cluster(live, found) {
+        return Some(why);
     }
     let path = immutable::unchangeable(wanted, found).into_iter().next()?.path;
     Some(format!("its `{path}` differs, and can never change in a StatefulSet"))
+}
+
+/// Why a StatefulSet is not known to be that of the cluster on the volumes.
+fn of_another_cluster(live: &Live, found: &Object) -> Option<String> {
+    let (journal, named) = (live.journal.found(), found.annotation(CLUSTER_ID).map(str::parse));
+    // Until a restore has recorded its cluster, the StatefulSet names the one before it, or none.
+    let is_behind = match &named {
+        Some(Ok(id)) => journal.is_some_and(|journal| journal.is_dormant(*id)),
+        Some(Err(_)) => false,
+        None => live.is_restored(),
+    };
+    // `release` deletes the journal.
+    let of_claims = || live.claims.found()?.iter().find_map(|claim| claim.cluster_id);
+    match (journal.and_then(|journal| journal.cluster_id).or_else(of_claims), named) {
+        _ if is_behind => None,
+        (None, _) => Some("no cluster is recorded here, and the stack file has no `[inherited]`".to_owned()),
+        (Some(recorded), Some(Ok(id))) if recorded == id => None,
+        (Some(recorded), Some(_)) => {
+            Some(format!("it belongs to another cluster, but cluster {recorded} is recorded here"))
+        }
+        (Some(recorded), None) => {
+            Some(format!("it has no `{CLUSTER_ID}` annotation to show that it belongs to cluster {recorded}"))
+        }
+    }
 }

@@ -62,7 +62,8 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
 fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
     // Releasing what is not this stack's changes nothing.
-    if intent.end == Some(Ending::Release) || !matches!(recorded_cluster(desired, live), Ok(None)) {
+    let is_ours = live.is_restored() || !matches!(recorded_cluster(desired, live), Ok(None));
+    if intent.end == Some(Ending::Release) || is_ours {
         return None;
     }
     let stateful_set = live.object(&desired.names.stateful_set());

@@ -104,12 +104,11 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
 
 /// An alarm about a member that is gone. The cluster may have been restored from that member's data.
 pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
-    let is_inherited = |alarm: &Alarm| {
-        alarm.is_of_corruption() && alarm.member_id.0 != 0 && roster.with_id(alarm.member_id).is_none()
-    };
-    let what = "the CORRUPT alarm is about no member. If a move to another stack is unfinished, it is the fence: finish \
-                or abandon that move. Otherwise, if you trust the data, run `etcdctl-stack connect FILE -- etcdctl alarm \
-                disarm`, or restore an earlier snapshot";
+    let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
+    let what = "the CORRUPT alarm is about no member, as the fence of a move is. If this stack has been moved into \
+                another one, it is the old copy: destroy it, and do not disarm. If that move is unfinished, finish or \
+                abandon it. Otherwise, if you trust the data and no other copy of it serves, run `etcdctl-stack connect \
+                FILE -- etcdctl alarm disarm`, or restore an earlier snapshot";
     let is_it = roster.reading?.alarms.iter().any(is_inherited);
     is_it.then(|| Remedy::ByHand { what: what.to_owned() })
 }

@@ -2,7 +2,11 @@
 
 use super::{Remedy, Tried, caveats};
 use crate::{
-    plan::{Intent, Restore, data::way_back, model::given::Given},
+    plan::{
+        Intent, Plan, Restore,
+        data::{served, way_back},
+        model::given::Given,
+    },
     value::member::Contents,
     world::{observed::KnownSnapshot, rules::way_back::only_in},
 };
@@ -14,6 +18,17 @@ pub fn going_back(given: Given<'_>) -> Option<Remedy> {
     let Some(why) = judge.question() else { return Some(restore(given, first, &volumes)) };
     let choices = judge.choices.iter().map(|one| restore(given, one, "")).collect();
     Some(Remedy::Choose { what: why + &volumes, choices })
+}
+
+/// The choice that a restore has left, if it was given up after the members were pointed at its data.
+pub fn between_folders(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
+    let gap = served::gap(given.desired, given.observed).filter(|_| plain.is_applicable())?;
+    let back = gap
+        .way_back
+        .map(|intent| Tried::with(given, intent).advise("returns to the data from before the restore"));
+    let on = Tried::with(given, Intent::default()).advise("starts the data that the members point at");
+    let what = "a restore was given up half way".to_owned();
+    Some(Remedy::Choose { what, choices: back.into_iter().chain([on]).collect() })
 }
 
 /// Advice to continue with the members' data, beside the backups that may have more.

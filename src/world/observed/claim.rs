@@ -24,6 +24,9 @@ pub struct Claim {
     /// `cluster.data_folder`, as recorded on it with the cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_folder: Option<String>,
+    /// What runs have recorded on it about the folders on the volumes, as JSON. Only the first member's has that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub record: Option<String>,
     /// Whether it is being deleted.
     pub terminating: bool,
     /// Its owners, with which it is deleted: `StatefulSet/orders`.
@@ -76,6 +79,7 @@ impl Claim {
             metadata: ClaimMetadata::default(),
             folder: None,
             own_folder: None,
+            record: None,
         }
     }
 

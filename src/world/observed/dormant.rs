@@ -7,11 +7,16 @@
 use std::mem;
 
 use super::journal::{DormantCluster, Journal, Made};
-use crate::value::{access::SecretVersion, member::Id};
+use crate::value::{access::SecretVersion, member::Id, source::Phase};
 
 impl Journal {
     /// Makes the cluster in this folder the current one, if that is recorded.
     pub fn use_folder(&mut self, folder: &str) {
+        self.use_folder_after(folder, None);
+    }
+
+    /// The same if this folder was the last that was seen to serve.
+    pub(crate) fn use_folder_after(&mut self, folder: &str, last_served: Option<&str>) {
         let Some(next) = self.set_aside.remove(folder) else { return };
         let auth = if next.is_new { with_any_password(self.auth.clone()) } else { next.auth };
         let old = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
@@ -29,7 +34,7 @@ impl Journal {
         };
         let Some(before) = self.folder.replace(folder.to_owned()) else { return };
         // A restored cluster that never started is nothing to return to.
-        if left.cluster_id.is_some() || !next.is_new {
+        if left.cluster_id.is_some() || !next.is_new || last_served == Some(&before) {
             self.before = Some(before.clone());
         }
         self.set_aside.insert(before, left);
@@ -39,6 +44,25 @@ impl Journal {
     pub(crate) fn without_cluster(self) -> Journal {
         let Journal { run, history, version, place, inventory, guard, .. } = self;
         Journal { run, history, version, place, inventory, guard, ..Journal::default() }
+    }
+
+    /// Whether the data for the first member is the copy of a move, whose source has stopped.
+    pub(crate) fn has_copy_to_start(&self) -> bool {
+        self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped)
+    }
+
+    /// Forgets the copy of a move, so that no member ever starts on it. The fence stays known, to be lifted or reused.
+    pub(crate) fn give_up_copy(&mut self) {
+        let Some(moving) = self.moving.as_mut().filter(|moving| moving.phase > Phase::Open) else { return };
+        (moving.phase, moving.copied) = (Phase::Fenced, None);
+        (self.founding, self.folder) = (None, None);
+        self.set_aside.clear();
+    }
+
+    /// Whether the volumes have data that members may start on, so that its place must not change.
+    pub(crate) fn has_data(&self) -> bool {
+        let has_copy = self.moving.as_ref().is_some_and(|moving| moving.copied.is_some());
+        self.cluster_id.is_some() || self.is_restored() || self.previous().is_some() || has_copy
     }
 
     /// The version of the data in this folder, if an unfinished restore replaces that data.
@@ -115,5 +139,23 @@ mod tests {
             Some(("new", Some(Id(2))))
         );
         assert!(!journal.is_dormant(Id(1)));
+    }
+
+    #[test]
+    fn restored_data_is_the_previous_data_once_it_has_served_even_without_an_id() {
+        for (last_served, expected) in [("data", "data"), ("first", "first")] {
+            let mut journal = Journal {
+                folder: Some("first".into()),
+                before: Some("data".into()),
+                set_aside: [(
+                    "second".to_owned(),
+                    DormantCluster { is_new: true, ..DormantCluster::default() },
+                )]
+                .into(),
+                ..Journal::default()
+            };
+            journal.use_folder_after("second", Some(last_served));
+            assert_eq!(journal.before.as_deref(), Some(expected));
+        }
     }
 }

@@ -173,6 +173,13 @@ impl Journal {
         self.history.iter().find(|run| run.repairs.is_empty())
     }
 
+    /// Since when an unfinished restore has been saving the members' data.
+    pub(crate) fn rescued_since(&self) -> Option<Timestamp> {
+        let run = self.unfinished().filter(|run| run.intended.restore.is_some())?;
+        // The names of snapshots have whole seconds.
+        Timestamp::from_second(run.changing_since().as_second()).ok()
+    }
+
     /// The run that has started but not finished its plan.
     pub fn unfinished(&self) -> Option<&Run> {
         self.run.as_ref().filter(|run| run.finished_at.is_none())

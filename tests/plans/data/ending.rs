@@ -180,7 +180,11 @@ fn without_a_journal_the_labels_of_named_objects_do() {
     world.live.journal = Lookup::Absent;
     let plan = world.plan();
     assert!(plan.is_applicable() && plan.steps.len() == 6, "{:?}", plan.blocked);
-    assert!(plan.warnings[1].starts_with("the journal has no record of orders-0, orders-1, orders-2: "));
+    // The run records the voters that answer.
+    assert_eq!(plan.warnings.len(), 1, "{:?}", plan.warnings);
+    world.reading().statuses.insert("orders-2".into(), Err("no answer".into()));
+    let warnings = world.plan().warnings;
+    assert!(warnings[1].starts_with("the journal has no record of orders-0, orders-1, orders-2: "));
 }
 
 /// No member answers, but all objects still exist.
@@ -611,7 +615,7 @@ fn a_stack_is_handed_over_object_by_object() {
     assert_eq!(
         titles(&plan),
         [
-            "release 12 objects: they keep running as they are, and this tool no longer manages them",
+            "release 12 objects: they stay as they are, and this tool no longer manages them",
             "delete the journal and the lock",
         ]
     );

@@ -106,5 +106,5 @@ fn the_first_formats_with_keys_open_whole() {
         serde_json::from_str::<Value>(text).unwrap()["content"]
     );
     let text = include_str!("../../recordings/1.6.json");
-    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.6\"", "\"1.7\""));
+    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.6\"", "\"1.8\""));
 }

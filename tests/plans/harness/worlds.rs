@@ -404,6 +404,7 @@ pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
         version: "1".into(),
         phase: "Bound".into(),
         cluster_id: Some(CLUSTER),
+        record: None,
         terminating: false,
         owners: Vec::new(),
         class: Some("local".into()),

@@ -185,7 +185,7 @@ fn other_files_damaged_ones_and_later_formats_are_told_apart() {
     };
     let cut = &text[..text.len() / 2];
     let version = |version: &str| {
-        text.replace("\"format_version\": \"1.7\"", &format!("\"format_version\": \"{version}\""))
+        text.replace("\"format_version\": \"1.8\"", &format!("\"format_version\": \"{version}\""))
     };
     let merged = text.replacen("\n  ", "\n<<<<<<< HEAD\n  ", 1);
     let without = text.replace("\"pods\":", "\"pots\":");
@@ -198,8 +198,8 @@ fn other_files_damaged_ones_and_later_formats_are_told_apart() {
         (&merged, "damaged"),
         (&without, "damaged"),
         (&version("2.0"), "newer"),
-        (&version("1.8").replace("\"pods\":", "\"pots\":"), "newer"),
-        (&version("1.8"), "fine"),
+        (&version("1.9").replace("\"pods\":", "\"pots\":"), "newer"),
+        (&version("1.9"), "fine"),
     ] {
         assert_eq!(why(text), wanted);
     }

@@ -249,5 +249,5 @@ fn the_first_formats_with_a_move_open_whole() {
     assert_eq!(json!(journal), stored(text));
     assert!(journal.moving.unwrap().copied.unwrap().position.is_fenced);
     let text = include_str!("../../recordings/1.7.json");
-    assert_eq!(Recording::read(text).unwrap().text(), text);
+    assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.7\"", "\"1.8\""));
 }

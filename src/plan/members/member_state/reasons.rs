@@ -6,7 +6,7 @@ use super::{Listed, Replacing, State};
 use crate::{
     desired::{CLUSTER_ID, Desired, Window},
     plan::{
-        Blocked, Code, Command, Intent,
+        Blocked, Code, Command, Intent, Restore,
         members::procedures::due_for_restart,
         model::{blocked::saves, given::Given},
         ownership::adopt_cluster,
@@ -389,6 +389,10 @@ pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) 
             "keep it: the cluster was deleted during its adoption. Bring it back with its old tool, or go back \
              to the snapshot that was saved: {}",
             Command::restore(&saved.path)
+        ),
+        None if observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) => format!(
+            "a move has created it, and was given up. {} starts over; for an empty cluster, delete the PVC first",
+            Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
         ),
         None => "delete the PVC if its data is not needed, or choose another stack name".to_owned(),
     };

@@ -85,6 +85,11 @@ impl Move for Restore {
                 (state.has_data, state.window) = (true, Some(Window::Sealed));
                 None
             }
+            // The first member of that folder was never seen to serve, so it begins as after a restore.
+            Phase::Return(members) if members.is_empty() => {
+                (state.has_data, state.window) = (true, Some(Window::Sealed));
+                None
+            }
             Phase::Return(members) => {
                 (state.recorded, state.window) = (true, Some(Window::Sealed));
                 state.members = members.iter().map(|ordinal| (*ordinal, Listed::Voter)).collect();
@@ -221,5 +226,5 @@ fn switch(
 ) -> Step {
     Step::new(title, first.into_iter().chain([window(inputs, &Window::Sealed)]).collect())
         .requires([Precondition::Replicas { one_of: vec![0] }])
-        .costing(left.restored.instead_of.is_some().then_some(Cost::Rollback))
+        .costing(left.replaces_served.then_some(Cost::Rollback))
 }

@@ -191,6 +191,8 @@ pub struct Restoring {
     pub has_survivors: bool,
     /// Members that need new claims, because the volumes are gone or too small.
     pub to_delete: BTreeSet<usize>,
+    /// Whether clients may have been served the data that the members leave.
+    pub replaces_served: bool,
 }
 
 /// Whether etcd has room for writes.

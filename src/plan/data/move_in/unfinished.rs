@@ -1,0 +1,193 @@
+//! Where a move stands that has reached its fence: who accepts writes, and which ways are open.
+
+use super::finish;
+use crate::{
+    desired::Desired,
+    plan::{Command, Ending, Intent, data::folders},
+    value::source::{Moving, Phase, SourceReading},
+    world::{
+        observed::{Journal, Observed, Served},
+        roster::Roster,
+    },
+};
+
+pub(super) const BY_HAND: &str = "`etcdctl alarm disarm` at the source lifts the fence";
+
+/// A move whose source may be fenced.
+#[derive(Clone, Copy)]
+pub struct Unfinished<'a> {
+    pub moving: &'a Moving,
+    pub stage: Stage,
+    /// What the source says, if it answers.
+    pub source: Option<&'a SourceReading>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stage {
+    /// The source has all data, and no member may start.
+    BeforeTheStop,
+    /// The source has stopped. The copy still has its fence, so it has accepted no write.
+    Stopped,
+    /// That fence may have been lifted.
+    MayServe,
+    /// The first member accepts writes now.
+    Serves,
+}
+
+impl<'a> Unfinished<'a> {
+    /// By what runs have recorded.
+    pub fn recorded(journal: &'a Journal, served: &Served) -> Option<Self> {
+        let moving = journal.moving.as_ref()?;
+        let stage = match moving.phase {
+            Phase::Open => return None,
+            Phase::Fenced | Phase::Stopping => Stage::BeforeTheStop,
+            Phase::Stopped if served.is_nothing() => Stage::Stopped,
+            Phase::Stopped => Stage::MayServe,
+        };
+        Some(Unfinished { moving, stage, source: None })
+    }
+
+    /// Also by what the first member and the source say now.
+    pub fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
+        let live = &observed.live;
+        let journal = live.journal.found().filter(|journal| journal.moving.is_some())?;
+        let unknown = || Served::by_journal(journal, desired.names.data_folder());
+        let served = folders::record(desired, live).map_or_else(|_| unknown(), |record| record.served);
+        let recorded = Unfinished::recorded(journal, &served)?;
+        let (fence, roster) = (recorded.moving.fence, Roster::of(&desired.names, observed));
+        let serves =
+            roster.has_quorum() && roster.reading.is_some_and(|it| !it.alarms.contains(&fence.alarm()));
+        // The source's address may lead to the new member by now.
+        let is_it = |source: &&SourceReading| source.statuses().any(|it| it.cluster_id == fence.cluster_id);
+        Some(Unfinished {
+            stage: if serves { Stage::Serves } else { recorded.stage },
+            source: live.source.iter().flatten().find(is_it),
+            ..recorded
+        })
+    }
+
+    /// Whether the source is seen without its fence.
+    pub fn is_source_open(self) -> bool {
+        self.source.is_some_and(|source| !source.alarms.contains(&self.moving.fence.alarm()))
+    }
+
+    /// Whether the source is seen to have writes that the copy lacks, or to accept some.
+    pub(super) fn has_source_changed(self) -> bool {
+        let mut statuses = self.source.into_iter().flat_map(SourceReading::statuses);
+        self.is_source_open() || statuses.any(|status| Some(status.revision) > self.copied_revision())
+    }
+
+    pub(super) fn copied_revision(self) -> Option<i64> {
+        self.moving.copied.as_ref().map(|copied| copied.position.revision)
+    }
+
+    /// Says who accepts writes.
+    pub fn describe(self) -> String {
+        let id = self.moving.fence.cluster_id;
+        match self.stage {
+            Stage::Serves if self.is_source_open() => {
+                format!("both this stack and the source of its move, cluster {id}, accept writes")
+            }
+            Stage::MayServe if self.has_source_changed() => format!(
+                "the move from cluster {id} is unfinished. Its source has been open since the copy, and the copy here \
+                 may have accepted writes too"
+            ),
+            Stage::Serves => {
+                format!("the move from cluster {id} is unfinished, but this stack accepts writes")
+            }
+            Stage::MayServe => format!(
+                "the move from cluster {id} is unfinished. Its source was stopped, and its copy here may have \
+                 accepted writes"
+            ),
+            _ if self.is_source_open() => {
+                format!(
+                    "the move from cluster {id} is unfinished. Its source has no fence now, and accepts writes"
+                )
+            }
+            Stage::Stopped => format!(
+                "a move has fenced its source, cluster {id}, and that was stopped: writes stay down until the move is \
+                 finished"
+            ),
+            Stage::BeforeTheStop if self.source.is_some() => format!(
+                "a move has fenced its source, cluster {id}: writes stay down until the move is finished or abandoned"
+            ),
+            Stage::BeforeTheStop => format!(
+                "a move has fenced its source, cluster {id}, or was about to. While that has the alarm CORRUPT, writes \
+                 stay down until the move is finished or abandoned"
+            ),
+        }
+    }
+
+    /// Whether that is a problem for clients.
+    pub fn is_outage(self) -> bool {
+        match self.stage {
+            Stage::Serves => self.is_source_open(),
+            Stage::MayServe => true,
+            Stage::BeforeTheStop | Stage::Stopped => !self.is_source_open(),
+        }
+    }
+
+    /// How to end it.
+    pub fn way_on(self) -> String {
+        match self.stage {
+            Stage::BeforeTheStop => format!(
+                "set the source's ETCDCTL_ variables. Then finish the move with {} and the flags that began it, \
+                 or give the source back with {}",
+                finish(),
+                Command::abandon()
+            ),
+            Stage::Stopped if self.has_source_changed() => {
+                format!("the copy is outdated. {} gives it up, and then {} starts over", destroy(), finish())
+            }
+            Stage::MayServe | Stage::Serves if self.has_source_changed() => format!(
+                "choose, because each side may have writes that the other lacks. To keep this stack's, stop the source \
+                 for good, and finish the move with {}. To keep the source's, run {} with `--delete` for every PVC, \
+                 and move again",
+                finish(),
+                destroy()
+            ),
+            Stage::Stopped | Stage::MayServe | Stage::Serves if self.source.is_some() => {
+                format!("stop the source for good, and finish the move with {}", finish())
+            }
+            Stage::Stopped | Stage::MayServe | Stage::Serves => format!("finish the move with {}", finish()),
+        }
+    }
+
+    /// What it takes to go back to a source that was stopped.
+    pub(super) fn way_back(self) -> String {
+        if self.stage == Stage::Stopped {
+            return format!("To go back instead, run {} first; then {BY_HAND}", destroy());
+        }
+        let revision = self.copied_revision().unwrap_or_default();
+        format!("Going back to the source would give up every write after revision {revision}")
+    }
+
+    /// What becomes of it when the stack ends.
+    pub fn after(self, ending: Ending) -> String {
+        let id = self.moving.fence.cluster_id;
+        match (self.stage, ending) {
+            (Stage::BeforeTheStop | Stage::Stopped, Ending::Destroy) => format!(
+                "this gives up the move from cluster {id}. Its copy will never be served, and another `--move-in` starts \
+                 over. The source has all data, and stays fenced: once it runs, {BY_HAND}"
+            ),
+            (Stage::BeforeTheStop, Ending::Release) => {
+                format!(
+                    "the source of the unfinished move, cluster {id}, has all data, and stays fenced: {BY_HAND}"
+                )
+            }
+            (Stage::Stopped, Ending::Release) => format!(
+                "the move from cluster {id} stays unfinished. Its source and its copy both have the alarm CORRUPT, and \
+                 accept no writes. Disarm only one of them, and keep the other stopped"
+            ),
+            (Stage::MayServe | Stage::Serves, _) => format!(
+                "the data that was moved here may have writes that its source, cluster {id}, lacks: keep the source \
+                 stopped. {}",
+                self.way_back()
+            ),
+        }
+    }
+}
+
+fn destroy() -> Command {
+    Command::apply(Intent { end: Some(Ending::Destroy), ..Intent::default() })
+}

@@ -1,0 +1,180 @@
+//! Does the data that a plan starts contain what clients were last served?
+//!
+//! Every plan that starts a cluster on data asks this, whatever flags were typed. If the answer is no or unknown,
+//! the plan says which data it starts and what that leaves out, names the way to the newer data, and needs
+//! `--allow-rollback`.
+//!
+//! For example, a restore points the members at `a.db` and is killed. The next plan comes after a `destroy`, and
+//! only creates a StatefulSet. It would still serve `a.db`, and clients last wrote to the folder `data`.
+//!
+//! A run that resumes an approved restore or move is not asked again, and neither is one that starts a member
+//! beside a quorum.
+
+use super::{
+    folders::record,
+    move_in,
+    restore::{self, cannot_return},
+};
+use crate::{
+    desired::{Desired, VOLUME_RECORD},
+    plan::{Action, Command, Cost, Expects, Intent, Plan, Restore, Step, model::facts::data_folder},
+    world::{
+        observed::{Journal, Live, Observed, Served, VolumeRecord, journal::Source},
+        roster::Roster,
+    },
+};
+
+/// Why the folder in use may lack what clients were last served.
+pub struct Gap {
+    /// Which data a start would serve, and what that leaves out.
+    pub what: String,
+    /// The flags that lead to the data which is left out, if any do.
+    pub way_back: Option<Intent>,
+}
+
+impl Gap {
+    /// The same in a sentence that begins with what would start the members.
+    pub fn of(&self, start: &str) -> String {
+        let way = match &self.way_back {
+            Some(intent) => {
+                format!("{} returns to the data from before the restore", Command::apply(intent.clone()))
+            }
+            None => {
+                "`etcdctl-stack backups FILE` lists the snapshots, which may have those writes".to_owned()
+            }
+        };
+        format!("{start} {}. {way}", self.what)
+    }
+}
+
+/// `None` if the members serve now, or would start with every write.
+pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
+    if desired.names.data_in_pods || Roster::of(&desired.names, observed).has_quorum() {
+        return None;
+    }
+    let (live, folder) = (&observed.live, data_folder(desired, &observed.live));
+    let record = match record(desired, live) {
+        Ok(record) => record,
+        Err(why) => {
+            let what = format!(
+                "the data in the folder `{folder}`, which may be older than what clients were last served: the \
+                 annotation `{VOLUME_RECORD}` of PVC `{}` cannot be read ({why})",
+                desired.names.claim(0).name
+            );
+            return Some(Gap { what, way_back: None });
+        }
+    };
+    let journal = live.journal.found()?;
+    let newer = record.served.other_than(&folder).next()?;
+    let can_return = journal
+        .previous()
+        .is_some_and(|(before, cluster)| before == newer && cannot_return(desired, live, cluster).is_none());
+    // Typed again, `--restore previous` would resume the run that has left the newer data.
+    let restore = journal.unfinished().and_then(|run| run.intended.restore.as_ref());
+    let abandon = restore.is_some_and(|restore| matches!(restore.source, Source::Folder(_)));
+    Some(Gap {
+        what: format!(
+            "{}, and not {}",
+            describe(journal, &record, &folder),
+            left_out(journal, &record, &folder)?
+        ),
+        way_back: can_return.then(|| Intent {
+            restore: Some(Restore::Previous),
+            abandon,
+            ..Intent::default()
+        }),
+    })
+}
+
+/// The data in other folders that clients have or may have been served.
+fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<String> {
+    let Served { last, since } = &record.served;
+    let each = record.served.other_than(started).map(|folder| {
+        let verb = match (last.as_deref() == Some(folder), since.is_empty()) {
+            (true, true) => "were last",
+            (true, false) => "were earlier",
+            (false, _) => "may have been",
+        };
+        format!("{}, which clients {verb} served", describe(journal, record, folder))
+    });
+    let doubt = if since.contains(started) { ". Either may have the newest writes" } else { "" };
+    Some(each.reduce(|one, other| format!("{one}, or {other}"))? + doubt)
+}
+
+/// What the data in a folder is.
+fn describe(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
+    let (founding, cluster) = match journal.set_aside.get(folder) {
+        Some(dormant) => (&dormant.founding, dormant.cluster_id),
+        None => (&journal.founding, journal.cluster_id),
+    };
+    let snapshot = founding.as_ref().and_then(|founding| founding.snapshot.as_ref());
+    let what = match (cluster, snapshot.map(|sha256| record.snapshots.get(sha256))) {
+        (Some(id), _) => format!("the data of cluster {id}"),
+        (None, Some(Some(name))) => format!("the snapshot {name}"),
+        (None, Some(None)) => "a restored snapshot".to_owned(),
+        (None, None) => "the data".to_owned(),
+    };
+    format!("{what} in the folder `{folder}`")
+}
+
+/// Makes a plan say so, and need `--allow-rollback`, if it starts data that may lack what clients were last served.
+pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
+    let live = &observed.live;
+    if plan.intended.end.is_some() {
+        return;
+    }
+    let is_restoring = restore::pending(desired, live, &plan.intended).is_some();
+    let resumes = intent.unfinished_run(live).is_some_and(|run| run.intended.restore.is_some());
+    let of_folder = if is_restoring || resumes { None } else { gap(desired, observed) };
+    let warning = of_folder
+        .map(|gap| gap.of("this plan starts"))
+        .or_else(|| move_in::unchecked_copy(desired, observed, &plan.intended))
+        .or_else(|| without_keys(plan, live));
+    if let Some(warning) = warning
+        && let Some(step) = plan.steps.iter_mut().find(|step| lets_clients_in(desired, step))
+    {
+        step.costs.push(Cost::Rollback);
+        plan.warnings.insert(0, warning);
+    }
+    if is_restoring && gap(desired, observed).is_some() {
+        plan.warnings.extend(replaced_by_restore(plan, desired, live));
+    }
+}
+
+/// Whether a step starts members, or gives clients their way to members without volumes.
+fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
+    let names = &desired.names;
+    step.actions.iter().any(|action| match action {
+        Action::Apply { object, expects: Expects::Absent, .. } if names.data_in_pods => {
+            object.key == names.client_service()
+        }
+        _ if names.data_in_pods => false,
+        Action::Apply { object, .. } => object.key == names.stateful_set() && object.replicas() != Some(0),
+        Action::Restart { .. } | Action::RestartTogether { .. } | Action::CreatePod { .. } => true,
+        _ => false,
+    })
+}
+
+/// A cluster without volumes gets its keys after its start. Says that a plan drops the run that was to bring them.
+fn without_keys(plan: &Plan, live: &Live) -> Option<String> {
+    let begun = &live.journal.found()?.unfinished()?.intended;
+    let keys = begun.put_back.as_ref().filter(|keys| keys.cluster_id.is_none() && !begun.keys_are_back)?;
+    (plan.intended.put_back.is_none() && plan.intended.restore.is_none()).then(|| {
+        format!(
+            "this plan opens a new cluster that may lack keys of {}, which the unfinished run was putting back. {} \
+             finishes that run",
+            keys.origin.typed().0,
+            Command::apply(Intent::default())
+        )
+    })
+}
+
+/// What a restore leaves out, if an earlier one has left the members pointing at data that is not the newest.
+fn replaced_by_restore(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
+    let (journal, record) = (live.journal.found()?, record(desired, live).ok()?);
+    let started = match &plan.intended.restore.as_ref()?.source {
+        Source::Folder(folder) => folder.as_str(),
+        _ => "",
+    };
+    Some(format!("this plan does not start {}", left_out(journal, &record, started)?))
+}

@@ -1,0 +1,113 @@
+//! What `--abandon`, `destroy` and `release` say about an unfinished run, and when they cannot simply drop it.
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Blocked, Code, Command, Ending, Intent, OPERATIONS, Plan,
+        data::{
+            move_in::{Stage, Unfinished},
+            restore, served,
+        },
+    },
+    world::{
+        observed::{Journal, Members, Observed, journal::Run},
+        roster::Roster,
+    },
+};
+
+fn unfinished_restore(observed: &Observed) -> Option<&Run> {
+    observed.live.journal.found()?.unfinished().filter(|run| run.intended.restore.is_some())
+}
+
+/// Why the command would not do what its name says, in the middle of a restore or a move.
+pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+    let run = unfinished_restore(observed)?;
+    match intent.end {
+        None if intent.abandon && intent.restore.is_none() => cannot_abandon(desired, observed),
+        Some(Ending::Release) if !intent.abandon => cannot_release(desired, observed, run),
+        _ => None,
+    }
+}
+
+/// Once the members point at the restored data, dropping the run would start that data all the same.
+fn cannot_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
+    let gap = served::gap(desired, observed)?;
+    let (way_back, finish) = (Command::apply(gap.way_back?), Command::apply(Intent::default()));
+    Some(Blocked::because(
+        Code::UnfinishedRestore,
+        format!("`--abandon` cannot undo this restore, because the members already point at {}", gap.what),
+        format!("{way_back} returns to the data from before the restore, and {finish} finishes the restore"),
+    ))
+}
+
+fn cannot_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<Blocked> {
+    let anyway = Command::apply(Intent { end: Some(Ending::Release), abandon: true, ..Intent::default() });
+    let (reason, way_on) = match Unfinished::of(desired, observed) {
+        Some(moving) if moving.stage == Stage::Serves => return None,
+        Some(moving) => (moving.describe(), moving.way_on()),
+        None if run.intended.moves_in().is_some() || Roster::of(&desired.names, observed).has_quorum() => {
+            return None;
+        }
+        None => {
+            let is_pending = restore::pending(desired, &observed.live, &run.intended).is_some();
+            let abandon = is_pending.then(|| Intent { abandon: true, ..Intent::default() });
+            let undo = served::gap(desired, observed).map_or(abandon, |gap| gap.way_back);
+            let undo = undo.map(|intent| format!(", or undo it with {}", Command::apply(intent)));
+            (
+                "a restore is unfinished, and the cluster is not seen to serve".to_owned(),
+                format!("finish it with {}{}", Command::apply(Intent::default()), undo.unwrap_or_default()),
+            )
+        }
+    };
+    Some(Blocked::because(
+        Code::UnfinishedRestore,
+        reason,
+        format!("{way_on}. {anyway} releases the stack as it is"),
+    ))
+}
+
+/// Says first what the plan gives up, what runs, and what the next start would serve.
+pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
+    let run = observed.live.journal.found().and_then(Journal::unfinished);
+    let moving = Unfinished::of(desired, observed);
+    let mut first = Vec::new();
+    match (intent.end, run) {
+        _ if !plan.blocked.is_empty() => {}
+        (None, None) if intent.abandon && moving.is_none() => first.push(NOTHING_TO_ABANDON.to_owned()),
+        (None, Some(run)) if intent.abandon && moving.is_none() => first.push(dropped(run)),
+        (None, _) => {}
+        (Some(_), _) if plan.is_empty() => {}
+        (Some(ending), _) => {
+            let other = run.filter(|run| run.intended.end.is_none() && !requests(run).is_empty());
+            first.extend(moving.map(|moving| moving.after(ending)).or_else(|| other.map(dropped)));
+            let is_down = ending == Ending::Release && observed.members == Members::NotRunning;
+            first.extend(is_down.then(|| "no member runs, and `release` starts none".to_owned()));
+            let keeps_data = plan.needs().data_loss.is_empty();
+            let gap = served::gap(desired, observed).filter(|_| keeps_data);
+            first.extend(gap.map(|gap| gap.of("the next start would serve")));
+        }
+    }
+    plan.warnings.splice(..0, first);
+}
+
+const NOTHING_TO_ABANDON: &str = "`--abandon` has nothing to give up: no unfinished run is recorded here. It lifts no \
+                                  fence either, and the plan is the same as without it";
+
+fn requests(run: &Run) -> Vec<String> {
+    OPERATIONS.iter().flat_map(|operation| (operation.describe)(&run.intended)).collect()
+}
+
+fn dropped(run: &Run) -> String {
+    let (done, all) = (run.steps.done, run.steps.all);
+    match requests(run).join("; ") {
+        requests if requests.is_empty() => format!(
+            "`--abandon` undoes none of the {done} of {all} steps that the unfinished run has done: this plan follows \
+             the stack file"
+        ),
+        requests => {
+            format!(
+                "this gives up the unfinished run after {done} of its {all} steps; it was asked to {requests}"
+            )
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! A plan that starts older data than clients last saw says so, whatever was typed.
+//!
+//! The recording is of one member whose restore of `monday.db` was killed before its start. Then came `destroy`.
+
+use etcdctl_stack::{
+    desired::Desired,
+    plan::{Against, Intent, Plan, Restore, in_its_folder, offline, predict},
+    world::{observed::Lookup, recording::Recording},
+};
+use serde_json::{Value, json};
+
+use crate::harness::worlds::{NOW, reasons, stack};
+
+const RECORDING: &str = include_str!("../../recordings/1.8.json");
+
+fn desired() -> Desired {
+    stack("[cluster]\nmembers = 1\n")
+}
+
+/// The plan after a change to the first PVC's record.
+fn planned(intent: &Intent, has_journal: bool, change: impl FnOnce(&mut Value)) -> Plan {
+    let mut stored: Value = serde_json::from_str(RECORDING).unwrap();
+    change(&mut stored["claims"][0]["record"]);
+    let mut observed = Recording::read(&stored.to_string()).unwrap().observed();
+    if !has_journal {
+        observed.live.journal = Lookup::Absent;
+    }
+    observed.live = in_its_folder(&desired(), observed.live);
+    observed.proposals = predict(&desired(), &observed.live, intent);
+    let against = Against { file: "orders.json".into(), applied_at: None };
+    offline(&desired(), &observed, intent, NOW, against)
+}
+
+#[track_caller]
+fn warns(plan: &Plan, parts: &[&str]) {
+    assert_eq!(reasons(plan), []);
+    assert!(plan.needs().rollback);
+    assert!(parts.iter().all(|part| plan.warnings[0].contains(part)), "{:?}", plan.warnings);
+}
+
+#[test]
+fn the_first_format_with_a_record_opens_whole() {
+    assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING);
+}
+
+#[test]
+fn a_plain_apply_names_both_folders_and_the_way_back_with_or_without_the_journal() {
+    for has_journal in [true, false] {
+        warns(
+            &planned(&Intent::default(), has_journal, |_| ()),
+            &[
+                "this plan starts the snapshot monday.db",
+                "cluster a73ed49ea09b0b3e in the folder `data`, which clients were last served",
+                "--restore previous",
+            ],
+        );
+    }
+}
+
+#[test]
+fn that_way_back_is_not_blocked() {
+    let previous = Intent { restore: Some(Restore::Previous), ..Intent::default() };
+    for has_journal in [true, false] {
+        let plan = planned(&previous, has_journal, |_| ());
+        assert_eq!(reasons(&plan), []);
+        assert!(!plan.warnings.iter().any(|one| one.contains("does not start")), "{:?}", plan.warnings);
+    }
+}
+
+#[test]
+fn the_journal_of_a_release_without_records_is_enough_to_ask() {
+    let plan = planned(&Intent::default(), true, |record| *record = Value::Null);
+    warns(
+        &plan,
+        &["this plan starts a restored snapshot", "Either may have the newest writes", "--restore previous"],
+    );
+}
+
+#[test]
+fn a_record_that_cannot_be_read_is_unknown_and_not_absent() {
+    let later = |record: &mut Value| *record = json!(record.as_str().unwrap().replace(":1,", ":2,"));
+    warns(&planned(&Intent::default(), true, later), &["may be older", "format 2"]);
+    warns(&planned(&Intent::default(), true, |record| *record = json!("{")), &["cannot be read"]);
+}
