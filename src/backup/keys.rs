@@ -187,15 +187,23 @@ async fn old_keys(
     purpose: Purpose,
 ) -> Result<(Old, String), NotCompared> {
     let (mut old, prefix) = (Old { keys: BTreeMap::new(), bytes: 0, purpose }, asked.prefix.clone());
+    // Asked once the running cluster is known to have the revision. A run keeps to the choice of its plan.
+    let rivals = async |revision: i64| match asked.cluster_id.filter(|_| purpose != Purpose::Run) {
+        Some(cluster) => store::only_of(cluster, revision, sources.stack).await,
+        None => Ok(None),
+    };
+    let remark = |said: Option<String>| said.map(|said| format!("; {said}")).unwrap_or_default();
     let (location, sha256, source) = match (&asked.origin, sources.member) {
         (Origin::Revision(revision), Some(member)) if member.reach(*revision).await? == Reach::Readable => {
+            let remark = remark(rivals(*revision).await?);
             member.scan(&prefix, *revision, |record| old.add(&record)).await?;
-            return Ok((old, format!("revision {revision}, from etcd's history")));
+            return Ok((old, format!("revision {revision}, from etcd's history{remark}")));
         }
         (Origin::Revision(revision), _) => {
             let location = in_log(*revision, asked.cluster_id, sources).await?;
+            let remark = remark(rivals(*revision).await?);
             let sha256 = location.describe(sources.stack).await?.sha256;
-            (location, sha256, format!("revision {revision}, from the change log"))
+            (location, sha256, format!("revision {revision}, from the change log{remark}"))
         }
         (Origin::Snapshot { path, sha256 }, _) => (
             Location::named(path)?,

@@ -15,6 +15,7 @@ mod compare;
 pub mod names;
 pub mod notes;
 pub mod recipe;
+mod rivals;
 pub mod segment;
 pub mod timeline;
 pub mod upkeep;

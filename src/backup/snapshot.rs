@@ -43,6 +43,7 @@ pub(crate) mod records;
 
 pub use contents::contents;
 pub(super) use contents::contents_of;
+pub(crate) use contents::has_fence;
 pub use kept::{Kept, kept, named, outdated, proof_of, proven_at, record_proof, tail};
 pub(crate) use kept::{PROOF, Proof, TIME};
 use partial::{folder, keep, open};

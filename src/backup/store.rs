@@ -27,11 +27,12 @@ use crate::{
     value::{
         canonical::hex,
         limit,
+        member::Id,
         point::{self, Point},
         quantity::count,
         shell::quoted,
     },
-    world::observed::{Snapshots, ancestry::Choice, journal::Snapshot},
+    world::observed::{KnownSnapshot, Snapshots, ancestry::Choice, journal::Snapshot},
 };
 
 pub mod pod;
@@ -269,8 +270,33 @@ pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Re
     log.find(on, point, now).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
 }
 
-/// The snapshots in the folder and in the stack's bucket, and the ends of its change log.
+/// Fails if the change log has this revision of another cluster too. Otherwise says what a reviewer should know.
+pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result<Option<String>, Error> {
+    let Some(store) = Store::in_bucket(stack).filter(|_| stack.continuous().is_some()) else {
+        return Ok(None);
+    };
+    // etcd's own history needs no bucket.
+    match Box::pin(store.list_in_passing()).await {
+        Ok(catalog) => catalog.only_of(cluster, revision).map_err(Error::Log),
+        Err(why) => Ok(Some(format!(
+            "the change log may have this revision of another cluster, but was not read: {why}"
+        ))),
+    }
+}
+
+/// The snapshots in the folder and in the stack's bucket, and the ends of its change log. If there are none, the
+/// newest snapshot of a move is all that is left of the stack.
 pub async fn everywhere(stack: &Stack, folder: Option<&Path>) -> Snapshots {
+    let mut all = own_backups(stack, folder).await;
+    if let Some(folder) = folder.filter(|_| all.found.is_empty())
+        && let Ok(moved) = Store::in_folder(stack, folder.join(KnownSnapshot::MOVED)).catalog().await
+    {
+        all.found.extend(moved.known.found.into_iter().max_by_key(|one| one.saved_at));
+    }
+    all
+}
+
+async fn own_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let folder = folder.map(|folder| Store::in_folder(stack, folder.to_owned()));
     let mut all = Snapshots::default();
     for store in folder.into_iter().chain(Store::in_bucket(stack)) {

@@ -216,3 +216,36 @@ fn a_drill_does_not_give_up_a_cluster_that_keeps_running() {
     };
     assert_eq!([5, 8].map(offered), [1, 2]);
 }
+
+#[test]
+fn an_old_drill_only_raises_a_question_if_it_has_writes_of_its_own() {
+    let offered = |drill: Option<i64>, stack: Option<u64>| {
+        let choice = restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
+        let drill = drill.map(|writes| Kept { revision: 200 + JUMP + writes, ..snapshot(2, 7) });
+        let snapshots = drill.into_iter().chain([snapshot(1, 2)]).collect();
+        let all = Catalog::new(snapshots, vec![timeline(1, 1, 9)], choice);
+        let judge = Judge::knowing(&all.known, stack.map(Id), None);
+        judge.chosen().map(|one| one.revision)
+    };
+    assert_eq!([offered(None, None), offered(Some(0), None), offered(Some(3), Some(1))], [Some(900); 3]);
+    assert_eq!([offered(Some(3), None), offered(Some(3), Some(2))], [None; 2]);
+}
+
+#[test]
+fn a_revision_of_the_running_cluster_is_refused_if_another_one_has_it_too() {
+    let replacement = Timeline { name: TimelineName::new(Id(2), 100, at(7)), ..timeline(2, 1, 9) };
+    let snapshots = vec![Kept { revision: 100, ..snapshot(2, 7) }, snapshot(1, 2)];
+    let timelines = vec![replacement, timeline(1, 1, 5)];
+    let only_of =
+        |all: &Catalog, revision| all.only_of(Id(2), revision).map_err(|error| format!("{error:?}"));
+    let all = catalog(&snapshots, &timelines);
+    assert_eq!(only_of(&all, 600), Ok(None));
+    let why = only_of(&all, 400).expect_err("both have it");
+    assert!(why.contains("1-2@400") && why.contains("2-7@400"), "{why}");
+    // The streamer of the replacement has stored nothing yet.
+    let why = only_of(&catalog(&snapshots[1..], &timelines[1..]), 400).expect_err("etcd has it too");
+    assert!(why.contains("1-2@400") && why.contains("SNAPSHOT@400"), "{why}");
+    let settled = Catalog::new(snapshots, timelines, restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]));
+    let remark = only_of(&settled, 400).expect("the other one was given up").expect("a remark");
+    assert!(remark.contains("1-2@400"), "{remark}");
+}

@@ -27,6 +27,10 @@ use crate::{
     world::{observed::KnownSnapshot, rules::way_back::Judge},
 };
 
+const FENCED: &str = "this snapshot has the fence of a move, an alarm CORRUPT, so the run will stop once the first member \
+                      runs. Make sure that the source of that move is stopped for good. Then run `etcdctl-stack connect \
+                      FILE -- etcdctl alarm disarm`, and apply again";
+
 /// Looks for snapshots and points of a stack.
 pub struct Finder<'a> {
     pub stack: &'a Stack,
@@ -36,6 +40,8 @@ pub struct Finder<'a> {
     pub now: Timestamp,
     /// Whether a database without its checksum will do.
     pub allows_bare: bool,
+    /// Since when an unfinished restore has saved members that may lag behind.
+    pub rescued: Option<Timestamp>,
     /// What a reviewer should know about what was found.
     pub notes: Vec<String>,
 }
@@ -95,7 +101,13 @@ impl<'a> Finder<'a> {
         // What stands for a point in an approval must not depend on the folder.
         let stays = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
         match &location {
-            Location::Local(file) => verified(file),
+            Location::Local(file) => {
+                self.notes.extend(
+                    (!means_keys(&Names::of(stack), prefix) && snapshot::has_fence(file))
+                        .then(|| FENCED.to_owned()),
+                );
+                verified(file)
+            }
             _ if stays && location.for_pods(stack).is_some() => {
                 let Described { sha256, bytes, contents } = location.describe(stack).await?;
                 Ok(Restore::Snapshot { path: location.to_string(), sha256, bytes, contents })
@@ -108,6 +120,9 @@ impl<'a> Finder<'a> {
     pub async fn locate(&mut self, data: &Data) -> Result<Location, Error> {
         let (base, point) = match data {
             Data::Snapshot(snapshot) => return self.snapshot(snapshot, None).await,
+            Data::Point(None, Point::End) if let Some(end) = self.end_despite_rescue().await => {
+                return Box::pin(self.locate(&end)).await;
+            }
             Data::Point(None, point) => (None, *point),
             Data::Point(Some(snapshot), point) => match self.snapshot(snapshot, Some(*point)).await? {
                 Location::Bucket(base) | Location::Point(base, _) => (Some(base), *point),
@@ -118,6 +133,14 @@ impl<'a> Finder<'a> {
             store::find(base.as_ref().map_or(On::Any, On::Snapshot), point, self.stack, self.now).await?;
         self.notes.extend(found.notes);
         Ok(Location::Point(found.base, found.revision))
+    }
+
+    /// What `@end` means, if only the snapshots of an unfinished restore make that unclear. Their revisions are lower
+    /// than the log's, as those of a rolled-back volume would be.
+    async fn end_despite_rescue(&self) -> Option<Data> {
+        let (rescued, catalog) = (self.rescued?, Store::in_bucket(self.stack)?.catalog().await.ok()?);
+        let judge = Judge::knowing(&catalog.known, None, Some(rescued));
+        judge.chosen().filter(|_| catalog.end().is_err())?.path.parse().ok()
     }
 
     /// Where `backup` puts the stack's snapshots.

@@ -148,25 +148,28 @@ impl Catalog {
         now: Timestamp,
     ) -> Result<&'a Timeline, Error> {
         let rivals = self.rivals(among, point);
-        let describe = |one: &&Timeline| {
-            let ((last, ended), cluster) = (one.end(), one.name.cluster_id);
-            let what = format!(
-                "the timeline of cluster {cluster} that ends with revision {last}, at {}",
-                to_the_second(ended)
-            );
-            (self.typed(one, point), what)
-        };
         match rivals[..] {
             [] => Err(self.not_covered(among, point, now)),
             [only] => Ok(only),
             _ => Err(Error::Undecided {
                 what: format!("{} timelines have `@{point}`, and their data may differ", rivals.len()),
-                choices: rivals.iter().map(describe).collect(),
+                choices: rivals.iter().map(|one| self.choice_of(one, point)).collect(),
             }),
         }
     }
 
-    fn rivals<'a>(&self, among: &[&'a Timeline], point: Point) -> Vec<&'a Timeline> {
+    /// What to type for a point on this timeline, and which timeline that is.
+    pub(super) fn choice_of(&self, one: &Timeline, point: Point) -> (String, String) {
+        let ((last, ended), cluster) = (one.end(), one.name.cluster_id);
+        let what = format!(
+            "the timeline of cluster {cluster} that ends with revision {last}, at {}",
+            to_the_second(ended)
+        );
+        (self.typed(one, point), what)
+    }
+
+    /// The timelines that have a point, apart from those whose data another one has too.
+    pub(super) fn rivals<'a>(&self, among: &[&'a Timeline], point: Point) -> Vec<&'a Timeline> {
         let covering = |index: usize| {
             let name = self.timelines.get(index)?.name;
             among.iter().copied().find(|one| one.name == name && one.covers(point))

@@ -5,9 +5,12 @@ use std::{fs::File, os::unix::fs::FileExt as _, path::Path};
 use serde_json::Value;
 
 use super::bolt::{Database, Read};
-use crate::value::{
-    member::{Contents, Id},
-    version::Version,
+use crate::{
+    clients::etcd::stored_alarm,
+    value::{
+        member::{Contents, Id},
+        version::Version,
+    },
 };
 
 /// Reads it. What cannot be read is left out: etcd has the last word on a snapshot.
@@ -30,6 +33,21 @@ pub fn contents_of(read: Read<'_>) -> Contents {
         downgrade: downgrade.and_then(minor),
         has_auth: database.get("auth", "authEnabled").is_some_and(|value| value == [1]),
     }
+}
+
+/// Whether it has the fence of a move: an alarm CORRUPT that is about none of its members.
+pub(crate) fn has_fence(path: &Path) -> bool {
+    let Ok((file, size)) = File::open(path).and_then(|file| file.metadata().map(|about| (file, about.len())))
+    else {
+        return false;
+    };
+    let read = |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok();
+    let Some(database) = Database::open(&read) else { return false };
+    let is_member = |id: Id| {
+        ["members", "members_removed"].iter().any(|list| database.get(list, &id.to_string()).is_some())
+    };
+    let alarms = database.entries(Some("alarm"), size).flatten();
+    alarms.filter_map(|(key, _)| stored_alarm(&key)).any(|alarm| alarm.is_fence(is_member))
 }
 
 /// Which of these members it marks as removed; `None` if its list of them cannot be found.

@@ -119,7 +119,7 @@ async fn plan_and_apply(
     let (how, folder) = (&arguments.how, arguments.how.snapshot_dir.as_deref());
     let (intent, notes) = match &saved {
         Some(made) => (made.intent.clone(), Vec::new()),
-        None => snapshots::resolved(&arguments.intents, &loaded.checked.stack, folder, output)
+        None => snapshots::resolved(&arguments.intents, &loaded, folder, Some(global), output)
             .await
             .map_err(|error| snapshots::not_found(&error, output))?,
     };

@@ -2,7 +2,10 @@
 
 use std::{env, path::Path};
 
+use jiff::Timestamp;
+
 use crate::{
+    backup::asked::{Asked, Data},
     backup::{
         asked::{self, Finder},
         bucket::may_get_database,
@@ -21,6 +24,7 @@ use crate::{
     engine::{observe::Planned, stack_file::StackFile},
     plan::{Blocked, Code, Intent, Plan, Step},
     stack::{Cloud, Stack, helm::Release},
+    value::point::Point,
     world::observed::Journal,
 };
 
@@ -143,21 +147,35 @@ pub fn finder<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Fi
         from: folder_from(given),
         now: output.now(),
         allows_bare: false,
+        rescued: None,
         notes: Vec::new(),
     }
 }
 
 /// The requested operations with the data that `--restore` names, and what a reviewer should know about it.
+/// `global` says how to reach the cluster, unless the plan is against a recording.
 pub async fn resolved(
     intents: &Intents,
-    stack: &Stack,
+    loaded: &StackFile,
     given: Option<&Path>,
+    global: Option<&Global>,
     output: &Output,
 ) -> Result<(Intent, Vec<String>), asked::Error> {
     let Some(asked) = &intents.restore else { return Ok((intents.intent(None), Vec::new())) };
-    let mut finder = Finder { allows_bare: intents.skip_hash_check, ..finder(stack, given, output) };
+    let rescued = match (asked, global) {
+        (Asked::Data(Data::Point(None, Point::End)), Some(global)) => rescued(loaded, global).await,
+        _ => None,
+    };
+    let stack = &loaded.checked.stack;
+    let mut finder = Finder { allows_bare: intents.skip_hash_check, rescued, ..finder(stack, given, output) };
     let found = shown(finder.resolve(asked, intents.prefix.as_ref()), output).await;
     Ok((intents.intent(Some(found?)), finder.notes))
+}
+
+/// Whatever keeps the journal from being read is reported by the plan.
+async fn rescued(loaded: &StackFile, global: &Global) -> Option<Timestamp> {
+    let journal = global.cluster_for(loaded).await.ok()?.reader().journal(&loaded.names()).await.ok()?;
+    journal.found()?.0.rescued_since()
 }
 
 /// Says why there is nothing to restore.

@@ -48,6 +48,11 @@ pub(super) fn alarms(answer: proto::AlarmResponse) -> Vec<Alarm> {
     alarms
 }
 
+/// An alarm as a database has it.
+pub(crate) fn stored_alarm(bytes: &[u8]) -> Option<Alarm> {
+    <proto::AlarmMember as prost::Message>::decode(bytes).ok().map(alarm)
+}
+
 fn alarm(alarm: proto::AlarmMember) -> Alarm {
     let proto::AlarmMember { member_id, alarm } = alarm;
     let name = match proto::AlarmType::try_from(alarm) {

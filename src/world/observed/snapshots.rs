@@ -78,6 +78,14 @@ impl Live {
 }
 
 impl KnownSnapshot {
+    /// The folder for the snapshots of a move's source, in the folder for snapshots.
+    pub(crate) const MOVED: &str = "moved";
+
+    /// Whether it is a snapshot of a move's source.
+    pub(crate) fn is_of_move(&self) -> bool {
+        self.path.rsplit('/').nth(1) == Some(Self::MOVED)
+    }
+
     /// Whether it is the end of a change log.
     pub(crate) fn is_log(&self) -> bool {
         self.path.ends_with("@end")

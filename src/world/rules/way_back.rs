@@ -3,6 +3,7 @@
 //! A copy is chosen if it contains all others, except for what a person has given up, and if every place was
 //! read. Otherwise there are only choices.
 
+mod drill;
 mod lineage;
 
 use std::cmp::Reverse;
@@ -20,6 +21,9 @@ pub use lineage::{Lineage, name_of};
 
 /// By how many revisions a restore jumps ahead at least.
 pub const JUMP: i64 = 1_000_000_000;
+
+const COPY_OF_MOVE: &str =
+    ". That is the copy of a move: if its source has served since, it has more, and `--move-in` starts over";
 
 pub struct Judge<'a> {
     pub lineage: Lineage<'a>,
@@ -45,6 +49,7 @@ impl<'a> Judge<'a> {
         let lineage = Lineage::of(all, rescued);
         let copies = &lineage.copies;
         let mut choice = all.ancestry.choice.clone().or_else(|| unrecorded_restore(&lineage));
+        let drill = choice.clone().filter(|choice| drill::was_one(&lineage, choice));
         // A stack that has returned to a cluster has not given it up.
         choice.take_if(|choice| {
             let is_left = copies
@@ -63,7 +68,13 @@ impl<'a> Judge<'a> {
             restored: None,
         };
         judge.choices = judge.heads(|one, _| !judge.abandoned[one]);
-        choice.iter().for_each(|choice| judge.look_for(choice));
+        let drill = drill.filter(|drill| drill::began_with_offered_data(&judge, drill));
+        if let Some(drill) = &drill {
+            drill::leftovers(&judge, drill, cluster).into_iter().for_each(|one| judge.abandoned[one] = true);
+            judge.choices = judge.heads(|one, _| !judge.abandoned[one]);
+        } else if let Some(choice) = &choice {
+            judge.look_for(choice);
+        }
         judge
     }
 
@@ -152,7 +163,8 @@ impl<'a> Judge<'a> {
             if self.source.as_ref() == Some(one) { "what was last restored" } else { one.as_the_newest() };
         let whose = self.question().map(|_| format!(" of cluster {}", one.cluster_id)).unwrap_or_default();
         let lacks = only_in(&self.left_out_by(&one.path)).map(|writes| format!(". It leaves out {writes}"));
-        format!("{what}{whose}: {one}{}", lacks.unwrap_or_default())
+        let caution = if one.is_of_move() { COPY_OF_MOVE } else { "" };
+        format!("{what}{whose}: {one}{}{caution}", lacks.unwrap_or_default())
     }
 
     /// Says which writes are in the log, and still cannot be restored.

@@ -171,7 +171,8 @@ impl<'a> Asked<'a> {
         look: &Look<'_>,
         output: &Output,
     ) -> Result<PlanOfFile<'e>, Failed> {
-        let resolved = snapshots::resolved(&self.intents, &loaded.checked.stack, None, output).await;
+        let global = Some(self.global).filter(|_| self.against.is_none());
+        let resolved = snapshots::resolved(&self.intents, loaded, None, global, output).await;
         let (mut intent, notes) = resolved.map_err(|error| {
             snapshots::not_found(&error, output);
             Failed::File(vec![no_plan(&error.to_string())])

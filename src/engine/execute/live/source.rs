@@ -21,6 +21,7 @@ use crate::{
         source::{Fence, Position, Question},
         transfer::Update,
     },
+    world::observed::KnownSnapshot,
 };
 
 /// Does what a move asks for, or says why not.
@@ -33,7 +34,7 @@ impl LiveWorld {
 
     /// In a folder of their own: they are of another cluster, and have its fence.
     async fn snapshot_of(&self, member: &etcd::Client) -> Result<Saved, Failure> {
-        let folder = &self.snapshot_folder()?.join("moved");
+        let folder = &self.snapshot_folder()?.join(KnownSnapshot::MOVED);
         Ok(snapshot::save(member, Confirmed::ByQuorum, Place { folder, ..self.place()? }, self.now()).await?)
     }
 

@@ -1,0 +1,40 @@
+//! Whether a revision of the running cluster means other data somewhere else in the change log.
+//!
+//! An empty replacement, a rolled-back volume and a drill all count through the same numbers as the cluster before
+//! them. etcd's own history only knows one of them.
+
+use super::{Error, catalog::Catalog, timeline::Timeline};
+use crate::{
+    value::{member::Id, point::Point},
+    world::rules::way_back::Judge,
+};
+
+impl Catalog {
+    /// Fails with the choices if another cluster has this revision too. If a person has given that cluster up, this
+    /// only says so.
+    pub fn only_of(&self, cluster: Id, revision: i64) -> Result<Option<String>, Error> {
+        let (point, judge) = (Point::Revision(revision), Judge::knowing(&self.known, Some(cluster), None));
+        let all = self.rivals(&Vec::from_iter(&self.timelines), point);
+        let is_given_up = |one: &&Timeline| {
+            judge.lineage.named(&one.name.to_string()).is_some_and(|index| judge.abandoned[index])
+        };
+        let (given_up, mut open): (Vec<&Timeline>, Vec<&Timeline>) =
+            all.iter().copied().partition(is_given_up);
+        let own = open.iter().position(|one| one.name.cluster_id == cluster).map(|index| open.remove(index));
+        if open.is_empty() {
+            let is_other = |one: &&Timeline| own.is_some() || one.name.cluster_id != cluster;
+            let other = given_up.into_iter().find(is_other).map(|one| self.choice_of(one, point));
+            return Ok(other
+                .map(|(typed, what)| format!("`{typed}` has this revision of {what}, which was given up")));
+        }
+        let mut choices: Vec<_> = all.iter().map(|one| self.choice_of(one, point)).collect();
+        if all.iter().all(|one| one.name.cluster_id != cluster) {
+            let what = format!("the running cluster {cluster}, where SNAPSHOT is a new backup of it");
+            choices.push((format!("SNAPSHOT@{revision}"), what));
+        }
+        Err(Error::Undecided {
+            what: format!("several clusters have `@{point}`, and their data may differ"),
+            choices,
+        })
+    }
+}
