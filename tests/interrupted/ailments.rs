@@ -59,6 +59,8 @@ pub struct Ailments {
     pub pruned: bool,
     /// Every snapshot that was saved.
     pub known: Vec<KnownSnapshot>,
+    /// The cluster whose data a run has recorded as chosen.
+    pub chosen: Option<Id>,
 }
 
 impl State {
@@ -227,6 +229,6 @@ impl State {
             saved_at,
             bytes: 9,
         });
-        Snapshot { path, revision, sha256: "5a".into(), saved_at }
+        Snapshot { sha256: path.clone(), path, revision, saved_at }
     }
 }

@@ -253,14 +253,18 @@ impl State {
         self.replicate();
         // Connections outlive the Service that they were made through.
         self.found_by_clients |= self.objects.contains_key(&self.names.client_service());
-        let reached =
-            (0..self.urls.len()).any(|ordinal| self.served_by(ordinal).is_ok() && self.is_open(ordinal));
-        if self.found_by_clients && reached && !self.obstacles.is_idle && self.takes_a_write().is_ok() {
+        if self.is_reached_by_clients() && !self.obstacles.is_idle && self.takes_a_write().is_ok() {
             let key = self.fresh();
             self.propose(|log| log.keys.push(key));
             self.acknowledged.push(key);
+            self.judge_serving();
             self.judge_access();
         }
+    }
+
+    pub fn is_reached_by_clients(&self) -> bool {
+        let serves = |ordinal| self.served_by(ordinal).is_ok() && self.is_open(ordinal);
+        self.found_by_clients && (0..self.urls.len()).any(serves)
     }
 
     /// Whether a member listens to more than its own pod.

@@ -1,21 +1,26 @@
 //! Folders on the members' volumes, and the pod that restores a snapshot into a new one.
 
-use std::{collections::BTreeMap, mem, rc::Rc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem,
+    rc::Rc,
+};
 
 use etcdctl_stack::{
     desired::{data_folder, restored_folder},
     engine::execute::Failure,
     value::{
-        member::Role,
+        member::{Alarm, Role},
         object::{Object, ObjectKey, items},
     },
 };
 use jiff::{SignedDuration, Timestamp};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::{
     etcd::id_of,
     simulator::{Data, Listed, Log, State},
+    versions::Format,
 };
 
 /// The time to restore a snapshot.
@@ -28,14 +33,22 @@ const LAG: SignedDuration = SignedDuration::from_secs(2);
 #[derive(Clone, Debug, Default)]
 pub struct Folders {
     /// The folder that members use.
-    in_use: String,
-    /// The others, by folder and ordinal.
-    data: BTreeMap<String, BTreeMap<usize, Data>>,
+    pub in_use: String,
+    /// The others, by folder and by the uid of their claim.
+    data: BTreeMap<String, BTreeMap<String, Data>>,
     acknowledged: BTreeMap<String, Vec<u64>>,
+    /// The alarms and the format of the data in each of them.
+    left: BTreeMap<String, (Vec<Alarm>, Format)>,
+    /// The alarms in the snapshots of a move's source, by path.
+    pub fences: BTreeMap<String, Vec<Alarm>>,
+    /// The folders that such a snapshot was restored into.
+    pub copies: BTreeSet<String>,
+    /// Whether a folder's data was written below `cluster.data_folder`.
+    is_below: BTreeMap<String, bool>,
     /// A snapshot that the test has.
     pub kept: Vec<u64>,
-    /// The keys of the snapshot that the pod has received, and when its status begins to show that.
-    received: Option<(Vec<u64>, Timestamp)>,
+    /// The path of the snapshot that the pod has received, and when its status begins to show that.
+    received: Option<(String, Timestamp)>,
     /// When it is restored; `None` while the pod waits for the members to stop.
     due: Option<Timestamp>,
     /// How often a snapshot was sent.
@@ -65,10 +78,14 @@ impl State {
         }
         let mut next = self.folders.data.remove(&folder).unwrap_or_default();
         let mut old = BTreeMap::new();
-        for (ordinal, claim) in &mut self.claims {
-            old.extend(mem::replace(&mut claim.data, next.remove(ordinal)).map(|data| (*ordinal, data)));
+        for claim in self.claims.values_mut() {
+            let left = mem::replace(&mut claim.data, next.remove(&claim.uid));
+            old.extend(left.map(|data| (claim.uid.clone(), data)));
         }
         self.folders.data.insert(left.clone(), old);
+        let (alarms, format) = self.folders.left.remove(&folder).unwrap_or_default();
+        let old = (mem::replace(&mut self.alarms, alarms), mem::replace(&mut self.format, format));
+        self.folders.left.insert(left.clone(), old);
         let keys =
             self.claims.get(&0).and_then(|claim| claim.data.as_ref()).map(|data| data.log.keys.clone());
         let known = self.folders.acknowledged.remove(&folder).or(keys).unwrap_or_default();
@@ -108,8 +125,7 @@ impl State {
         let holds = items(&found.body["spec"]["initContainers"]).any(|one| one["name"] == "hold");
         (self.folders.sent, self.folders.was_sent_early) = (self.folders.sent + 1, !self.pods.is_empty());
         if self.folders.received.is_none() {
-            self.folders.received =
-                Some((self.snapshots.get(path).unwrap_or(&self.folders.kept).clone(), self.now + LAG));
+            self.folders.received = Some((path.to_owned(), self.now + LAG));
             self.folders.due = (!holds).then(|| self.now + RESTORING);
         }
         Ok(())
@@ -127,18 +143,41 @@ impl State {
     /// Puts the snapshot into its folder once it is restored.
     pub fn restore(&mut self) {
         let is_due = self.folders.due.is_some_and(|due| due <= self.now);
-        let Some((keys, _)) = self.folders.received.clone().filter(|_| is_due) else {
+        let Some((path, _)) = self.folders.received.clone().filter(|_| is_due) else { return };
+        let (Some(pod), Some(claim)) = (self.objects.get(&self.restorer()), self.claims.get(&0)) else {
             return;
         };
-        let Some(uid) = self.objects.get(&self.restorer()).and_then(Object::uid).map(str::to_owned) else {
+        let uid = pod.uid().expect("a uid").to_owned();
+        let folder = restored_folder(&uid);
+        if self.folders.data.contains_key(&folder) {
             return;
-        };
+        }
+        let keys = self.snapshots.get(&path).unwrap_or(&self.folders.kept).clone();
         let (name, url) = (self.names.member(0), self.names.peer_url(0));
         let id = id_of(&[&url, &uid]);
         let member = Listed { id, urls: vec![url], ordinal: Some(0), name, role: Role::Voter };
         let log = Rc::new(Log { term: 1, index: 4, keys, members: vec![member], ..Log::default() });
         let data = Data { id, cluster: id_of(&[&uid]), log };
-        self.folders.data.entry(restored_folder(&uid)).or_insert_with(|| [(0, data)].into());
+        self.folders.data.insert(folder.clone(), [(claim.uid.clone(), data)].into());
+        self.folders.is_below.insert(folder.clone(), is_below_own_folder(&pod.body["spec"]));
+        let fence = self.folders.fences.get(&path).cloned();
+        self.folders.copies.extend(fence.is_some().then(|| folder.clone()));
+        // Every version reads a snapshot of the tests.
+        let format = Format { minor: 5, ..Format::default() };
+        self.folders.left.insert(folder, (fence.unwrap_or_default(), format));
+    }
+
+    /// Whether a member's pod looks for its data where that was written.
+    pub fn finds_its_data(&mut self, ordinal: usize) -> bool {
+        let template = self.revisions.iter().find(|(name, _)| *name == self.pods[&ordinal].revision);
+        let looks_below = template.is_some_and(|(_, template)| is_below_own_folder(&template["spec"]));
+        *self.folders.is_below.entry(self.folders.in_use.clone()).or_insert(looks_below) == looks_below
+    }
+
+    /// Forgets the data of a stack that has no PVC left, as a new stack would.
+    pub fn forget_deleted_data(&mut self) {
+        self.folders = Folders { fences: mem::take(&mut self.folders.fences), ..Folders::default() };
+        (self.alarms, self.format, self.acknowledged) = Default::default();
     }
 
     /// Deletes the pod. What it had not finished is never used.
@@ -151,4 +190,11 @@ impl State {
         }
         is_it
     }
+}
+
+/// The value of `cluster.data_folder` in the tests that set it.
+pub const OWN_FOLDER: &str = "own";
+
+fn is_below_own_folder(pod: &Value) -> bool {
+    pod["containers"][0]["args"].to_string().contains(&format!("/{OWN_FOLDER}/"))
 }

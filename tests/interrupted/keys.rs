@@ -43,6 +43,11 @@ fn key(number: usize) -> Key {
 }
 
 impl History {
+    /// Makes a key one that was lost, so that there is something to put back.
+    pub fn forget_a_key(&mut self) {
+        self.old.insert(key(0), "old".into());
+    }
+
     /// The last change of each key by then.
     fn at(&self, revision: i64) -> BTreeMap<&Key, &Change> {
         self.changes.iter().filter(|one| one.revision <= revision).map(|one| (&one.key, one)).collect()

@@ -15,6 +15,7 @@
 //! obstacles    cut networks, webhooks, finalizers, and a cluster without writes
 //! incidents    those and others, as faults that can be combined
 //! rules        what no run may ever do
+//! clients      what they were last served, and whether anyone has allowed them to lose it
 //! drive        plan and apply until nothing is left
 //! ```
 //!
@@ -23,7 +24,8 @@
 //! what is recorded, of every operation with every fault, including recreating objects
 //! (`remade`), of authorities that expire (`trusting`), of etcd's own users and roles
 //! (`access`), of stacks from earlier releases, of clusters that are adopted, of operations that meet (`combined`), of random worlds,
-//! of what the tool advises after an incident (`advice`), and of what a guard does about one (`guard`).
+//! of what the tool advises after an incident (`advice`), of what a guard does about one (`guard`), of all that
+//! a person may do instead of resuming (`histories`), and of the writes that few plans make (`writes`).
 
 #![expect(clippy::print_stdout, reason = "the number of interleavings is for whoever reads the log")]
 
@@ -33,6 +35,7 @@ mod adopting_clusters;
 mod advice;
 mod ailments;
 mod chance;
+mod clients;
 mod combined;
 mod drive;
 mod earlier;
@@ -42,6 +45,7 @@ mod folders;
 mod forgotten;
 mod founding;
 mod guard;
+mod histories;
 mod in_pods;
 mod incidents;
 mod inventory;
@@ -68,3 +72,4 @@ mod users;
 mod versions;
 mod view;
 mod world;
+mod writes;

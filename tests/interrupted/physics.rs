@@ -48,6 +48,8 @@ impl Claim {
             data: None,
             recorded: None,
             folder: None,
+            own_folder: None,
+            patched: json!({}),
             terminating: false,
             prunable: false,
             requested,
@@ -289,7 +291,11 @@ impl State {
     }
 
     fn boot(&mut self, ordinal: usize, env: &Env) {
+        let finds_it = self.finds_its_data(ordinal);
         let ended = match self.data(ordinal) {
+            Some(_) if !finds_it => {
+                Err("couldn't find local name in the initial cluster configuration".into())
+            }
             Some(_) => self.survives_its_start(ordinal).and_then(|()| self.reads_its_data(ordinal)),
             None => self.survives_its_start(ordinal).and_then(|()| self.start_without_data(ordinal, env)),
         };

@@ -19,7 +19,7 @@ use etcdctl_stack::{
         object::{Object, ObjectKey},
         quantity::Quantity,
     },
-    world::observed::{Journal, Neighbours, Password, SecretFacts},
+    world::observed::{Former, Journal, Neighbours, Password, SecretFacts},
 };
 use futures::FutureExt;
 use jiff::{SignedDuration, Timestamp};
@@ -101,6 +101,9 @@ pub struct Claim {
     pub recorded: Option<Id>,
     /// The data folder in its annotation.
     pub folder: Option<String>,
+    pub own_folder: Option<String>,
+    /// The labels and annotations that were patched onto it.
+    pub patched: Value,
     pub terminating: bool,
     /// Whether it is from the template of an earlier release, and nobody has annotated it.
     pub prunable: bool,
@@ -226,6 +229,11 @@ pub struct State {
     pub alarms: Vec<Alarm>,
     pub acknowledged: Vec<u64>,
     pub history: crate::keys::History,
+    pub clients: crate::clients::Clients,
+    /// The Secrets of applications that have been written.
+    pub bound: BTreeSet<ObjectKey>,
+    /// What another tool still has around the cluster.
+    pub former: Option<Former>,
     pub foundings: usize,
     /// Whether clients have ever found the cluster.
     pub found_by_clients: bool,
@@ -272,6 +280,9 @@ impl Simulator {
             folders: Default::default(),
             source: None,
             history: Default::default(),
+            clients: Default::default(),
+            bound: BTreeSet::new(),
+            former: None,
             ailments: Default::default(),
             obstacles: Default::default(),
             before_step: None,
@@ -304,8 +315,13 @@ impl Simulator {
     pub fn run(&self, plan: &Plan) -> Ended {
         // The rest of an interrupted destroy is approved with its own digest.
         let own = plan.intended.end.and(plan.digest.as_ref()).map(|digest| digest.0.clone());
+        self.run_as(plan, own.unwrap_or_else(|| "test".into()))
+    }
+
+    /// The same under the approval with this digest.
+    pub fn run_as(&self, plan: &Plan, approved: String) -> Ended {
         let options = Options {
-            approved: own.unwrap_or_else(|| "test".into()),
+            approved,
             steps_before: 0,
             who: "test".into(),
             tool_version: "test".into(),

@@ -21,6 +21,10 @@ pub struct Source {
 }
 
 impl Source {
+    pub fn takes_writes(&self) -> bool {
+        !self.is_stopped && self.alarms.is_empty()
+    }
+
     pub fn position(&self) -> Result<Position, Failure> {
         let position = Position {
             revision: self.keys.len() as i64,
@@ -68,6 +72,7 @@ impl State {
         }
         if source.alarms.is_empty() {
             source.keys.push(1_000_000 + source.keys.len() as u64);
+            self.judge_source();
         }
         if !self.pods.is_empty() {
             self.against("a member has a pod while the source runs".to_owned());

@@ -223,6 +223,7 @@ impl State {
             Some(claim) => {
                 claim.recorded = id;
                 claim.folder = object.annotation(FOLDER).map(str::to_owned);
+                claim.own_folder = object.annotation("etcdctl-stack/own-folder").map(str::to_owned);
                 Ok(())
             }
         }

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
-    desired::{ORDINALS, data_folder},
-    plan::{Intent, Plan, adoptions, plan, questions, to_compare},
+    desired::ORDINALS,
+    plan::{Intent, Plan, adoptions, in_its_folder, plan, questions, to_compare},
     value::{
         certificate::{Handshake, Refused, Side},
         member::{Id, Member, Membership, Role, Status},
@@ -12,8 +12,8 @@ use etcdctl_stack::{
         vitals::Vitals,
     },
     world::observed::{
-        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Mixup, Needs, Node, Observed,
-        Permission, Pod, Proposal, Revision, Snapshots, StopHook, StorageClass, Target, Traits, Trouble,
+        Claim, EtcdReading, Handshakes, Live, Lookup, Members, Mixup, Needs, Node, Observed, Permission, Pod,
+        Proposal, Revision, Snapshots, StopHook, StorageClass, Target, Traits, Trouble,
     },
 };
 
@@ -22,6 +22,7 @@ use serde_json::Value;
 use crate::{
     obstacles::finalizers,
     simulator::{Log, Phase, Simulator, State},
+    writes::written,
 };
 
 impl Simulator {
@@ -94,10 +95,10 @@ impl Simulator {
             namespace: None,
             allowed: true,
         };
-        Live {
+        let live = Live {
             pause: None,
             failed_backup_test: None,
-            bound: [].into(),
+            bound: state.bound.iter().map(|key| (key.clone(), Ok(written()))).collect(),
             source: state.source.as_ref().map(|source| source.reading()),
             lacks_backup_claim: false,
             mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
@@ -127,15 +128,20 @@ impl Simulator {
             lease: Lookup::Absent,
             has_snapshot: self.has_snapshot(),
             snapshots: Snapshots {
-                found: state.ailments.known.clone(),
+                found: state.advised_snapshots(),
                 places: vec!["/snapshots".into()],
                 ..Snapshots::default()
             },
-            former: Lookup::Absent,
+            former: state
+                .former
+                .clone()
+                .filter(|_| state.is_of_others())
+                .map_or(Lookup::Absent, Lookup::Found),
             unknown_kinds: Default::default(),
             neighbours: state.neighbours.clone(),
-            journal: state.journal_as_read().map_or(Lookup::Absent, Lookup::Found),
-        }
+            journal: state.journal.clone().map_or(Lookup::Absent, Lookup::Found),
+        };
+        in_its_folder(&self.desired, live)
     }
 
     fn has_snapshot(&self) -> bool {
@@ -187,14 +193,6 @@ impl Simulator {
 }
 
 impl State {
-    /// The journal is about the cluster in the folder that members use.
-    fn journal_as_read(&self) -> Option<Journal> {
-        let mut journal = self.journal.clone()?;
-        let bootstrap = self.objects.get(&self.names.bootstrap());
-        bootstrap.and_then(data_folder).into_iter().for_each(|folder| journal.use_folder(folder));
-        Some(journal)
-    }
-
     /// A log's members as one of them reports them, sorted by peer URL.
     pub fn membership(&self, log: &Log, via: usize) -> Membership {
         let mut members: Vec<Member> = log
@@ -407,7 +405,8 @@ impl State {
             version: "1".into(),
             phase: "Bound".into(),
             cluster_id: claim.recorded,
-            own_folder: None,
+            own_folder: claim.own_folder.clone(),
+            record: claim.patched["annotations"]["etcdctl-stack/folders"].as_str().map(str::to_owned),
             folder: claim.folder.clone(),
             terminating: claim.terminating,
             owners: self.takes_claims_along().then(|| "StatefulSet/orders".to_owned()).into_iter().collect(),

@@ -13,6 +13,7 @@ use etcdctl_stack::{
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
+        binding::{Binding, Binds},
         certificate::{Handshake, Request, Side, Writes},
         key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
@@ -28,7 +29,7 @@ use etcdctl_stack::{
     },
 };
 use jiff::{SignedDuration, Timestamp};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::simulator::{Claim, Fault, Simulator, State};
 
@@ -212,7 +213,23 @@ impl World for Simulator {
     }
 
     async fn set_aside(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
-        self.call(&format!("set {release} aside"), |_| Ok(())).await
+        let set_aside = |state: &mut State| {
+            state.former.iter_mut().for_each(|former| former.release = None);
+            Ok(())
+        };
+        self.call(&format!("set {release} aside"), set_aside).await
+    }
+
+    async fn take_out(&self, _: &str, release: &str, objects: &BTreeSet<String>) -> Result<(), Failure> {
+        self.call(&format!("take etcd out of {release}"), |state| state.take_out(objects)).await
+    }
+
+    async fn hurry_members(&self) -> Result<(), Failure> {
+        let delete_all = |state: &mut State| {
+            state.pods.keys().copied().collect::<Vec<_>>().into_iter().for_each(|one| state.delete_pod(one));
+            Ok(())
+        };
+        self.call("hurry the members", delete_all).await
     }
 
     async fn run_in(&self, ordinal: usize, _container: &str, _script: &str) -> Result<(), Failure> {
@@ -246,15 +263,19 @@ impl World for Simulator {
     async fn annotate(
         &self,
         key: &ObjectKey,
-        _uid: &str,
-        _annotations: &BTreeMap<String, String>,
+        uid: &str,
+        annotations: &BTreeMap<String, String>,
     ) -> Result<(), Failure> {
-        let protect = |state: &mut State| {
-            let claim = state.ordinal_of(key).and_then(|ordinal| state.claims.get_mut(&ordinal));
-            claim.ok_or(Failure::Stale("no such claim".into()))?.prunable = false;
-            Ok(())
-        };
-        self.call(&format!("annotate {key}"), protect).await
+        let patch = json!({ "annotations": annotations });
+        self.call(&format!("annotate {key}"), |state| state.patch_metadata(key, uid, &patch)).await
+    }
+
+    async fn patch_metadata(&self, key: &ObjectKey, uid: &str, patch: &Value) -> Result<(), Failure> {
+        self.call(&format!("label {key}"), |state| state.patch_metadata(key, uid, patch)).await
+    }
+
+    async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure> {
+        self.call(&format!("bind {}", binding.object.key), |state| state.bind(binding, binds)).await
     }
 
     async fn issue(
@@ -370,7 +391,7 @@ impl World for Simulator {
         self.call("save the source", |state| {
             let (source, name) = (state.running_source()?.clone(), state.fresh().to_string());
             state.snapshots.insert(name.clone(), source.keys);
-            state.alarms = source.alarms;
+            state.folders.fences.insert(name.clone(), source.alarms);
             Ok((SnapshotFile { sha256: name.clone(), path: name }, DataHash::default()))
         })
         .await
@@ -417,6 +438,18 @@ impl World for Simulator {
 
     async fn read_volume(&self, pod: &Object, cluster: Id, above: i64) -> Result<OnVolume, Failure> {
         self.call("read a volume", |state| state.read_volume(pod, cluster, above)).await
+    }
+
+    async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure> {
+        let read = |state: &mut State| match state.ailments.bucket_is_down {
+            true => Err(Failure::Refused(format!("`{}` cannot be read", file.path))),
+            false => Ok(()),
+        };
+        self.call("read a snapshot back", read).await
+    }
+
+    async fn record_choice(&self, via: usize, _source: Option<String>) -> Result<(), Failure> {
+        self.call("record the choice", |state| state.give_up_other_snapshots(via)).await
     }
 
     /// No simulated member has run etcd 3.4.

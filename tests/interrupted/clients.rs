@@ -1,0 +1,71 @@
+//! What clients were last served, whatever cluster that was, and whether anyone has allowed them to lose it.
+//!
+//! The other rules look at one cluster at a time. These look across restores and moves.
+
+use crate::simulator::State;
+
+#[derive(Clone, Debug, Default)]
+pub struct Clients {
+    /// Whether these rules apply.
+    pub are_watched: bool,
+    /// The keys that the stack had when it last acknowledged a write.
+    pub last_served: Vec<u64>,
+    /// Whether a run has `--allow-rollback`, or resumes one that had.
+    pub may_go_back: bool,
+    /// The folder whose members such a run has started. They come up even if the run is given up.
+    pub allowed_start: Option<String>,
+    /// Whether the copy of a move has acknowledged a write.
+    pub have_left_the_source: bool,
+    pub harm: Option<String>,
+}
+
+impl State {
+    /// The stack has just acknowledged a write.
+    pub fn judge_serving(&mut self) {
+        if !self.clients.are_watched {
+            return;
+        }
+        let keys = self.furthest().expect("it serves").keys.clone();
+        let is_first_of_a_copy =
+            self.folders.copies.contains(&self.folders.in_use) && !self.clients.have_left_the_source;
+        let owed = match &self.source {
+            Some(source) if is_first_of_a_copy => &source.keys,
+            _ => &self.clients.last_served,
+        };
+        let is_allowed =
+            self.clients.may_go_back || self.clients.allowed_start.as_ref() == Some(&self.folders.in_use);
+        let missing =
+            if keys.starts_with(owed) { 0 } else { owed.iter().filter(|key| !keys.contains(key)).count() };
+        if missing > 0 && !is_allowed {
+            self.harm(format!("{missing} acknowledged writes are missing, and nobody has allowed that"));
+        }
+        self.clients.have_left_the_source |= is_first_of_a_copy;
+        self.clients.last_served = keys;
+        if self.source.as_ref().is_some_and(|source| source.takes_writes()) {
+            self.judge_source();
+        }
+    }
+
+    /// The source of a move accepts writes.
+    pub fn judge_source(&mut self) {
+        if self.clients.have_left_the_source {
+            self.harm("the source accepts writes, although its copy has done so".to_owned());
+        }
+    }
+
+    /// Ends the allowance of the last run, except for members that it has started.
+    pub fn end_allowance(&mut self) {
+        let is_started = self.replicas() > 0;
+        if self.clients.may_go_back && is_started {
+            self.clients.allowed_start = Some(self.folders.in_use.clone());
+        } else if !is_started && self.pods.is_empty() {
+            self.clients.allowed_start = None;
+        }
+        self.clients.may_go_back = false;
+    }
+
+    fn harm(&mut self, what: String) {
+        let after = self.last_call();
+        self.clients.harm.get_or_insert(format!("{what} (after {after})"));
+    }
+}

@@ -1,0 +1,199 @@
+//! What `status` tells the person, whether that is true, and where its advice leads.
+
+use etcdctl_stack::{
+    output::render::{self, Style},
+    plan::{Blocked, Intent, Remedy, Restore, needed},
+    report::status::{self, ClusterStatus, State},
+    world::observed::journal::Ending,
+};
+
+use super::person::{Person, snapshot_at};
+
+/// How many commands the advice may take.
+const MOST: usize = 6;
+
+/// Where the advice ends.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum End {
+    Serving,
+    /// As the stack file says.
+    Hibernating,
+    /// The move was given up, and its source accepts writes.
+    BackAtTheSource,
+    /// Only the person can know the answer. This is the code of the reason that asks.
+    Question(String),
+}
+
+/// Reasons that ask whether data is needed, or where it is.
+const QUESTIONS: [&str; 1] = ["plan::claim_exists"];
+
+impl Person {
+    /// Runs `status`, and fails if it is wrong about what serves.
+    pub fn reads_status(&mut self) -> Result<ClusterStatus, String> {
+        let world = &self.world;
+        let observed = world.observed(&Intent::default());
+        let status = status::of(&world.plan(), &world.desired, &observed, world.read().now);
+        let text = render::status(&status, "FILE", Style { color: false, width: 10_000 });
+        let state = world.read();
+        let stack_serves = state.is_reached_by_clients() && state.alarms.is_empty();
+        let source_serves = state.source.as_ref().is_some_and(|source| source.takes_writes());
+        let has_data = !state.clients.last_served.is_empty() && !state.claims.is_empty();
+        let lies = [
+            (status.state == State::Absent && has_data, "a stack with data is called absent"),
+            (
+                status.state == State::Healthy && state.leader.is_none(),
+                "it is called healthy without a leader",
+            ),
+            (text.contains("writes stay down") && (stack_serves || source_serves), "writes are not down"),
+            (text.to_lowercase().contains("no member runs") && !state.pods.is_empty(), "members have pods"),
+        ];
+        match lies.into_iter().find(|(is_told, _)| *is_told) {
+            Some((_, why)) => Err(format!("`status` is wrong: {why}\n{text}")),
+            None => Ok(status),
+        }
+    }
+
+    /// One of the commands that the last command or `status` has printed.
+    pub fn one_printed_command(&mut self) -> Option<Intent> {
+        let mut all = self.commands_in(&self.printed.clone());
+        if let Some(remedy) = self.reads_status().ok()?.remedy {
+            all.extend(self.commands_of(&remedy));
+        }
+        let chosen = self.dice.one_of(&all)?;
+        self.diary.push(format!("  {}", render::asked(&chosen).join(" ")));
+        Some(chosen)
+    }
+
+    pub fn follow_advice_to_its_end(&mut self) -> Result<End, String> {
+        for _ in 0..=MOST {
+            self.waits(45)?;
+            let status = self.reads_status()?;
+            if let Some(end) = self.has_ended(&status) {
+                return Ok(end);
+            }
+            self.diary.push(format!("Next: {:?} {:?}", status.remedy, status.next));
+            let remedy = match status.remedy {
+                Some(Remedy::Choose { choices, .. }) => self.dice.one_of(&choices),
+                other => other,
+            };
+            let intent = match &remedy {
+                Some(Remedy::Apply { flags, .. }) => self.as_typed(flags)?,
+                Some(other) => self.commands_of(other).into_iter().next().unwrap_or_default(),
+                None => Intent::default(),
+            };
+            if let Some(question) = self.insists(intent)? {
+                return Ok(End::Question(question));
+            }
+        }
+        Err("the advice does not end".to_owned())
+    }
+
+    fn has_ended(&self, status: &ClusterStatus) -> Option<End> {
+        let state = self.world.read();
+        let is_at_rest = state.journal.as_ref().is_none_or(|journal| journal.unfinished().is_none());
+        let source_serves = state.source.as_ref().is_some_and(|source| source.takes_writes());
+        match status.state {
+            _ if !is_at_rest => None,
+            State::Healthy if state.is_reached_by_clients() => Some(End::Serving),
+            State::Hibernating => Some(End::Hibernating),
+            State::Absent if source_serves => Some(End::BackAtTheSource),
+            _ => None,
+        }
+    }
+
+    /// Types a command, and does what its plan says while that is blocked. Returns the question that ends this.
+    fn insists(&mut self, mut intent: Intent) -> Result<Option<String>, String> {
+        for _ in 0..12 {
+            let plan = self.world.plan_with(&intent);
+            if self.types(&intent, None)? {
+                return Ok(None);
+            }
+            let Blocked { code, help, .. } = plan.blocked.first().ok_or("not everything could be read")?;
+            let help = help.clone().unwrap_or_default();
+            let is_stopped = self.world.read().source.as_ref().map(|source| source.is_stopped);
+            if QUESTIONS.contains(&code.as_str()) {
+                return Ok(Some(code.clone()));
+            } else if help.starts_with("adopt it") && intent.adopt.is_empty() {
+                intent.adopt = self.released();
+            } else if code.starts_with("plan::foreign_") && self.has_released_half_a_stack {
+                return Ok(Some(code.clone()));
+            } else if help.contains("`--skip-snapshot`") && !intent.skip_snapshot && self.dice.percent(50) {
+                intent.skip_snapshot = true;
+            } else if help.contains("`--abandon` drops it") && intent.restore.is_some() {
+                intent.abandon = true;
+            } else if help.starts_with("start it") && is_stopped == Some(true) {
+                self.starts_the_source();
+            } else if help.starts_with("stop the source") && is_stopped == Some(false) {
+                self.world.by_hand(|state| state.source.iter_mut().for_each(|it| it.is_stopped = true));
+            } else if let Some(next) = self.commands_in(&help).into_iter().find(|next| *next != intent) {
+                intent = next;
+            } else if !self.reverts_the_file() {
+                return Err(format!("a dead end: {code}"));
+            }
+        }
+        Err("the blocked plans lead in a circle".to_owned())
+    }
+
+    /// The flags of a `Next:` line, which must work as they are.
+    fn as_typed(&mut self, flags: &[String]) -> Result<Intent, String> {
+        let typed = flags.join(" ");
+        let intent = self.parse(&format!("apply FILE {typed}")).ok_or("that cannot be typed")?;
+        let plan = self.world.plan_with(&intent);
+        if !plan.is_applicable() || needed(&plan).flags().iter().any(|flag| !typed.contains(flag)) {
+            return Err(format!("`{typed}` does not work when typed: {:?}", render::reasons(&plan)));
+        }
+        Ok(intent)
+    }
+
+    fn commands_of(&mut self, remedy: &Remedy) -> Vec<Intent> {
+        match remedy {
+            Remedy::Apply { flags, .. } => {
+                Vec::from_iter(self.parse(&format!("apply FILE {}", flags.join(" "))))
+            }
+            Remedy::ByHand { what } => self.commands_in(what),
+            Remedy::Choose { choices, .. } => choices.iter().flat_map(|one| self.commands_of(one)).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    fn commands_in(&mut self, text: &str) -> Vec<Intent> {
+        let quoted = text.split('`').skip(1).step_by(2);
+        quoted.filter_map(|command| self.parse(command.strip_prefix("etcdctl-stack ")?)).collect()
+    }
+
+    /// `None` for a command that changes nothing.
+    fn parse(&mut self, command: &str) -> Option<Intent> {
+        let mut words = command.split_whitespace().map(|word| word.trim_matches('\''));
+        let end = match words.next()? {
+            "apply" => None,
+            "destroy" => Some(Ending::Destroy),
+            "release" => Some(Ending::Release),
+            _ => return None,
+        };
+        let mut intent = Intent { end, ..Intent::default() };
+        while let Some(flag) = words.next() {
+            let mut value = || words.next().expect("a value").to_owned();
+            match flag {
+                "--restore" => {
+                    intent.restore = Some(match value() {
+                        path if path == "previous" => Restore::Previous,
+                        path if path == "SNAPSHOT" => self.some_snapshot(),
+                        path => snapshot_at(path),
+                    });
+                }
+                "--recover" => intent.restore = Some(Restore::Survivors),
+                "--move-in" => intent.restore = Some(Restore::Moved),
+                "--abandon" => intent.abandon = true,
+                "--skip-snapshot" => intent.skip_snapshot = true,
+                "--replace" => intent.replace.extend([value()]),
+                "--delete" => {
+                    intent.delete.extend(value().split(',').map(|one| one.parse().expect("an object")))
+                }
+                "--allow-data-loss" | "--allow-delete" => drop(value()),
+                "FILE" | "--allow-downtime" | "--allow-rollback" => {}
+                other => panic!("the person does not know {other}"),
+            }
+        }
+        Some(intent)
+    }
+}

@@ -1,0 +1,138 @@
+//! The writes that only a few plans make: to the metadata of claims, the Secrets of applications, Helm's
+//! releases, and the backups' record of a choice.
+
+use std::collections::BTreeSet;
+
+use etcdctl_stack::{
+    desired::{STACK_LABEL, missing_protection},
+    engine::execute::Failure,
+    plan::Intent,
+    value::{
+        binding::{Binding, Binds, Bound},
+        object::{Kind, ObjectKey},
+    },
+    world::observed::{Former, HelmRelease, KnownSnapshot, PartOfRelease},
+};
+use serde_json::{Value, json};
+
+use crate::{
+    adopting_clusters::made_by_others,
+    drive::{Goal, fault_stride, founded, interrupted, nothing_wrong, stack},
+    simulator::{Simulator, State},
+};
+
+/// The lines of a stack file that give an application a Secret in its own namespace.
+pub const APPLICATION: &str = "[[tls.users]]\nname = \"app\"\nnamespace = \"shop\"\nsecret = \"etcd\"\n";
+
+/// How the Secret of an application is found once it has been written.
+pub fn written() -> Bound {
+    Bound { exists: true, is_ours: true, is_current: true, ..Bound::default() }
+}
+
+impl State {
+    /// Applies a merge patch. Nothing here reads the metadata of a pod.
+    pub fn patch_metadata(&mut self, key: &ObjectKey, uid: &str, patch: &Value) -> Result<(), Failure> {
+        if key.kind == Kind::Pod {
+            return Ok(());
+        }
+        let claim = self.ordinal_of(key).and_then(|ordinal| self.claims.get_mut(&ordinal));
+        let claim = claim.filter(|claim| claim.uid == uid).ok_or(Failure::Stale("no such claim".into()))?;
+        for (field, values) in patch.as_object().into_iter().flatten() {
+            for (name, value) in values.as_object().into_iter().flatten() {
+                claim.patched[field][name] = value.clone();
+            }
+            claim.patched[field]
+                .as_object_mut()
+                .into_iter()
+                .for_each(|all| all.retain(|_, it| !it.is_null()));
+        }
+        claim.prunable &= !missing_protection(&json!({ "metadata": claim.patched })).is_empty();
+        Ok(())
+    }
+
+    pub fn bind(&mut self, binding: &Binding, binds: Binds) -> Result<(), Failure> {
+        let has_certificate = self.secrets.get(&binding.original).is_some_and(|it| it.certificate.is_some());
+        match binds {
+            Binds::Nothing => self.bound.retain(|key| *key != binding.object.key),
+            Binds::Password => {}
+            Binds::Values | Binds::Renewal if has_certificate => {
+                self.bound.insert(binding.object.key.clone());
+            }
+            Binds::Values | Binds::Renewal => {
+                return Err(Failure::Refused(format!("`{}` has no certificate", binding.original)));
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether the StatefulSet is still that of another tool.
+    pub fn is_of_others(&self) -> bool {
+        self.objects.get(&self.names.stateful_set()).is_some_and(|set| set.label(STACK_LABEL).is_none())
+    }
+
+    fn part_of_release(&mut self) -> Option<&mut PartOfRelease> {
+        self.former.as_mut()?.release.as_mut()?.part.as_mut()
+    }
+
+    pub fn take_out(&mut self, objects: &BTreeSet<String>) -> Result<(), Failure> {
+        let part = self.part_of_release().ok_or(Failure::Refused("no such release".into()))?;
+        part.objects.retain(|object| !objects.contains(object));
+        part.is_current &= !part.objects.is_empty();
+        Ok(())
+    }
+
+    /// Once the chosen cluster has a snapshot of its own, those from before it are no longer advised.
+    pub fn advised_snapshots(&self) -> Vec<KnownSnapshot> {
+        let known = &self.ailments.known;
+        let first = known.iter().position(|one| Some(one.cluster_id) == self.ailments.chosen);
+        known[first.unwrap_or(0)..].to_vec()
+    }
+
+    pub fn give_up_other_snapshots(&mut self, via: usize) -> Result<(), Failure> {
+        self.served_by(via)?;
+        self.ailments.chosen = self.data(via).map(|data| data.cluster);
+        Ok(())
+    }
+}
+
+/// A method that is left to the trait would refuse every plan that needs it, or do nothing.
+#[test]
+fn the_simulator_has_every_write_of_a_run() {
+    let held = include_str!("../../src/engine/execute/held.rs");
+    let (_, writes) = held.split_once("    under_the_lock! {").expect("the list of writes");
+    let names = writes.split("fn ").skip(1).filter_map(|rest| Some(rest.split_once('(')?.0));
+    let names: Vec<&str> = names.collect();
+    assert!(names.contains(&"bind") && names.contains(&"take_out"), "{names:?}");
+    let is_missing = |name: &&str| !include_str!("world.rs").contains(&format!("async fn {name}("));
+    assert_eq!(names.into_iter().filter(is_missing).collect::<Vec<_>>(), [""; 0]);
+}
+
+fn after_every_fault(name: &str, world: &Simulator, goal: &Goal, usual: usize) {
+    nothing_wrong(&interrupted(name, world, goal, fault_stride(usual)).1);
+    goal.reached_from(world).expect("without faults");
+}
+
+#[test]
+fn an_application_gets_its_secret_and_loses_it_again() {
+    let mut world = founded(3);
+    let goal = Goal { members: 3, deletes: true, ..Goal::default() };
+    for (lines, secrets) in [(APPLICATION, 1), ("", 0)] {
+        world.desired = stack(3, lines);
+        after_every_fault("the Secret of an application", &world, &goal, 1);
+        assert_eq!(world.read().bound.len(), secrets);
+    }
+}
+
+#[test]
+fn etcd_is_taken_out_of_a_larger_release() {
+    let world = made_by_others(3);
+    let objects = ["StatefulSet/orders".to_owned()].into();
+    let part = Some(PartOfRelease { objects, is_current: true, ..PartOfRelease::default() });
+    let runs = ["Deployment/web".to_owned()].into();
+    let release = Some(HelmRelease { name: "shop".into(), namespace: "ns".into(), runs, part });
+    world.state.borrow_mut().former = Some(Former { release, ..Former::default() });
+    let adopt = ["StatefulSet/orders".parse().expect("an object")].into();
+    let goal = Goal { members: 3, intent: Intent { adopt, ..Intent::default() }, ..Goal::default() };
+    after_every_fault("a subchart", &world, &goal, 13);
+    assert_eq!(world.state.borrow_mut().part_of_release().map(|part| part.objects.len()), Some(0));
+}
