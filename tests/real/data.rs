@@ -2,6 +2,7 @@
 
 pub mod continuous;
 pub mod ending;
+pub mod giving_up;
 pub mod late;
 pub mod moving_in;
 pub mod restoring;

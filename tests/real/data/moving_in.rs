@@ -19,6 +19,8 @@ use crate::{
     port,
 };
 
+mod giving_up;
+
 const TRUSTED: &str = "[tls.ca]\nsecret = 'company'\n";
 const MOVE: [&str; 4] = ["--move-in", "--allow-downtime", "--auto-approve", "--stop-source"];
 
@@ -129,16 +131,16 @@ impl Company {
         let list = Vec::from_iter(peers.iter().enumerate().map(|(n, peer)| format!("old{n}=http://{peer}")))
             .join(",");
         let member = |n: usize| {
-            let flags = format!(
+            format!(
                 "--name=old{n} --initial-cluster={list} --listen-peer-urls=http://{0} --initial-advertise-peer-urls=http://{0} \
                  --listen-client-urls=https://{1} --advertise-client-urls=https://{1} --unsafe-no-fsync \
                  --cert-file=tls.crt --key-file=tls.key --trusted-ca-file=ca.crt --client-cert-auth",
                 peers[n], clients[n]
-            );
-            let program = env::var("CLUSTER_OLD_ETCD").expect("tests/cluster/enter sets it");
-            start(Command::new(program).args(flags.split(' ')).current_dir(&self.folder))
+            )
         };
-        let all = (0..members).map(member).collect();
+        let flags = Vec::from_iter((0..members).map(member));
+        fs::write(self.file("members"), flags.join("\n")).expect("a writable folder");
+        let all = flags.iter().map(|flags| self.starts_member(flags)).collect();
         fs::write(self.file("route"), &clients[0]).expect("a writable folder");
         wait_until("the source serves", 60, || self.etcdctl("put first 1").code == 0);
         for words in [
@@ -151,6 +153,11 @@ impl Company {
             self.etcdctl(words).expect(0);
         }
         (all, clients.iter().map(|one| format!("https://{one}")).collect())
+    }
+
+    fn starts_member(&self, flags: &str) -> Process {
+        let program = env::var("CLUSTER_OLD_ETCD").expect("tests/cluster/enter sets it");
+        start(Command::new(program).args(flags.split(' ')).current_dir(&self.folder))
     }
 
     fn clients_miss_nothing(&self, moves: impl FnOnce()) {
@@ -310,4 +317,8 @@ fn soak_one_stack_moves_into_another() {
         shown(run(connect.arg(&new.program).arg("apply").arg(&new.file).args(MOVE).arg(&stop))).expect(0);
     });
     new.is_settled(3);
+    // Its members run, but never become Ready.
+    old.tool("apply", &["--auto-approve", "--step-timeout=25s"]).expect(5);
+    old.sees(&["it is the old copy: destroy it, and do not disarm"]);
+    shown(old.tool("destroy", &["--auto-approve", "--abandon", "--skip-snapshot"])).expect(0);
 }

@@ -112,6 +112,14 @@ fn an_empty_replacement_hides_nothing_and_a_restored_cluster_streams_before_it_s
         place.put(&["key", "other"]);
     }
     streamed.is_up_to_date();
+    let keys = place.tool("plan", &["--restore", &format!("@{lost}"), "--prefix", "key"]).expect(3);
+    println!("{}", keys.stdout);
+    says(&keys, &["several clusters have"]);
+    let of_the_lost = quoted(&keys.stdout, "s3://").pop().expect("a choice");
+    says(
+        &place.tool("plan", &["--restore", &of_the_lost, "--prefix", "key", "--overwrite"]),
+        &["put back 1 key"],
+    );
     let refused = place.tool("plan", &["--restore", "@end"]).expect(1);
     println!("{}", refused.stderr);
     let [_, precious] = quoted(&refused.stderr, "s3://").try_into().expect("two choices");

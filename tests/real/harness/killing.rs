@@ -8,7 +8,7 @@ use std::{
     time::Duration,
 };
 
-use crate::harness::kubernetes::{Ended, Place, wait_until};
+use crate::harness::kubernetes::{Ended, Place, signal, wait_until};
 
 /// A generator whose runs can be repeated.
 pub struct Chance(pub u64);
@@ -97,4 +97,17 @@ pub fn killed_after_each_step(place: &Place, once: &[&str], always: &[&str], lim
         }
         assert!(done.len() < limit, "it never ends: {done:#?}");
     }
+}
+
+/// Starts `apply` with these further flags, and asks it to stop during the first step whose title has these words.
+/// That step still ends.
+#[track_caller]
+pub fn interrupted_in(place: &Place, flags: &[&str], words: &str) -> Ended {
+    let mut child = place.apply_command().args(flags).arg("--json").spawn().expect("the tool starts");
+    let mut events = BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok);
+    if events.any(|event| event.contains("\"step_start\"") && event.contains(words)) {
+        signal(&child, "-TERM");
+    }
+    let stdout = events.collect::<Vec<_>>().join("\n");
+    Ended { stdout, ..Ended::of(child.wait_with_output().expect("our own child")) }.expect(143)
 }

@@ -1,0 +1,129 @@
+//! Moves that are interrupted and not resumed as they began.
+
+use std::fs;
+
+use super::{Company, MOVE, Process, TRUSTED, kill, shown};
+use crate::harness::{
+    killing::interrupted_in,
+    kubernetes::{Ended, Place, kubectl, run, says, wait_until},
+    typing::after,
+};
+
+const ALONE: &str = "[cluster]\nmembers = 1\n";
+
+/// An empty stack, and a source with one member.
+fn before(name: &str) -> (Place, Company, Vec<Process>) {
+    let mut place = Place::new(name, &format!("{ALONE}{TRUSTED}"));
+    let company = Company::beside(&place);
+    company.signs_for(&place);
+    let (source, endpoints) = company.runs_etcd(1);
+    place.variables = company.variables(&endpoints[0]);
+    (place, company, source)
+}
+
+fn moves(place: &Place, stop: &str) -> Ended {
+    shown(run(place.command("apply", &MOVE).arg(stop)))
+}
+
+/// Runs etcdctl as `root`: the moved data has auth enabled.
+fn etcdctl(place: &Place, words: &[&str]) -> String {
+    place.tool("connect", &[&["--", "etcdctl"], words].concat()).expect(0).stdout.trim().to_owned()
+}
+
+fn has(place: &Place, key: &str) -> String {
+    etcdctl(place, &["get", key, "--print-value-only"])
+}
+
+/// Stops the tool once the command has ended.
+fn and_interrupts(stop: &str) -> String {
+    format!("{stop}; sleep 1; kill -TERM $PPID")
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_move_that_was_destroyed_starts_over_and_no_copy_is_served_beside_its_source() {
+    let (place, company, mut source) = before("again");
+    moves(&place, &and_interrupts(&kill(&source))).expect(143);
+    says(&shown(place.tool("apply", &["--abandon", "--auto-approve"])).expect(3), &["destroy"]);
+    source = company.starts_again(source);
+    says(&shown(place.tool("plan", &[])).expect(3), &["the source answers again", "stop the source"]);
+
+    let destroyed = shown(place.tool("destroy", &["--auto-approve"])).expect(0);
+    says(&destroyed, &["gives up the move", "`etcdctl alarm disarm` at the source"]);
+    company.etcdctl("alarm disarm").expect(0);
+    company.etcdctl("put after 2").expect(0);
+    says(&shown(place.tool("status", &[])), &["has no fence now, and accepts writes"]);
+    says(&moves(&place, &kill(&source)).expect(0), &["as a trial", "fence the source"]);
+    assert_eq!(has(&place, "after"), "2");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_moved_member_that_accepts_writes_is_never_said_to_be_down() {
+    let (place, _company, source) = before("open");
+    let stop = kill(&source);
+    let ended = interrupted_in(&place, &[MOVE[0], MOVE[1], MOVE[3], &stop], "is the leader");
+    etcdctl(&place, &["put", "new", "1"]);
+    let abandoned = shown(place.tool("apply", &["--abandon", "--auto-approve"])).expect(3);
+    for ended in [&ended, &abandoned, &shown(place.tool("status", &[]))] {
+        says(ended, &["accepts writes"]);
+        assert!(!["stay down", "disarm"].iter().any(|words| ended.stdout.contains(words)));
+    }
+    says(&shown(place.tool("destroy", &["--auto-approve"])).expect(0), &["would give up every write after"]);
+    // The member was never recorded, and only a plan that sees it run can do that.
+    says(&place.tool("apply", &["--auto-approve"]).expect(5), &["left: record open-0"]);
+    place.apply(&[]);
+    assert_eq!(has(&place, "new"), "1");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_resumed_move_checks_the_file_and_its_snapshot_outlives_the_namespace() {
+    let (place, company, source) = before("edited");
+    moves(&place, "false").expect(5);
+    for (edit, reason) in [
+        (format!("{ALONE}data_folder = 'x'\n{TRUSTED}"), "remove `cluster.data_folder`"),
+        (format!("{ALONE}{TRUSTED}[tls.client]\nmode = 'off'\n"), "has auth enabled"),
+    ] {
+        place.write(&edit);
+        says(&moves(&place, &kill(&source)).expect(3), &[reason]);
+        company.etcdctl("get first").expect(0);
+    }
+    place.write(&format!("{ALONE}{TRUSTED}"));
+    // The PVC still knows the move.
+    place.kubectl(&["delete", "configmap", "edited-journal"]).expect(0);
+    moves(&place, &kill(&source)).expect(0);
+
+    kubectl(&["delete", "namespace", &place.namespace]).expect(0);
+    company.signs_for(&place);
+    let status = shown(place.tool("status", &[]));
+    says(&status, &["GONE", "/moved/"]);
+    let next = after(&status.stdout, " 1. ")[0];
+    let stopped = place.types(next).expect(5);
+    says(&stopped, &["has the fence of a move"]);
+    etcdctl(&place, &["alarm", "disarm"]);
+    place.apply(&[]);
+    assert_eq!(has(&place, "first"), "1");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_fence_that_has_lost_its_stack_is_named() {
+    let (place, company, _source) = before("lost");
+    moves(&place, "false").expect(5);
+    kubectl(&["delete", "namespace", &place.namespace]).expect(0);
+    company.signs_for(&place);
+    says(&shown(place.tool("plan", &MOVE[..2])).expect(3), &["the fence of a move", "alarm disarm"]);
+    says(&shown(place.tool("plan", &["--abandon"])), &["nothing to give up", "lifts no fence"]);
+}
+
+impl Company {
+    /// Starts the processes of a source again, which have been killed.
+    fn starts_again(&self, mut source: Vec<Process>) -> Vec<Process> {
+        source.clear();
+        let commands = fs::read_to_string(self.file("members")).expect("a source");
+        let source = commands.lines().map(|flags| self.starts_member(flags)).collect();
+        wait_until("the source answers", 60, || self.etcdctl("get first").code == 0);
+        source
+    }
+}
