@@ -39,6 +39,7 @@ pub use finding::{Finding, Findings, Severity};
 pub use guard::{Guard, GuardMode};
 pub(crate) use import::from_cluster::from_cluster_with;
 pub use import::from_cluster::{Theirs, from_cluster, selector};
+pub(crate) use import::from_values::not_values;
 pub use import::from_values::{
     CHARTS, Chart, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values,
     from_values_files,

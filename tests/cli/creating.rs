@@ -118,3 +118,20 @@ fn init_says_where_it_found_the_values_of_several_files() {
     assert_eq!((refused.status.code(), one_line(&err(&refused))), (Some(1), one_line(says)));
     assert!(out(&init(&["--from", "off.yaml", "--values-path", "etcd"])).contains("members = 3"));
 }
+
+#[test]
+fn a_compose_file_is_pointed_to_a_move_and_not_to_a_chart() {
+    let folder = folder();
+    fs::create_dir(folder.path().join("db")).expect("created");
+    for file in ["compose.yaml", "db/compose"] {
+        fs::write(folder.path().join(file), "services:\n  etcd:\n    image: etcd:v3.5.21\n")
+            .expect("written");
+        let refused = run(folder.path(), &["init", "-", "--from", file]);
+        let said = one_line(&err(&refused));
+        assert_eq!(refused.status.code(), Some(1));
+        assert!(
+            said.contains("a Compose file") && said.contains("moving.md") && !said.contains("--chart"),
+            "{said}"
+        );
+    }
+}

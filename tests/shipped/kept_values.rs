@@ -361,7 +361,18 @@ fn what_would_give_another_cluster_is_refused_with_its_cause_whatever_the_path()
         object("Milvus", "a", "spec: {dependencies: {etcd: {inCluster: {values: {replicaCount: 5}}}}}");
     let options = "{replicaCount: 3, auth: {peer: {enabled: true}}, config: {autoCompactionMode: periodic}}";
     let helper = "{replicas: 3, autoCompactionMode: periodic, jobs: {etcd: {image: etcd, tag: v3.5.21}}}";
-    let rows: [(&str, &[&str], &str); 10] = [
+    let vcluster = "controlPlane: {backingStore: {etcd: {deploy: {enabled: true, statefulSet: {highAvailability: {replicas: 3}}}}}}";
+    let rows: [(&str, &[&str], &str); 12] = [
+        (
+            vcluster,
+            &["controlPlane.backingStore.etcd", "controlPlane.backingStore.etcd.deploy"],
+            "another chart for etcd: `deploy.statefulSet.highAvailability.replicas`",
+        ),
+        (
+            "services: {etcd: {image: 'etcd:v3.5.21', ports: ['2379:2379']}}",
+            &["services.etcd"],
+            "a Compose file",
+        ),
         ("releases: [{chart: bitnami/etcd, values: [etcd.yaml]}]", &["."], "the values are in `etcd.yaml`"),
         ("{resources: [a], helmCharts: [{name: etcd, valuesFile: etcd.yaml}]}", &["."], "are in `etcd.yaml`"),
         (kustomize, &["."], "`--values-path 'helmCharts[0].valuesInline'`"),

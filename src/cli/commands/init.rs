@@ -28,13 +28,16 @@ pub fn running_cluster(arguments: &Init, output: &Output) -> Result<Option<Objec
         ([], None) | ([_, ..], Some(_)) => Ok(None),
         ([], Some(_)) => refuse("--chart needs the values of the chart", "add `--from values.yaml`"),
         ([_, _, ..], None) => refuse("--from can only be repeated for files with values", &add_chart()),
-        ([from], None) => match stateful_set(from) {
-            Some(key) if name.is_none() && namespace.is_none() => Ok(Some(key)),
-            Some(_) => {
-                refuse("a running cluster keeps its name and its namespace", "remove --name and --namespace")
+        ([from], None) => {
+            match chart_values::refuse_other_files(from, output).map(|()| stateful_set(from))? {
+                Some(key) if name.is_none() && namespace.is_none() => Ok(Some(key)),
+                Some(_) => refuse(
+                    "a running cluster keeps its name and its namespace",
+                    "remove --name and --namespace",
+                ),
+                None => refuse(&format!("`{from}` is not the NAMESPACE/NAME of a StatefulSet"), &add_chart()),
             }
-            None => refuse(&format!("`{from}` is not the NAMESPACE/NAME of a StatefulSet"), &add_chart()),
-        },
+        }
     }
 }
 

@@ -29,6 +29,7 @@ pub(in crate::stack) mod yaml;
 
 use std::borrow::Cow;
 
+pub(crate) use not_values::refusal as not_values;
 use transfer::Transfer;
 use typed::Convert;
 use values::Values;

@@ -31,6 +31,17 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
     write(file, &text, "plan FILE", output)
 }
 
+/// Refuses a file that `--chart` would not help with.
+pub fn refuse_other_files(from: &str, output: &Output) -> Result<(), Exit> {
+    if !std::path::Path::new(from).is_file() {
+        return Ok(());
+    }
+    let file = read(from, output)?;
+    stack::not_values(&file).map_or(Ok(()), |UnusableValues { reason, help, .. }| {
+        Err(output.error(&format!("cannot use {}: {reason}", file.name), Some(&help)))
+    })
+}
+
 fn read(from: &str, output: &Output) -> Result<ValuesFile, Exit> {
     let (name, bytes) = match from {
         "-" => ("standard input".to_owned(), input::all(io::stdin(), limit::VALUES)),

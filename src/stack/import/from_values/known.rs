@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::{
     CHARTS, Chart,
-    switched_off::SWITCHES,
+    switched_off::is_switch,
     values::{at, holds_anchors, is_empty, is_within, leaves},
 };
 
@@ -50,10 +50,7 @@ impl<'c> Known<'c> {
     /// Sorts the keys of a table.
     pub fn keys<'v>(&self, table: &'v Value) -> Keys<'v> {
         let says_something = |(name, value): &(&String, &Value)| {
-            !is_empty(value)
-                && !holds_anchors(name)
-                && *name != "global"
-                && !SWITCHES.contains(&name.as_str())
+            !is_empty(value) && !holds_anchors(name) && *name != "global" && !is_switch(name, value)
         };
         let names = table.as_object().into_iter().flatten().filter(says_something);
         let (known, unknown) = names.map(|(name, _)| name.as_str()).partition(|name| self.has(table, name));
@@ -119,6 +116,24 @@ impl<'c> Known<'c> {
     pub fn other_count(&self, table: &Value) -> Option<&'static str> {
         let mut all = CHARTS.into_iter().flat_map(members);
         all.find(|path| at(table, path).is_some()).filter(|_| !self.has_members(table))
+    }
+
+    /// The same further down, in a table that the chart has hardly any keys of.
+    pub fn nested_count(&self, table: &Value) -> Option<String> {
+        let keys = self.keys(table);
+        let is_count = |leaf: &String| {
+            CHARTS.into_iter().flat_map(members).any(|count| leaf.ends_with(&format!(".{count}")))
+        };
+        // A table that has the chart's values only wraps them.
+        let is_foreign = |name: &&&str| !self.has_values_below(&table[**name]);
+        let nested =
+            keys.unknown.iter().filter(is_foreign).flat_map(|name| leaves(name, &table[name])).find(is_count);
+        nested.filter(|_| !keys.are_mostly_known() && !self.has_members(table))
+    }
+
+    fn has_values_below(&self, table: &Value) -> bool {
+        let mut inner = table.as_object().into_iter().flat_map(|fields| fields.values());
+        self.has_members(table) || inner.any(|value| self.has_values_below(value))
     }
 }
 

@@ -20,8 +20,8 @@ pub fn refusal(file: &ValuesFile) -> Option<UnusableValues> {
         Err(_) if file.text.lines().any(is_variable) => "the environment of an etcd member",
         Err(_) => return None,
     };
-    let help =
-        "write a stack file with `etcdctl-stack init`, and bring the data in as docs/migrating.md describes";
+    let help = "write a stack file with `etcdctl-stack init`, and bring the data in with `--move-in`, as docs/moving.md \
+                describes";
     Some(UnusableValues {
         file: Some(file.name.clone()),
         ..UnusableValues::new(format!("it is {what}, not the values of a chart"), help)
@@ -32,7 +32,20 @@ fn describe(document: &Value) -> Option<&'static str> {
     if resources::is_object(document) {
         return document["kind"].as_str()?.starts_with("Etcd").then_some("the resource of an etcd operator");
     }
+    if is_compose(document) {
+        return Some("a Compose file");
+    }
     OPTIONS.iter().any(|option| document.get(option).is_some()).then_some("etcd's own configuration")
+}
+
+/// <https://compose-spec.github.io/compose-spec/spec.html>
+fn is_compose(document: &Value) -> bool {
+    const SECTIONS: [&str; 8] =
+        ["version", "name", "include", "services", "networks", "volumes", "configs", "secrets"];
+    let is_section = |name: &String| SECTIONS.contains(&name.as_str()) || name.starts_with("x-");
+    let is_service = |service: &Value| service["image"].is_string() || service.get("build").is_some();
+    document.as_object().is_some_and(|sections| sections.keys().all(is_section))
+        && document["services"].as_object().is_some_and(|services| services.values().any(is_service))
 }
 
 fn is_variable(line: &str) -> bool {

@@ -88,12 +88,12 @@ pub fn find(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt
 pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<String> {
     let around = path.parents().filter(|parent| {
         parent.get(tree).is_some_and(|table| {
-            known.is_marked(table) || names_etcd(parent.name()) && known.other_count(table).is_some()
+            known.is_marked(table) || names_etcd(parent.name()) && other_count(known, parent, table).is_some()
         })
     });
     [path.clone()].into_iter().chain(around).find_map(|path| {
         let (table, place, chart) = (path.get(tree)?, path.describe(), known.chart.name);
-        if let Some(key) = known.other_count(table) {
+        if let Some(key) = other_count(known, &path, table) {
             return Some(format!("`{key}` sets the number of members {place}, but not in {chart}"));
         }
         let is_essential =
@@ -110,6 +110,12 @@ pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<Stri
             known.keys(table).unknown.into_iter().find(has_options).filter(|_| known.is_marked(table))?;
         Some(format!("`{}` has options of etcd {place}, but not in {chart}", shell::plain(name)))
     })
+}
+
+/// The key with which another chart sets the number of members. A nested one only counts under etcd's name.
+fn other_count(known: &Known, path: &ValuePath, table: &Value) -> Option<String> {
+    let nested = || known.nested_count(table).filter(|_| names_etcd(path.name()));
+    known.other_count(table).map(str::to_owned).or_else(nested).map(|key| shell::plain(&key))
 }
 
 fn likely(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt> {

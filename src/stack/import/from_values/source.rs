@@ -10,7 +10,7 @@ use super::{
     place::{self, Doubt, Why},
     refusal::{self, ADD_DEFAULTS, ADD_THEM, listed},
     releases::{self, Release},
-    switched_off::{self, SWITCHES},
+    switched_off,
     values::{Values, at, is_empty},
     yaml,
 };
@@ -206,7 +206,7 @@ fn notes(known: &Known, release: &Release, path: &ValuePath, table: &Value) -> V
 /// outermost counts, and only the ones that the chart reads are of interest.
 fn as_subchart(chart: &Chart, tree: &Value, path: &ValuePath, mut table: Value) -> Values {
     let drop_conditions =
-        |table: &mut Map<String, Value>| table.retain(|name, _| !SWITCHES.contains(&&**name));
+        |table: &mut Map<String, Value>| table.retain(|name, value| !switched_off::is_switch(name, value));
     table.as_object_mut().into_iter().for_each(drop_conditions);
     let mut values = Values::new(table);
     let globals = chart.default_values().paths();

@@ -9,7 +9,12 @@ use super::{
 };
 
 /// What parents call the condition of a subchart.
-pub const SWITCHES: [&str; 5] = ["enabled", "enable", "deploy", "deployChart", "install"];
+const SWITCHES: [&str; 5] = ["enabled", "enable", "deploy", "deployChart", "install"];
+
+/// Whether a value switches a chart on or off. A table with such a name holds values instead.
+pub fn is_switch(name: &str, value: &Value) -> bool {
+    SWITCHES.contains(&name) && !value.is_object()
+}
 
 /// Returns the value that switches off the chart at a path, as in "`etcd.enabled` is false".
 pub fn cause(tree: &Value, path: &ValuePath) -> Option<String> {
