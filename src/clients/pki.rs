@@ -6,6 +6,7 @@
 //! only user of `rcgen`, `x509-parser` and `time`.
 
 mod facts;
+mod identity;
 mod key;
 mod renew;
 
@@ -23,7 +24,9 @@ use time::OffsetDateTime;
 use crate::value::certificate::{BACKDATED, Credentials, Facts, Request, Usage};
 
 pub use crate::value::certificate::Pair;
+pub(crate) use facts::authority as read_authority;
 pub use facts::{authorities, facts, handshake};
+pub(crate) use identity::identity;
 pub use renew::renew;
 use renew::trusted;
 

@@ -1,13 +1,14 @@
 //! From a kubeconfig to a connection, built by hand: kube's own client opens one
 //! for each concurrent request, keeps Nagle's algorithm on, which costs 40 ms per
-//! call through a port-forward, and retries for minutes. Behind a proxy we use
-//! kube's client without the retries.
+//! call through a port-forward, retries for minutes, and refuses a certificate
+//! of X.509 version 1.
 
 mod files;
 mod kubeconfig;
 mod login;
 mod oidc;
 mod proxy;
+mod tls;
 
 use std::{error::Error as _, path::PathBuf, sync::Arc, time::Duration};
 
@@ -22,7 +23,7 @@ use hyper_util::{
 };
 use kube::{
     Config,
-    client::{Body, ClientBuilder, ConfigExt, RustlsTlsError, middleware::AuthLayer},
+    client::{Body, ConfigExt, RustlsTlsError, middleware::AuthLayer},
 };
 use tokio::sync::Mutex;
 use tower::{BoxError, ServiceBuilder, ServiceExt as _};
@@ -139,14 +140,9 @@ async fn in_time<T: Send + 'static>(limit: Duration, call: impl FnOnce() -> T + 
 /// One client for requests and one for upgrades, which HTTP/2 does not have.
 /// Requests share a connection over HTTP/2 where the server speaks it: sixty
 /// handshakes would take longer than the sixty answers.
-fn clients(mut config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
-    if config.proxy_url.is_some() {
-        config.default_retry = false;
-        let client = ClientBuilder::try_from(config)?.build();
-        return Ok((client.clone(), client, None));
-    }
+fn clients(config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
     // Each of these two runs the command of an `auth-provider`, so both clients share them.
-    let (tls, auth) = (config.rustls_client_config()?, config.auth_layer()?);
+    let (tls, auth) = (tls::of(&config)?, config.auth_layer()?);
     let name = config.tls_server_name.clone().map(TryInto::try_into).transpose();
     let name = name.map_err(|error| kube::Error::RustlsTls(RustlsTlsError::InvalidServerName(error)))?;
     let https = || {
@@ -156,6 +152,18 @@ fn clients(mut config: Config) -> Result<(kube::Client, kube::Client, Option<Spa
             None => https.enable_http1(),
         }
     };
+    if let Some(url) = &config.proxy_url {
+        let builder = HyperClient::builder(TokioExecutor::new());
+        let proxied = match proxy::connector(url, &config, tcp(&config), tls.clone())? {
+            proxy::Connector::Http(tunnel) => {
+                client(&config, auth.as_ref(), builder.build(https().wrap_connector(tunnel)))
+            }
+            proxy::Connector::Socks(socks) => {
+                client(&config, auth.as_ref(), builder.build(https().wrap_connector(socks)))
+            }
+        }?;
+        return Ok((proxied.clone(), proxied, None));
+    }
     let spares = Spares::new(https().wrap_connector(tcp(&config)), config.cluster_url.clone());
     let upgrades = HyperClient::builder(TokioExecutor::new()).build(spares.clone());
     let requests = HyperClient::builder(TokioExecutor::new())

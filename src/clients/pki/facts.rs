@@ -64,7 +64,7 @@ pub fn authorities(bundle_pem: &[u8]) -> Vec<Authority> {
     blocks.map_while(|der| authority(&der.ok()?).ok()).collect()
 }
 
-fn authority(der: &CertificateDer<'_>) -> Result<Authority, Error> {
+pub(crate) fn authority(der: &CertificateDer<'_>) -> Result<Authority, Error> {
     let certificate = parse(der)?;
     Ok(Authority {
         name: full_name(certificate.subject()),

@@ -4,8 +4,51 @@
 use std::net::IpAddr;
 
 use http::Uri;
-use hyper_util::client::proxy::matcher::Matcher;
-use kube::config::Kubeconfig;
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::{
+    legacy::connect::{
+        HttpConnector,
+        proxy::{SocksV5, Tunnel},
+    },
+    proxy::matcher::Matcher,
+};
+use kube::{Config, config::Kubeconfig};
+use rustls::ClientConfig;
+
+/// Opens a connection to the API server through a proxy.
+pub enum Connector {
+    Http(Tunnel<HttpsConnector<HttpConnector>>),
+    Socks(SocksV5<HttpConnector>),
+}
+
+/// For the proxy at this URL, which may have a user and a password. As with kubectl, an `https` proxy is checked
+/// like the API server.
+pub fn connector(
+    url: &Uri,
+    config: &Config,
+    tcp: HttpConnector,
+    tls: ClientConfig,
+) -> Result<Connector, kube::Error> {
+    let proxy = Matcher::builder().all(url.to_string()).build().intercept(&config.cluster_url);
+    match (url.scheme_str(), proxy) {
+        (Some("socks5"), Some(proxy)) => {
+            let socks = SocksV5::new(proxy.uri().clone(), tcp);
+            Ok(Connector::Socks(match proxy.raw_auth() {
+                Some((user, password)) => socks.with_auth(user.to_owned(), password.to_owned()),
+                None => socks,
+            }))
+        }
+        (Some("http" | "https"), Some(proxy)) => {
+            let https = HttpsConnectorBuilder::new().with_tls_config(tls).https_or_http().enable_http1();
+            let tunnel = Tunnel::new(proxy.uri().clone(), https.wrap_connector(tcp));
+            Ok(Connector::Http(match proxy.basic_auth() {
+                Some(login) => tunnel.with_auth(login.clone()),
+                None => tunnel,
+            }))
+        }
+        _ => Err(kube::Error::ProxyProtocolUnsupported { proxy_url: Box::new(url.clone()) }),
+    }
+}
 
 /// The `proxy-url` of a context's cluster. It applies whatever the environment says.
 pub fn configured(kubeconfig: &Kubeconfig, context: &str) -> Option<Uri> {

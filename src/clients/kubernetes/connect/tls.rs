@@ -1,0 +1,41 @@
+//! TLS with the API server, also for a client certificate of X.509 version 1, as MicroK8s issues.
+
+use std::sync::Arc;
+
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use kube::{
+    Config,
+    client::{ConfigExt as _, RustlsTlsError},
+};
+use rustls::{ClientConfig, sign::SingleCertAndKey};
+
+use crate::{
+    clients::{input, pki},
+    value::limit,
+};
+
+/// What kube makes of the kubeconfig. If it refuses the client's certificate, that is loaded here.
+pub fn of(config: &Config) -> Result<ClientConfig, kube::Error> {
+    let refusal = match config.rustls_client_config() {
+        Err(refusal @ kube::Error::RustlsTls(RustlsTlsError::InvalidPrivateKey(_))) => refusal,
+        other => return other,
+    };
+    let mut anonymous = config.clone();
+    let user = &mut anonymous.auth_info;
+    // kube keeps the key from being printed, but serialises it as in a kubeconfig.
+    let key_data = serde_json::json!(user)["client-key-data"].as_str().map(str::to_owned);
+    user.client_key_data = None;
+    let certificate = content(user.client_certificate_data.take(), user.client_certificate.take());
+    let (certificate, key) = certificate.zip(content(key_data, user.client_key.take())).ok_or(refusal)?;
+    let own = pki::identity(&certificate, &key).map_err(|why| kube::Error::Service(why.into()))?;
+    let mut tls = anonymous.rustls_client_config()?;
+    tls.client_auth_cert_resolver = Arc::new(SingleCertAndKey::from(own));
+    Ok(tls)
+}
+
+fn content(base64: Option<String>, path: Option<String>) -> Option<Vec<u8>> {
+    match base64 {
+        Some(text) => STANDARD.decode(text).ok(),
+        None => input::file(path?, limit::CREDENTIAL).ok(),
+    }
+}
