@@ -24,7 +24,7 @@ use crate::value::{
 };
 
 /// Talks to one member. It connects for the first request, and again if the
-/// connection is lost, but never retries. Clones share the connection.
+/// connection is lost. It only repeats a request whose token has expired. Clones share the connection.
 ///
 /// Deadlines start once the connection is established; see
 /// [`CONNECT_TIMEOUT`].
@@ -240,7 +240,31 @@ impl Client {
     ///
     /// The deadline in the request covers the wait for the first bytes of an
     /// answer; the outer one covers everything.
-    pub(super) async fn ask<M, A>(
+    pub(super) async fn ask<M: Clone, A>(
+        &self,
+        deadline: Duration,
+        message: M,
+        call: impl AsyncFnOnce(Channel, Request<M>) -> Result<Response<A>, tonic::Status> + Clone,
+    ) -> Result<A, Error> {
+        let again = self.login.is_some().then(|| (message.clone(), call.clone()));
+        match (self.ask_once(deadline, message, call).await, again) {
+            // etcd has done nothing, so any request can be sent again.
+            (Err(error), Some((message, call))) if error.is_about_token() => {
+                self.forget_token().await;
+                Box::pin(self.ask_once(deadline, message, call)).await
+            }
+            (answer, _) => answer,
+        }
+    }
+
+    /// Makes the next request log in again.
+    pub(super) async fn forget_token(&self) {
+        if let Some(login) = &self.login {
+            login.forget().await;
+        }
+    }
+
+    async fn ask_once<M, A>(
         &self,
         deadline: Duration,
         message: M,

@@ -123,6 +123,12 @@ impl Error {
         }
     }
 
+    /// Whether etcd has refused a token that has expired, or that is older than a change of its users.
+    pub(super) fn is_about_token(&self) -> bool {
+        let refusals = ["invalid auth token", "revision of auth store is old", "revision in header is old"];
+        matches!(self, Error::Refused(text) if refusals.contains(&text.as_str()))
+    }
+
     /// Whether the change may or may not have happened.
     pub fn is_ambiguous(&self) -> bool {
         matches!(self, Error::Ambiguous(_))

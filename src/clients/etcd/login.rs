@@ -64,6 +64,10 @@ impl Login {
         Ok(token)
     }
 
+    pub async fn forget(&self) {
+        *self.token.lock().await = None;
+    }
+
     /// `others` covers every possible ordinal, and most have no pod, so the only error worth reporting
     /// is a refusal.
     async fn log_in_at_a_voter(&self) -> Result<Option<Token>, Error> {

@@ -35,11 +35,20 @@ impl Client {
         let open = async move { open(&member).await.map(|answers| pieces(answers, SILENCE)) };
         stream::once(open).try_flatten().boxed()
     }
+
+    /// The same at once, with the number of its bytes.
+    pub(crate) async fn sized_snapshot(&self) -> Result<(u64, Snapshot), Error> {
+        let mut progress = Progress::of(open(self).await?, SILENCE);
+        let first = progress.piece().await?;
+        Ok((progress.whole.unwrap_or_default(), stream::iter(first.map(Ok)).chain(progress.rest()).boxed()))
+    }
 }
 
 /// etcd does not answer before the first chunk.
 async fn open(member: &Client) -> Result<Answers, Error> {
     let mut client = proto::maintenance_client::MaintenanceClient::new(member.route.bulk_channel());
+    // A stream is not sent again if its token has expired.
+    member.forget_token().await;
     let request = member.request(proto::SnapshotRequest {}).await?;
     let whole = CONNECT_TIMEOUT + SILENCE;
     match tokio::time::timeout(whole, client.snapshot(request)).await {
@@ -50,12 +59,7 @@ async fn open(member: &Client) -> Result<Answers, Error> {
 }
 
 fn pieces(answers: Answers, silence: Duration) -> Snapshot {
-    let meter = Meter::begin("saving the snapshot", 0);
-    let progress = Progress { answers, silence, meter, whole: None };
-    stream::try_unfold(progress, |mut progress| async move {
-        Ok(progress.piece().await?.map(|piece| (piece, progress)))
-    })
-    .boxed()
+    Progress::of(answers, silence).rest()
 }
 
 /// How far a snapshot has got.
@@ -69,6 +73,17 @@ struct Progress {
 }
 
 impl Progress {
+    fn of(answers: Answers, silence: Duration) -> Self {
+        Progress { answers, silence, meter: Meter::begin("saving the snapshot", 0), whole: None }
+    }
+
+    fn rest(self) -> Snapshot {
+        stream::try_unfold(self, |mut progress| async move {
+            Ok(progress.piece().await?.map(|piece| (piece, progress)))
+        })
+        .boxed()
+    }
+
     async fn piece(&mut self) -> Result<Option<Vec<u8>>, Error> {
         match tokio::time::timeout(self.silence, self.bytes()).await {
             Ok(Ok(None)) => self.must_be_whole().inspect(|()| self.meter.finish()).map(|()| None),
