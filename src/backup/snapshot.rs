@@ -39,14 +39,16 @@ mod contents;
 pub(crate) mod foreign;
 mod kept;
 pub(super) mod partial;
+mod passing;
 pub(crate) mod records;
 
 pub use contents::contents;
 pub(super) use contents::contents_of;
-pub(crate) use contents::has_fence;
+pub(crate) use contents::{auth, has_fence};
 pub use kept::{Kept, kept, named, outdated, proof_of, proven_at, record_proof, tail};
 pub(crate) use kept::{PROOF, Proof, TIME};
-use partial::{folder, keep, open};
+use partial::{folder, has_room, keep, open};
+pub(crate) use passing::save_and_send;
 
 /// How many bytes at the end of a snapshot are the SHA-256 of the rest.
 pub const TRAILER: usize = etcd::TRAILER as usize;
@@ -186,14 +188,24 @@ pub(crate) async fn save_as(
     place: Place<'_>,
     now: Timestamp,
 ) -> Result<Saved, Error> {
+    let (file, path) = create(cluster_id, revision, place, now)?;
+    let Verified { bytes, sha256 } = fill(file, member.snapshot(), &path).await?;
+    Ok(Saved { path, bytes, sha256, revision })
+}
+
+/// The hidden file for a new snapshot, and the name that it gets once it is complete.
+fn create(
+    cluster_id: Id,
+    revision: i64,
+    place: Place<'_>,
+    now: Timestamp,
+) -> Result<(NamedTempFile, PathBuf), Error> {
     let Place { folder, namespace, stack } = place;
     let prefix = kept::prefix(namespace, stack);
     let name = format!("{prefix}{cluster_id}-{revision}-{}.db", now.strftime(kept::TIME));
     let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
     let path = path::absolute(folder).map_err(in_folder)?.join(name);
-    let file = open(&path).map_err(in_folder)?;
-    let Verified { bytes, sha256 } = fill(file, member.snapshot(), &path).await?;
-    Ok(Saved { path, bytes, sha256, revision })
+    Ok((open(&path).map_err(in_folder)?, path))
 }
 
 /// Which of these members this member's database marks as removed. The download uses space in the
@@ -306,10 +318,13 @@ async fn write<P: AsRef<[u8]>, E: Into<Error>>(
     path: &Path,
 ) -> Result<Verified, Error> {
     let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
-    let file = file.try_clone().map_err(in_folder)?;
-    let mut writer = BufWriter::with_capacity(BUFFER, tokio::fs::File::from_std(file));
+    let copy = file.try_clone().map_err(in_folder)?;
+    let mut writer = BufWriter::with_capacity(BUFFER, tokio::fs::File::from_std(copy));
     let mut hash = Hash::default();
     while let Some(piece) = snapshot.try_next().await.map_err(Into::into)? {
+        if hash.bytes == 0 {
+            has_room(file, piece.as_ref()).map_err(in_folder)?;
+        }
         hash.take(piece.as_ref());
         writer.write_all(piece.as_ref()).await.map_err(in_folder)?;
     }

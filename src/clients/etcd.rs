@@ -35,6 +35,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 pub use crate::value::certificate::Credentials;
 pub(crate) use answer::stored_alarm;
+pub(crate) use auth::{stored_role, stored_user};
 pub use change::Change;
 pub use client::Client;
 pub use deadlines::{CHANGE_DEADLINE, CONNECT_TIMEOUT, READ_DEADLINE, STATUS_DEADLINE};

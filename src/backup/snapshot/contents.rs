@@ -6,8 +6,9 @@ use serde_json::Value;
 
 use super::bolt::{Database, Read};
 use crate::{
-    clients::etcd::stored_alarm,
+    clients::etcd::{stored_alarm, stored_role, stored_user},
     value::{
+        access::Auth,
         member::{Contents, Id},
         version::Version,
     },
@@ -48,6 +49,20 @@ pub(crate) fn has_fence(path: &Path) -> bool {
     };
     let alarms = database.entries(Some("alarm"), size).flatten();
     alarms.filter_map(|(key, _)| stored_alarm(&key)).any(|alarm| alarm.is_fence(is_member))
+}
+
+/// Its users and roles; `None` if they cannot be read.
+pub(crate) fn auth(path: &Path) -> Option<Auth> {
+    let file = File::open(path).ok()?;
+    let (size, read) =
+        (file.metadata().ok()?.len(), |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok());
+    let database = Database::open(&read)?;
+    let values = |bucket: &str| database.entries(Some(bucket), size).map(|entry| Some(entry?.1));
+    Some(Auth {
+        enabled: contents_of(&read).has_auth,
+        roles: values("authRoles").map(|value| stored_role(&value?)).collect::<Option<_>>()?,
+        users: values("authUsers").map(|value| stored_user(&value?)).collect::<Option<_>>()?,
+    })
 }
 
 /// Which of these members it marks as removed; `None` if its list of them cannot be found.

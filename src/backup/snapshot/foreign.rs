@@ -107,6 +107,9 @@ fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf
     let (mut file, mut piece, mut hash) =
         (partial::open(&folder.join("unpacked.db"))?, vec![0; BUFFER], Sha256::new());
     while let length @ 1.. = from.read(&mut piece).map_err(broken)? {
+        if file.stream_position()? == 0 {
+            partial::has_room(file.as_file(), &piece[..length])?;
+        }
         file.write_all(&piece[..length])?;
         hash.update(&piece[..length]);
         let written = file.stream_position()?;

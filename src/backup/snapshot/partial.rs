@@ -9,7 +9,8 @@ use std::{
 
 use tempfile::NamedTempFile;
 
-use super::Error;
+use super::{Error, bolt::Database};
+use crate::value::quantity::Quantity;
 
 const SUFFIX: &str = ".partial";
 
@@ -31,6 +32,26 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     // Where files cannot be locked, none is taken for abandoned either.
     let _unsupported = file.as_file().try_lock();
     Ok(file)
+}
+
+/// Fails if the disk has no room for the database that starts with these bytes. Its first page has its size, so
+/// this works before a download or an archive has filled the disk.
+pub fn has_room(file: &File, start: &[u8]) -> io::Result<()> {
+    let read = |at: u64, into: &mut [u8]| {
+        into.copy_from_slice(start.get(usize::try_from(at).ok()?..)?.get(..into.len())?);
+        Some(())
+    };
+    // Some file systems in user space report no size.
+    let disk = rustix::fs::fstatvfs(file).ok().filter(|disk| disk.f_blocks > 0);
+    let free = disk.map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
+    match Database::open(&read).zip(free) {
+        Some((database, free)) if database.size > free => {
+            let [needs, free] = [database.size, free].map(Quantity::in_mebibytes);
+            let why = format!("no space left for the snapshot's {needs}: only {free} is free");
+            Err(io::Error::new(io::ErrorKind::StorageFull, why))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Deletes what killed runs have left, which can be gigabytes. An empty file may not be locked yet.
@@ -75,6 +96,20 @@ mod tests {
     use std::io::Write as _;
 
     use super::*;
+
+    #[test]
+    fn the_first_page_says_whether_a_database_fits() {
+        let first_page = |pages: u64| {
+            let mut bytes = vec![0; 512];
+            for (at, number) in [(16, super::super::bolt::MAGIC), (24, 4096), (56, pages)] {
+                bytes[at..at + 8].copy_from_slice(&number.to_le_bytes());
+            }
+            bytes
+        };
+        let file = tempfile::tempfile().unwrap();
+        assert!(has_room(&file, &first_page(2)).is_ok() && has_room(&file, b"no database").is_ok());
+        assert_eq!(has_room(&file, &first_page(1 << 40)).unwrap_err().kind(), io::ErrorKind::StorageFull);
+    }
 
     #[test]
     fn only_what_a_killed_run_has_left_is_deleted() {

@@ -47,16 +47,8 @@ impl Client {
     /// A role, with all that it may do with each range of keys: etcd can have several
     /// entries for the same range.
     async fn role(&self, role: String) -> Result<(String, BTreeMap<Keys, Access>), Error> {
-        let mut allows = BTreeMap::new();
-        if role == ROOT {
-            return Ok((role, allows));
-        }
-        for permission in self.allowances(&role).await? {
-            let access = access(&permission);
-            let keys = Keys { start: permission.key, end: permission.range_end };
-            allows.entry(keys).and_modify(|has: &mut Access| *has = has.with(access)).or_insert(access);
-        }
-        Ok((role, allows))
+        let permissions = if role == ROOT { Vec::new() } else { self.allowances(&role).await? };
+        Ok((role, merged(permissions)))
     }
 
     async fn allowances(&self, role: &str) -> Result<Vec<proto::Permission>, Error> {
@@ -164,6 +156,46 @@ impl Client {
         let call = async |channel, request| AuthClient::new(channel).role_revoke_permission(request).await;
         self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
     }
+}
+
+fn merged(permissions: Vec<proto::Permission>) -> BTreeMap<Keys, Access> {
+    let mut allows = BTreeMap::new();
+    for permission in permissions {
+        let access = access(&permission);
+        let keys = Keys { start: permission.key, end: permission.range_end };
+        allows.entry(keys).and_modify(|has: &mut Access| *has = has.with(access)).or_insert(access);
+    }
+    allows
+}
+
+/// `authpb.User`, without its password.
+#[derive(Clone, PartialEq, prost::Message)]
+struct StoredUser {
+    #[prost(string, tag = "1")]
+    name: String,
+    #[prost(string, repeated, tag = "3")]
+    roles: Vec<String>,
+}
+
+/// `authpb.Role`.
+#[derive(Clone, PartialEq, prost::Message)]
+struct StoredRole {
+    #[prost(string, tag = "1")]
+    name: String,
+    #[prost(message, repeated, tag = "2")]
+    permissions: Vec<proto::Permission>,
+}
+
+/// A user as a database has it.
+pub(crate) fn stored_user(bytes: &[u8]) -> Option<(String, User)> {
+    let StoredUser { name, roles } = prost::Message::decode(bytes).ok()?;
+    Some((name, User { roles: roles.into_iter().collect(), password_secret: None }))
+}
+
+/// A role as a database has it.
+pub(crate) fn stored_role(bytes: &[u8]) -> Option<(String, BTreeMap<Keys, Access>)> {
+    let StoredRole { name, permissions } = prost::Message::decode(bytes).ok()?;
+    Some((name, merged(permissions)))
 }
 
 fn access(permission: &proto::Permission) -> Access {

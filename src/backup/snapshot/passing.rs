@@ -1,0 +1,79 @@
+//! Saves a snapshot and sends it on at the same time, for a move whose clients wait.
+
+use futures::{StreamExt as _, stream};
+use jiff::Timestamp;
+use tokio::{
+    io::{AsyncWriteExt as _, DuplexStream},
+    sync::oneshot,
+};
+
+use super::{BUFFER, Error, Place, Saved, Verified, create, fill};
+use crate::{
+    clients::etcd::{self, Client},
+    value::member::Status,
+};
+
+/// Saves what a member has now, and says whether the receiver has all of it too. The file does not depend on that.
+pub(crate) async fn save_and_send(
+    member: &Client,
+    place: Place<'_>,
+    now: Timestamp,
+    receiver: &etcd::Dial,
+) -> Result<(Saved, bool), Error> {
+    let Status { cluster_id, revision, .. } = member.status().await?;
+    let (file, path) = create(cluster_id, revision, place, now)?;
+    let (size, snapshot) = member.sized_snapshot().await?;
+    let ((pipe, passed), (is_sending, has_ended)) = (tokio::io::duplex(4 * BUFFER), oneshot::channel());
+    let send = async {
+        let sent = etcd::send_snapshot(receiver, passed, size).await;
+        drop(is_sending);
+        sent.is_ok()
+    };
+    let (filled, is_sent) = tokio::join!(fill(file, passing_on(snapshot, pipe, has_ended), &path), send);
+    let Verified { bytes, sha256 } = filled?;
+    Ok((Saved { path, bytes, sha256, revision }, is_sent))
+}
+
+/// The same pieces. Each goes into the pipe first, until its reader has ended.
+fn passing_on(
+    snapshot: etcd::Snapshot,
+    pipe: DuplexStream,
+    has_ended: oneshot::Receiver<()>,
+) -> etcd::Snapshot {
+    let next = |(mut snapshot, mut reader): (
+        etcd::Snapshot,
+        Option<(DuplexStream, oneshot::Receiver<()>)>,
+    )| async move {
+        let piece = snapshot.next().await?;
+        if let (Ok(bytes), Some((pipe, has_ended))) = (&piece, &mut reader) {
+            let is_taken = tokio::select! {
+                written = pipe.write_all(bytes) => written.is_ok(),
+                _ = has_ended => false,
+            };
+            reader = reader.filter(|_| is_taken);
+        }
+        Some((piece, (snapshot, reader)))
+    };
+    stream::unfold((snapshot, Some((pipe, has_ended))), next).boxed()
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::TryStreamExt as _;
+    use tokio::io::AsyncReadExt as _;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn every_piece_is_saved_even_if_the_reader_gives_up_and_keeps_its_pipe() {
+        let ((pipe, mut passed), (is_sending, has_ended)) = (tokio::io::duplex(4), oneshot::channel());
+        let pieces = stream::iter([b"abc", b"def", b"ghi", b"jkl", b"mno"].map(|piece| Ok(piece.to_vec())));
+        let mut sent = [0; 5];
+        let send = async {
+            passed.read_exact(&mut sent).await.unwrap();
+            drop(is_sending);
+        };
+        let (saved, ()) = tokio::join!(passing_on(pieces.boxed(), pipe, has_ended).try_concat(), send);
+        assert_eq!((saved.unwrap().as_slice(), &sent), (b"abcdefghijklmno".as_slice(), b"abcde"));
+    }
+}
