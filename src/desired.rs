@@ -38,6 +38,7 @@ mod streamer;
 #[cfg(test)]
 mod tests;
 
+pub use crate::value::certificate::Shows;
 pub(crate) use bootstrap::{LOG_FOLDER, log_path, log_path_in, set_folder};
 pub use bootstrap::{Window, data_folder, token, window};
 pub use disruption::must_stay_up;
@@ -69,7 +70,7 @@ pub use protection::{PROTECTION, is_protection, missing_protection, protected};
 pub use stateful_set::EDITION_ANNOTATION;
 pub(crate) use stateful_set::data_folder_limit;
 pub(crate) use stateful_set::pod as pod_from;
-pub use stateful_set::{Shows, accepted_clients, is_without_clients, with_replicas, without_clients};
+pub use stateful_set::{accepted_clients, is_without_clients, with_replicas, without_clients};
 
 pub use crate::value::object::{MANAGED_BY, STACK_LABEL};
 

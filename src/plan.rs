@@ -115,7 +115,7 @@ pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
 pub use trust::certificates::days_left;
 pub use trust::loaded_authorities::{Outlived, outlived};
-pub(crate) use trust::{after_restore, bindings};
+pub(crate) use trust::{after_restore, arriving_users, bindings};
 
 /// What would change, in what order, and why it is blocked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

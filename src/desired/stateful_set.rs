@@ -34,7 +34,7 @@ pub(super) use arguments::{
     ALLOWED_PEERS, allowed_peers, limits_peers, skips_addresses, without_address_check,
 };
 pub use container::{GO_MEMORY_LIMIT, for_data, go_memory_limit, image, locked_down};
-pub use listening::{Shows, accepted_clients, is_without_clients, without_clients};
+pub use listening::{accepted_clients, is_without_clients, without_clients};
 
 /// The annotation of the pod template that says which defaults it has.
 pub const EDITION_ANNOTATION: &str = "etcdctl-stack/defaults";

@@ -31,6 +31,7 @@ use crate::{
 
 mod compare;
 mod lock_wait;
+mod old_source;
 
 pub(super) use lock_wait::LockWait;
 
@@ -218,6 +219,8 @@ where
                 None => {}
             }
         }
+        let steps = self.steps_before() + plan.steps.len();
+        Box::pin(old_source::check(&self.world, planned, steps, &mut report, events)).await;
         if let Some(text) = self.world.stray_snapshots().await {
             events(Event::Warning { code: "apply::snapshot_not_in_bucket".to_owned(), text });
         }

@@ -181,8 +181,7 @@ struct Run<'a, W> {
     replaced: BTreeMap<String, String>,
     /// Whether this is the run of a guard.
     is_repair: bool,
-    /// The pod that this run has started ahead of its snapshot, by uid.
-    waiting_pod: Option<String>,
+    waiting_pod: Option<deliver::WaitingPod>,
 }
 
 /// Carries out a plan.

@@ -22,7 +22,7 @@ use super::{
         protect,
         upgrade::Upgrade,
     },
-    trust::{access::Changes, rotation},
+    trust::{access::Changes, applications, rotation},
 };
 use crate::{
     desired::{Desired, SecretRequest, Window},
@@ -61,17 +61,26 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(namespace(inputs));
     steps.extend(protect::claims(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
-    steps.extend(adopting::adoptions(inputs));
+    let waiting = match applications::after_the_stop(moves.iter().map(|one| &one.step)) {
+        Some(_) => applications::secrets_in_use(inputs.desired, inputs.live),
+        None => Vec::new(),
+    };
+    let (now, later) = (|key: &ObjectKey| !waiting.contains(key), |key: &ObjectKey| waiting.contains(key));
+    steps.extend(adopting::adoptions(inputs, now));
     steps.extend(labelling::claims(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
-    steps.extend(certificates(inputs));
+    steps.extend(certificates(inputs, now));
     steps.extend(upgrade.first.iter().cloned());
     steps.extend(peer_urls.first);
-    steps.extend(objects(inputs, &budget));
+    steps.extend(objects(inputs, &budget, now));
     steps.extend(upgrade.second.clone());
     // The Service for clients is recreated where it is always created.
     steps.extend(recreating::service(inputs, &inputs.desired.peer_service));
     steps.extend(membership(inputs, &access.gives, &budget, moves));
+    if let Some(at) = applications::after_the_stop(&steps) {
+        let written = certificates(inputs, later).into_iter().chain(objects(inputs, &budget, later));
+        steps.splice(at..at, adopting::adoptions(inputs, later).into_iter().chain(written));
+    }
     steps.extend(peer_urls.last);
     steps.extend(upgrade.last.clone());
     steps.extend(access.takes.iter().cloned());
@@ -87,7 +96,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
 pub fn of_a_repair(inputs: &Inputs<'_>, budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
     let moved =
         (0..).zip(moves).flat_map(|(index, one)| budget.with_budget_steps(inputs, index, one.step.clone()));
-    certificates(inputs).into_iter().chain(objects(inputs, budget)).chain(moved).collect()
+    certificates(inputs, |_| true).into_iter().chain(objects(inputs, budget, |_| true)).chain(moved).collect()
 }
 
 /// The first action on an absent object creates it; later ones expect what that one
@@ -128,10 +137,13 @@ fn namespace(inputs: &Inputs<'_>) -> Option<Step> {
     })
 }
 
-fn certificates(inputs: &Inputs<'_>) -> Option<Step> {
+/// Issues the certificates that are due in these Secrets.
+fn certificates(inputs: &Inputs<'_>, is_among: impl Fn(&ObjectKey) -> bool) -> Option<Step> {
+    let mut issues = inputs.issues.clone();
+    issues.retain(|key, _| is_among(key));
     let issued = |secret: &SecretRequest| {
         let key = &secret.object.key;
-        let reason = inputs.issues.get(key)?.clone();
+        let reason = issues.get(key)?.clone();
         let writes = writes(inputs, secret, &reason);
         let mut secret = secret.clone();
         if let (Writes::Next, IssueReason::Rotation(name)) = (writes, &reason) {
@@ -142,10 +154,10 @@ fn certificates(inputs: &Inputs<'_>) -> Option<Step> {
     };
     let actions: Vec<Action> = inputs.desired.secrets.iter().filter_map(issued).flatten().collect();
     let recreated = inputs.desired.secrets.iter().map(|secret| &secret.object.key);
-    let recreated =
-        recreated.filter(|key| inputs.issues.contains_key(key) && inputs.recreated.contains_key(key));
+    let recreated = recreated.filter(|key| issues.contains_key(key) && inputs.recreated.contains_key(key));
     let unchanged = recreated.map(|key| same_managers(inputs, key));
-    (!inputs.issues.is_empty()).then(|| Step::new(title_of_certificates(inputs), actions).requires(unchanged))
+    (!issues.is_empty())
+        .then(|| Step::new(title_of_certificates(inputs.desired, &issues), actions).requires(unchanged))
 }
 
 /// What is written into a Secret. Until the next authority adopts, a certificate that is
@@ -163,8 +175,7 @@ fn writes(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &IssueReason) -> 
     }
 }
 
-fn title_of_certificates(inputs: &Inputs<'_>) -> String {
-    let Inputs { desired, issues, .. } = inputs;
+fn title_of_certificates(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> String {
     let authorities = Side::BOTH.map(|side| desired.names.authority(side));
     let created = authorities.iter().filter_map(|key| match issues.get(key)? {
         IssueReason::Rotation(name) => Some(format!("`{name}`")),
@@ -184,7 +195,7 @@ fn title_of_certificates(inputs: &Inputs<'_>) -> String {
 /// Objects that members need before they start, and changes to existing ones. The
 /// StatefulSet, the bootstrap ConfigMap and the client Service are *created* among the
 /// membership moves.
-fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
+fn objects(inputs: &Inputs<'_>, budget: &Schedule, is_among: impl Fn(&ObjectKey) -> bool) -> Option<Step> {
     let Desired { names, .. } = inputs.desired;
     let by_moves = |key: &ObjectKey| {
         let made_by_moves = [names.stateful_set(), names.bootstrap()].contains(key)
@@ -205,7 +216,8 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
         true => budget.first(inputs),
         false => is_due(&object.key).then(|| apply(inputs, &as_between_moves(inputs, object), Vec::new())),
     };
-    let actions: Vec<Action> = inputs.desired.objects().into_iter().filter_map(action).collect();
+    let objects = inputs.desired.objects().into_iter().filter(|object| is_among(&object.key));
+    let actions: Vec<Action> = objects.filter_map(action).collect();
     let keys: Vec<String> = actions.iter().filter_map(applied).map(ToString::to_string).collect();
     (!actions.is_empty()).then(|| Step::new(format!("apply {}", keys.join(", ")), actions))
 }

@@ -65,6 +65,8 @@ pub(crate) enum Read {
     Snapshots,
     /// The source of a move.
     Source,
+    /// The users and roles in the snapshot that is to be restored.
+    SnapshotAuth,
     /// Whether the claim for backups exists.
     BackupClaim,
     /// The room on the members' volumes, before a snapshot is restored.
@@ -108,6 +110,7 @@ pub(crate) const PLAN: &[Read] = &[
     Evidence,
     Snapshots,
     Source,
+    SnapshotAuth,
     BackupClaim,
     FreeSpace,
     Keys,
@@ -145,7 +148,7 @@ pub(crate) fn due(
                 || !restored::claims(desired, live).is_empty();
             (chooses_data || is_down(desired, observed)) && intent.end.is_none()
         }
-        FreeSpace => {
+        FreeSpace | SnapshotAuth => {
             matches!(intent.restore, Some(Restore::Snapshot { .. }))
                 && intent.prefix.is_none()
                 && !names.data_in_pods

@@ -2,6 +2,8 @@
 
 pub mod access;
 pub mod after_restore;
+pub mod applications;
+pub mod arriving_users;
 pub mod bindings;
 pub mod certificates;
 pub mod due_leaves;

@@ -342,6 +342,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     status.attention.extend(attention::attention(&status));
     status.attention.extend(member::unready(&roster, now));
     status.attention.extend(clients::orphans(desired, live));
+    status.attention.extend(clients::unknown_users(desired, &roster));
     status.attention.extend(clients::throttled(desired, live, &roster));
     status.attention.extend(disks::attention(desired, &roster));
     differences::add(&mut status, &roster);

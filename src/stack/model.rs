@@ -534,6 +534,15 @@ pub struct Probes {
     pub has_default_startup: bool,
 }
 
+impl Etcd {
+    /// What members accept in one request.
+    pub(crate) fn request_limits(&self) -> crate::value::source::RequestLimits {
+        let set = self.extra_args.get("max-txn-ops").or_else(|| self.extra_env.get("ETCD_MAX_TXN_OPS"));
+        let operations = set.and_then(|number| number.parse().ok()).unwrap_or(128);
+        crate::value::source::RequestLimits { bytes: self.max_request, operations }
+    }
+}
+
 /// When old revisions are compacted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -544,6 +553,17 @@ pub enum Compaction {
     Revisions(u32),
     /// Never; the clients compact.
     Off,
+}
+
+impl Compaction {
+    /// In words that follow "the stack".
+    pub(crate) fn describe(self) -> String {
+        match self {
+            Compaction::Periodic(seconds) => format!("keeps {seconds} s of history"),
+            Compaction::Revisions(revisions) => format!("keeps {revisions} revisions of history"),
+            Compaction::Off => "never compacts its history".to_owned(),
+        }
+    }
 }
 
 /// etcd's own options, in its own units.

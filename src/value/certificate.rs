@@ -214,3 +214,24 @@ impl Facts {
         self.dns_names.iter().any(|name| name == host || Some(name) == wildcard.as_ref())
     }
 }
+
+/// What a client has to show to connect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Shows {
+    /// Nothing, and it does not use TLS.
+    Plain,
+    /// Nothing, but it uses TLS.
+    Tls,
+    /// A certificate.
+    Certificate,
+}
+
+impl std::fmt::Display for Shows {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Shows::Plain => "without TLS",
+            Shows::Tls => "without a certificate",
+            Shows::Certificate => "with a certificate",
+        })
+    }
+}

@@ -310,6 +310,13 @@ pub fn removal_needs(voters: usize, healthy: usize, target_is_healthy: bool) -> 
     if healthy >= needs { Ok(()) } else { Err(needs) }
 }
 
+impl DataHash {
+    /// Whether two hashes of one revision show different data. After different compactions, they show nothing.
+    pub(crate) fn contradicts(self, other: DataHash) -> bool {
+        self.compacted == other.compacted && self.hash != other.hash
+    }
+}
+
 /// What a snapshot says about its cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Contents {

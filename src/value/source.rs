@@ -1,8 +1,12 @@
 //! The source of a move: an etcd that runs elsewhere, and whose data a new stack continues with.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde::{Deserialize, Serialize};
 
 use super::{
+    access::Auth,
+    certificate::Shows,
     member::{Alarm, Contents, DataHash, Id, Status},
     version::Version,
 };
@@ -23,6 +27,52 @@ pub struct SourceReading {
     pub has_auth: bool,
     /// Whether it stores the Kubernetes that the stack is in.
     pub stores_kubernetes: bool,
+    /// Those of its members that are learners.
+    pub learners: BTreeSet<Id>,
+    /// The first URL at which each member tells clients to connect, if it has ever started.
+    pub client_urls: BTreeMap<Id, String>,
+    /// The endpoints that have the same member ID, but different data.
+    pub split: BTreeSet<String>,
+    /// Its users and roles.
+    pub auth: Auth,
+    /// Whether this tool has accepted any certificate of the source.
+    pub is_unverified: bool,
+    /// What its clients are used to. Only a plan before the fence asks for that.
+    pub habits: Option<Habits>,
+}
+
+/// What clients can do at a source, and might not at the stack. Each `None` could not be found out.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Habits {
+    /// The least that this tool had to show to connect.
+    pub shows: Shows,
+    /// The CAs in `ETCDCTL_CACERT`, by the SHA-256 of their keys.
+    pub authorities: BTreeSet<String>,
+    /// Whether it accepts a request that is too large for the stack.
+    pub takes_larger_requests: Option<bool>,
+    /// Whether it accepts a transaction with more operations than the stack does.
+    pub takes_more_operations: Option<bool>,
+    /// Its quota, in bytes.
+    pub quota: Option<u64>,
+    /// Whether its v2 API is on, and has keys.
+    pub has_v2_keys: Option<bool>,
+}
+
+/// What a stack accepts in one request.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RequestLimits {
+    pub bytes: u64,
+    /// In a transaction.
+    pub operations: usize,
+}
+
+/// Who answers at an endpoint of the source after the move. The address may lead to the stack by then.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Answerer {
+    pub endpoint: String,
+    /// `None` if it does not say.
+    pub member_id: Option<Id>,
+    pub cluster_id: Option<Id>,
 }
 
 impl SourceReading {

@@ -91,6 +91,16 @@ pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
     log.lines().filter_map(complaint).collect()
 }
 
+/// The quota in bytes that the page `/metrics` names.
+pub(crate) fn quota(page: &str) -> Option<u64> {
+    total(page, "etcd_server_quota_backend_bytes").map(|bytes| bytes as u64)
+}
+
+/// The ID of the member whose page `/metrics` this is.
+pub(crate) fn member_id(page: &str) -> Option<Id> {
+    series(page, "etcd_server_id").next()?.0.split('"').nth(1)?.parse().ok()
+}
+
 /// The value of a metric that has one series.
 fn total(page: &str, name: &str) -> Option<f64> {
     series(page, name).next().map(|(_, value)| value)

@@ -167,6 +167,9 @@ pub struct Live {
     /// The source of a move, if it was asked. It is never stored.
     #[serde(skip)]
     pub source: Option<Result<crate::value::source::SourceReading, String>>,
+    /// The users and roles in the snapshot that is to be restored, if that is a file. They are never stored.
+    #[serde(skip)]
+    pub snapshot_auth: Option<crate::value::access::Auth>,
     /// Whether `backup.claim` is known not to exist. It is never stored.
     #[serde(skip)]
     pub lacks_backup_claim: bool,
@@ -235,6 +238,7 @@ impl Live {
             failed_backup_test: None,
             mixups: [].into(),
             source: None,
+            snapshot_auth: None,
             lacks_backup_claim: false,
             bound: [].into(),
             free_bytes: [].into(),

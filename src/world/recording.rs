@@ -261,6 +261,7 @@ impl Recording {
             failed_backup_test: None,
             mixups: [].into(),
             source: None,
+            snapshot_auth: None,
             lacks_backup_claim: false,
             bound: [].into(),
             free_bytes: [].into(),

@@ -89,3 +89,14 @@ fn writes_after_someone_has_lifted_the_fence_are_copied_too() {
         finish(&world, &Goal { intent: Intent::default(), ..goal }, &format!("disarmed at {call}"));
     }
 }
+
+#[test]
+fn a_snapshot_that_fails_behind_the_fence_is_tried_again_by_the_same_run() {
+    let (whole, goal) = before();
+    finish(&whole, &goal, "without faults");
+    let (world, _) = before();
+    world
+        .fault(whole.history().iter().position(|call| call == "save the source").unwrap(), Fault::EffectLost);
+    world.run(&world.plan_with(&goal.intent));
+    assert_eq!(world.voters(), 3);
+}

@@ -100,6 +100,7 @@ impl Simulator {
             failed_backup_test: None,
             bound: state.bound.iter().map(|key| (key.clone(), Ok(written()))).collect(),
             source: state.source.as_ref().map(|source| source.reading()),
+            snapshot_auth: None,
             lacks_backup_claim: false,
             mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))

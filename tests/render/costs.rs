@@ -312,6 +312,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
         failed_backup_test: None,
         mixups: [].into(),
         source: None,
+        snapshot_auth: None,
         lacks_backup_claim: false,
         bound: [].into(),
         keys: None,

@@ -37,6 +37,7 @@ fn empty() -> Observed {
         failed_backup_test: None,
         mixups: [].into(),
         source: None,
+        snapshot_auth: None,
         lacks_backup_claim: false,
         bound: [].into(),
         keys: None,

@@ -3,7 +3,7 @@
 use std::{io, time::Duration};
 
 use bytes::Bytes;
-use http::{Request, Response};
+use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full, combinators::BoxBody};
 use hyper::{body::Incoming, client::conn::http1};
 use hyper_util::rt::TokioIo;
@@ -24,15 +24,29 @@ pub(crate) async fn page(
     stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
     path: &str,
 ) -> Result<Vec<u8>, Error> {
+    page_if_found(stream, path).await?.ok_or_else(|| answered(path, StatusCode::NOT_FOUND))
+}
+
+/// The same, but `None` if the server has no such page.
+pub(super) async fn page_if_found(
+    stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
+    path: &str,
+) -> Result<Option<Vec<u8>>, Error> {
     let page = async {
         let answer = ask(stream.await, get("localhost", path)).await?;
-        if !answer.status().is_success() {
-            return Err(Error::Unusable(format!("`{path}` answered {}", answer.status())));
+        match answer.status() {
+            StatusCode::NOT_FOUND => return Ok(None),
+            status if !status.is_success() => return Err(answered(path, status)),
+            _ => {}
         }
         let page = input::body(answer.into_body(), limit::ETCD_REPLY).await;
-        page.map_err(|_| Error::Ambiguous(format!("`{path}` was cut off")))
+        page.map(Some).map_err(|_| Error::Ambiguous(format!("`{path}` was cut off")))
     };
     in_time(READ_DEADLINE, page).await
+}
+
+fn answered(path: &str, status: StatusCode) -> Error {
+    Error::Unusable(format!("`{path}` answered {status}"))
 }
 
 /// Sends the one request of a connection.

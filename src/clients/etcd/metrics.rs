@@ -6,7 +6,11 @@ use crate::value::vitals::Vitals;
 impl Client {
     /// Returns what the member's metrics say about its connections and its log.
     pub async fn vitals(&self) -> Result<Vitals, Error> {
+        Ok(Vitals::of_metrics(&self.metrics().await?))
+    }
+
+    pub(super) async fn metrics(&self) -> Result<String, Error> {
         let page = http::page(self.route.for_http(), "/metrics").await?;
-        Ok(Vitals::of_metrics(&String::from_utf8_lossy(&page)))
+        Ok(String::from_utf8_lossy(&page).into_owned())
     }
 }

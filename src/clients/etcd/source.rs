@@ -1,32 +1,34 @@
 //! The source of a move, as etcdctl's variables name it. Nothing of them is stored or shown but the endpoints.
 
-use std::{env, io, sync::Arc};
+use std::{collections::BTreeSet, io, sync::Arc};
 
 use futures::{FutureExt as _, future::join_all};
-use http::Uri;
 use tokio::net::TcpStream;
 
 use super::{
-    CHANGE_DEADLINE, Client, Credentials, Dial, Error, READ_DEADLINE, Stream,
-    channel::Route,
-    login::Login,
+    CHANGE_DEADLINE, Client, Dial, Error, READ_DEADLINE, Stream,
     proto::{self, auth_client::AuthClient, maintenance_client::MaintenanceClient},
-    tls::Tls,
 };
-use crate::{
-    clients::input,
-    value::{
-        canonical::sha256,
-        limit,
-        member::{DataHash, Id},
-        object::ObjectKey,
-        source::{Fence, Position, SourceReading, UNNAMED},
-        version::Version,
-    },
+use crate::value::{
+    canonical::sha256,
+    member::{DataHash, Id, Role, Status},
+    object::ObjectKey,
+    source::{Answerer, Fence, Position, RequestLimits, SourceReading, UNNAMED},
+    version::Version,
+    vitals,
 };
 
+mod endpoint;
+mod habits;
+mod trust;
+
+use endpoint::{Endpoint, Variables, variable};
+
 /// Its endpoints, each with a client.
-pub struct Source(Vec<(String, Client)>);
+pub struct Source {
+    endpoints: Vec<Endpoint>,
+    ca_pem: Option<String>,
+}
 
 /// Connects to `HOST:PORT`.
 pub fn dial_tcp(address: String) -> Dial {
@@ -41,64 +43,45 @@ pub fn dial_tcp(address: String) -> Dial {
     })
 }
 
-fn variable(name: &str) -> Option<String> {
-    env::var(name).ok().filter(|value| !value.is_empty())
-}
-
-fn file(name: &str) -> Result<Option<String>, String> {
-    let read = variable(name).map(|path| input::text(path, limit::CREDENTIAL)).transpose();
-    read.map_err(|error| format!("the file in {name} cannot be read: {error}"))
-}
-
-fn login() -> Result<Option<Login>, String> {
-    let Some(user) = variable("ETCDCTL_USER") else { return Ok(None) };
-    let password = variable("ETCDCTL_PASSWORD");
-    let both = password.as_deref().map(|password| (user.as_str(), password)).or(user.split_once(':'));
-    let (user, password) = both.ok_or("ETCDCTL_USER has no password, and ETCDCTL_PASSWORD is not set")?;
-    Ok(Some(Login::of(user, password.to_owned())))
-}
-
-fn client(endpoint: &str) -> Result<Client, String> {
-    let url = endpoint.parse::<Uri>().ok().filter(|url| url.host().is_some() && !endpoint.contains('@'));
-    let url = url.ok_or("ETCDCTL_ENDPOINTS has something else than https://HOST:PORT or http://HOST:PORT")?;
-    let (host, authority) = (url.host().unwrap_or_default(), file("ETCDCTL_CACERT")?);
-    let name = variable("ESTACK_SOURCE_NAME").unwrap_or_else(|| host.trim_matches(['[', ']']).to_owned());
-    let has_tls = url.scheme_str().map_or(authority.is_some(), |scheme| scheme != "http");
-    let tls = match (authority, file("ETCDCTL_CERT")?, file("ETCDCTL_KEY")?) {
-        _ if !has_tls => None,
-        (None, ..) => return Err("ETCDCTL_CACERT is not set".to_owned()),
-        (Some(ca_pem), None, None) => Some(Tls::with(&name, Some(&ca_pem), None)),
-        (Some(ca_pem), Some(certificate_pem), Some(key_pem)) => {
-            Some(Tls::new(&name, &Credentials { ca_pem, certificate_pem, key_pem, next: None }))
-        }
-        _ => return Err("only one of ETCDCTL_CERT and ETCDCTL_KEY is set".to_owned()),
-    };
-    let dial = dial_tcp(format!("{host}:{}", url.port_u16().unwrap_or(2379)));
-    let route = tls.transpose().and_then(|tls| Route::new(host, dial, tls));
-    Ok(Client::over(route.map_err(|error| error.to_string())?, login()?))
-}
-
 impl Source {
     /// Without ETCDCTL_ENDPOINTS it has none: etcdctl's default could be any etcd on this machine.
     pub fn from_environment() -> Result<Self, String> {
-        let all = variable("ETCDCTL_ENDPOINTS").unwrap_or_default();
-        let all = all.split(',').map(str::trim).filter(|endpoint| !endpoint.is_empty());
-        all.map(|endpoint| Ok((endpoint.to_owned(), client(endpoint)?))).collect::<Result<_, _>>().map(Source)
+        let Some(all) = variable("ETCDCTL_ENDPOINTS") else {
+            return Ok(Source { endpoints: Vec::new(), ca_pem: None });
+        };
+        let (variables, all) =
+            (Variables::read()?, all.split(',').map(str::trim).filter(|url| !url.is_empty()));
+        let endpoints = all.map(|url| Endpoint::at(url, &variables)).collect::<Result<_, _>>()?;
+        Ok(Source { endpoints, ca_pem: variables.ca_pem })
     }
 
-    /// All that a plan needs. `journal` and `uid` are what the stack's own Kubernetes would have stored.
-    pub async fn read(&self, journal: &ObjectKey, uid: Option<&String>) -> Result<SourceReading, String> {
+    pub fn is_named(&self) -> bool {
+        !self.endpoints.is_empty()
+    }
+
+    /// All that a plan needs. `journal` and `uid` are what the stack's own Kubernetes would have stored. With the
+    /// stack's `limits`, it also finds out what clients are used to.
+    pub async fn read(
+        &self,
+        journal: &ObjectKey,
+        uid: Option<&String>,
+        limits: Option<RequestLimits>,
+    ) -> Result<SourceReading, String> {
         let ask = async |index: usize| {
-            let (endpoint, client) = &self.0[index];
-            (endpoint.clone(), client.status().await.map_err(|error| error.to_string()))
+            let endpoint = &self.endpoints[index];
+            (endpoint.url.clone(), endpoint.client.status().await.map_err(|error| endpoint.explain(&error)))
         };
-        let endpoints = join_all((0..self.0.len()).map(ask)).await;
-        let Some(first) = endpoints.iter().position(|(_, status)| status.is_ok()) else {
-            let why =
-                endpoints.into_iter().find_map(|(url, status)| Some(format!("{url}: {}", status.err()?)));
-            return Err(why.unwrap_or_else(|| UNNAMED.to_owned()));
+        let endpoints = join_all((0..self.endpoints.len()).map(ask)).await;
+        let is_voter = |(_, status): &(String, Result<Status, String>)| {
+            status.as_ref().is_ok_and(|status| status.role == Role::Voter)
         };
-        let (url, client) = &self.0[first];
+        let Some(voter) = endpoints.iter().position(is_voter).map(|index| &self.endpoints[index]) else {
+            let why = |(url, status): (String, Result<Status, String>)| {
+                format!("{url}: {}", status.err().unwrap_or_else(|| "it is a learner".to_owned()))
+            };
+            return Err(endpoints.into_iter().next().map_or_else(|| UNNAMED.to_owned(), why));
+        };
+        let (client, shows) = (&voter.client, self.endpoints.iter().map(Endpoint::shows).min());
         let key = format!(
             "/registry/configmaps/{}/{}",
             journal.namespace.as_deref().unwrap_or_default(),
@@ -111,21 +94,54 @@ impl Source {
             client.get(key, true),
             client.get("/registry/namespaces/kube-system", true)
         )
-        .map_err(|error| format!("{url}: {error}"))?;
+        .map_err(|error| format!("{}: {error}", voter.url))?;
         let is_ours = system.zip(uid).map(|(found, uid)| String::from_utf8_lossy(&found.value).contains(uid));
+        let habits = match limits.zip(shows).filter(|_| alarms.is_empty()) {
+            Some((limits, shows)) => Some(habits::of(client, shows, self.ca_pem.as_deref(), limits).await),
+            None => None,
+        };
+        let members = || list.members.iter();
         Ok(SourceReading {
+            split: self.split(&endpoints).await,
             endpoints,
-            members: list.members.into_iter().map(|member| (member.id, member.name)).collect(),
+            members: members().map(|member| (member.id, member.name.clone())).collect(),
+            learners: members()
+                .filter(|member| member.role == Role::Learner)
+                .map(|member| member.id)
+                .collect(),
+            client_urls: members()
+                .filter_map(|one| Some((one.id, one.client_urls.first()?.clone())))
+                .collect(),
             alarms,
             has_auth: auth.enabled,
+            auth,
             stores_kubernetes: journal.is_some() || is_ours == Some(true),
+            is_unverified: self.endpoints.iter().any(Endpoint::is_unverified),
+            habits,
         })
+    }
+
+    /// The endpoints that share a member ID and not their data. Servers with default names and URLs get the same IDs.
+    async fn split(&self, statuses: &[(String, Result<Status, String>)]) -> BTreeSet<String> {
+        let id = |index: usize| statuses[index].1.as_ref().ok().map(|status| status.member_id);
+        let mut split = BTreeSet::new();
+        for (later, other) in self.endpoints.iter().enumerate() {
+            for (earlier, one) in self.endpoints[..later].iter().enumerate() {
+                if id(earlier).is_some()
+                    && id(earlier) == id(later)
+                    && differ(&one.client, &other.client).await == Ok(true)
+                {
+                    split.extend([one.url.clone(), other.url.clone()]);
+                }
+            }
+        }
+        split
     }
 
     /// A member of this cluster that has caught up with a quorum, and the revision.
     pub async fn member(&self, cluster_id: Id) -> Result<(&Client, i64), Error> {
         let mut why = Error::Unusable(UNNAMED.to_owned());
-        for (_, client) in &self.0 {
+        for Endpoint { client, .. } in &self.endpoints {
             match client.revision().await {
                 Ok((id, revision)) if id == cluster_id => return Ok((client, revision)),
                 other => why = other.err().unwrap_or(Error::ClusterIdMismatch),
@@ -134,13 +150,30 @@ impl Source {
         Err(why)
     }
 
-    /// The endpoints at which a member still runs. Nobody logs in, because that needs a quorum.
+    /// The endpoints at which a member still runs.
     pub async fn running(&self) -> Vec<String> {
-        let ask = async |(endpoint, client): &(String, Client)| {
-            let status = Client::over(client.route.clone(), None).status().await;
-            (!matches!(status, Err(Error::Unreachable(_) | Error::Ambiguous(_)))).then(|| endpoint.clone())
+        let ask = async |endpoint: &Endpoint| answer(endpoint).await.map(|_| endpoint.url.clone());
+        join_all(self.endpoints.iter().map(ask)).await.into_iter().flatten().collect()
+    }
+
+    /// The same, and who they are. With auth and without a quorum, only the metrics say that.
+    pub async fn answerers(&self) -> Vec<Answerer> {
+        let ask = async |endpoint: &Endpoint| {
+            let status = match answer(endpoint).await? {
+                Ok(status) => Some(status),
+                Err(_) => endpoint.client.status().await.ok(),
+            };
+            let member_id = match &status {
+                Some(status) => Some(status.member_id),
+                None => endpoint.client.metrics().await.ok().and_then(|page| vitals::member_id(&page)),
+            };
+            Some(Answerer {
+                endpoint: endpoint.url.clone(),
+                member_id,
+                cluster_id: status.map(|it| it.cluster_id),
+            })
         };
-        join_all(self.0.iter().map(ask)).await.into_iter().flatten().collect()
+        join_all(self.endpoints.iter().map(ask)).await.into_iter().flatten().collect()
     }
 
     /// Raises the fence, or lifts it.
@@ -174,14 +207,42 @@ impl Source {
         Ok(Position { revision: client.revision().await?.1, auth, is_fenced })
     }
 
-    /// The hash of all data, from each member once it has caught up.
+    /// The hash of all data, from all members at once. No member applies a write meanwhile.
     pub async fn hashes(&self) -> Result<Vec<DataHash>, Error> {
-        let ask = async |(_, client): &(String, Client)| {
-            client.revision().await?;
-            client.hash(0).await
-        };
-        join_all(self.0.iter().map(ask)).await.into_iter().collect()
+        join_all(self.endpoints.iter().map(|endpoint| hash(endpoint, 0))).await.into_iter().collect()
     }
+
+    /// The hash up to a revision, from one member after the other, so that the others keep serving.
+    pub async fn hashes_in_turn(&self, revision: i64) -> Result<Vec<DataHash>, Error> {
+        let mut all = Vec::new();
+        for endpoint in &self.endpoints {
+            all.push(hash(endpoint, revision).await?);
+        }
+        Ok(all)
+    }
+}
+
+/// Asks once the member has caught up with a quorum. Revision 0 stands for all data.
+async fn hash(Endpoint { client, .. }: &Endpoint, revision: i64) -> Result<DataHash, Error> {
+    client.revision().await?;
+    client.hash(revision).await
+}
+
+/// What an endpoint says to a request for its status; `None` if nothing answers.
+async fn answer(endpoint: &Endpoint) -> Option<Result<Status, Error>> {
+    let status = endpoint.anonymous().status().await;
+    (!matches!(status, Err(Error::Unreachable(_) | Error::Ambiguous(_)))).then_some(status)
+}
+
+/// Whether two endpoints are proven to be different servers, although clients may be writing.
+async fn differ(one: &Client, other: &Client) -> Result<bool, Error> {
+    let revisions =
+        [one.status().await?.revision, other.status().await?.revision, one.status().await?.revision];
+    if !revisions.is_sorted() {
+        return Ok(true);
+    }
+    let (ours, theirs) = tokio::try_join!(one.hash(revisions[0]), other.hash(revisions[0]))?;
+    Ok(ours.contradicts(theirs))
 }
 
 /// The list of alarms does not say: before 3.6, `NOSPACE` lifts `CORRUPT`, and leaves it listed.

@@ -17,15 +17,22 @@ use rustls::{
         ResolvesClientCert, WebPkiServerVerifier,
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     },
-    crypto::{CryptoProvider, ring},
+    crypto::ring,
     sign::{CertifiedKey, Signer, SigningKey},
 };
-use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime, pem::PemObject};
+use rustls_pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject};
 use tokio::io::AsyncReadExt;
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
 use super::{CONNECT_TIMEOUT, Dial, Error, Stream};
-use crate::value::certificate::{Credentials, Refused};
+use crate::{
+    clients::pki,
+    value::certificate::{Credentials, Refused},
+};
+
+mod anyone;
+
+pub(super) use anyone::Anyone;
 
 /// How long a member may take to refuse a certificate. One that accepts it may wait for a
 /// request instead of answering.
@@ -157,16 +164,17 @@ impl Tls {
         ca_pem: Option<&str>,
         own: Option<CertifiedKey>,
     ) -> Result<Tls, Error> {
-        let provider = Arc::new(ring::default_provider());
-        let own = own.map(Arc::new);
-        let verifier = ca_pem.map(|pem| verifier(pem, &provider)).transpose()?;
-        let ear = Arc::new(HandshakeRecorder {
-            own,
-            verifier,
-            provider: provider.clone(),
-            heard: Mutex::default(),
-        });
-        let mut config = ClientConfig::builder_with_provider(provider)
+        let verifier = ca_pem.map_or_else(|| Ok(Arc::new(Anyone) as _), |pem| signed_by(roots(pem)?))?;
+        Tls::verifying(server_name, verifier, own)
+    }
+
+    pub(super) fn verifying(
+        server_name: &str,
+        verifier: Arc<dyn ServerCertVerifier>,
+        own: Option<CertifiedKey>,
+    ) -> Result<Tls, Error> {
+        let ear = Arc::new(HandshakeRecorder { own: own.map(Arc::new), verifier, heard: Mutex::default() });
+        let mut config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
             .map_err(unusable)?
             .dangerous()
@@ -195,25 +203,24 @@ impl Tls {
 }
 
 fn certified(credentials: &Credentials) -> Result<CertifiedKey, Error> {
-    let chain = certificates("client", &credentials.certificate_pem)?;
-    let key = PrivateKeyDer::from_pem_slice(credentials.key_pem.as_bytes())
-        .map_err(|error| Error::Unusable(format!("private key: {error}")))?;
-    CertifiedKey::from_der(chain, key, &ring::default_provider()).map_err(unusable)
+    pki::identity(credentials.certificate_pem.as_bytes(), credentials.key_pem.as_bytes()).map_err(unusable)
 }
 
-fn verifier(ca_pem: &str, provider: &Arc<CryptoProvider>) -> Result<Arc<WebPkiServerVerifier>, Error> {
+/// Accepts what one of these CAs has signed.
+pub(super) fn signed_by(roots: RootCertStore) -> Result<Arc<dyn ServerCertVerifier>, Error> {
+    let provider = Arc::new(ring::default_provider());
+    Ok(WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build().map_err(unusable)?)
+}
+
+pub(super) fn roots(ca_pem: &str) -> Result<RootCertStore, Error> {
     let mut roots = RootCertStore::empty();
-    for certificate in certificates("CA", ca_pem)? {
+    for certificate in CertificateDer::pem_slice_iter(ca_pem.as_bytes()).flatten() {
         roots.add(certificate).map_err(unusable)?;
     }
-    WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider.clone()).build().map_err(unusable)
-}
-
-fn certificates(whose: &str, pem: &str) -> Result<Vec<CertificateDer<'static>>, Error> {
-    let all: Vec<_> = CertificateDer::pem_slice_iter(pem.as_bytes()).filter_map(Result::ok).collect();
-    match all.is_empty() {
-        true => Err(Error::Unusable(format!("no `CERTIFICATE` block in the PEM text of the {whose}"))),
-        false => Ok(all),
+    if roots.is_empty() {
+        Err(unusable("no `CERTIFICATE` block in the PEM text of the CA"))
+    } else {
+        Ok(roots)
     }
 }
 
@@ -225,8 +232,7 @@ fn unusable(error: impl fmt::Display) -> Error {
 #[derive(Debug)]
 struct HandshakeRecorder {
     own: Option<Arc<CertifiedKey>>,
-    verifier: Option<Arc<WebPkiServerVerifier>>,
-    provider: Arc<CryptoProvider>,
+    verifier: Arc<dyn ServerCertVerifier>,
     heard: Mutex<Hello>,
 }
 
@@ -257,10 +263,7 @@ impl ServerCertVerifier for HandshakeRecorder {
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
         self.record(|hello| hello.presents = Some(certificate.to_vec()));
-        match &self.verifier {
-            Some(verifier) => verifier.verify_server_cert(certificate, intermediates, name, ocsp, now),
-            None => Ok(ServerCertVerified::assertion()),
-        }
+        self.verifier.verify_server_cert(certificate, intermediates, name, ocsp, now)
     }
 
     fn verify_tls12_signature(
@@ -269,8 +272,7 @@ impl ServerCertVerifier for HandshakeRecorder {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        let algorithms = &self.provider.signature_verification_algorithms;
-        rustls::crypto::verify_tls12_signature(message, certificate, signed, algorithms)
+        self.verifier.verify_tls12_signature(message, certificate, signed)
     }
 
     fn verify_tls13_signature(
@@ -279,12 +281,11 @@ impl ServerCertVerifier for HandshakeRecorder {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        let algorithms = &self.provider.signature_verification_algorithms;
-        rustls::crypto::verify_tls13_signature(message, certificate, signed, algorithms)
+        self.verifier.verify_tls13_signature(message, certificate, signed)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.provider.signature_verification_algorithms.supported_schemes()
+        self.verifier.supported_verify_schemes()
     }
 }
 
@@ -309,7 +310,7 @@ mod tests {
             (Credentials { ca_pem: text.clone(), ..good.clone() }, "PEM text of the CA"),
             (Credentials { certificate_pem: text.clone(), ..good.clone() }, "PEM text of the client"),
             (Credentials { key_pem: text, ..good.clone() }, "private key"),
-            (Credentials { key_pem: other_key, ..good.clone() }, "KeyMismatch"),
+            (Credentials { key_pem: other_key, ..good.clone() }, "belongs to another certificate"),
         ] {
             let error = attempt(&credentials).unwrap_err();
             assert!(error.contains(wanted), "{error}");

@@ -5,11 +5,12 @@
 //! addresses without one. If no client can reach the members, there are no more writes, so
 //! a snapshot taken then is complete.
 
-use std::{collections::BTreeSet, fmt};
+use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
 use crate::value::{
+    certificate::Shows,
     object::{CONTAINER, Object, etcd_container},
     options::option,
 };
@@ -25,27 +26,6 @@ pub fn without_clients(stateful_set: &Object) -> Option<Object> {
     let argument = argument(&mut changed.body)?;
     *argument = json!(argument.as_str()?.replace(TO_ALL, INSIDE));
     Some(changed)
-}
-
-/// What a client has to show to connect.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Shows {
-    /// Nothing, and it does not use TLS.
-    Plain,
-    /// Nothing, but it uses TLS.
-    Tls,
-    /// A certificate.
-    Certificate,
-}
-
-impl fmt::Display for Shows {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Shows::Plain => "without TLS",
-            Shows::Tls => "without a certificate",
-            Shows::Certificate => "with a certificate",
-        })
-    }
 }
 
 /// The ways in which clients can connect to the members of a StatefulSet; `None` if it does

@@ -15,6 +15,13 @@ use crate::{
     },
 };
 
+/// A pod that this run has started ahead of its snapshot.
+pub(super) struct WaitingPod {
+    uid: String,
+    /// Whether it got that snapshot while it was being saved.
+    pub has_snapshot: bool,
+}
+
 /// One snapshot on its way.
 struct Shipment<'a> {
     /// The pod that this tool sends the snapshot to.
@@ -41,10 +48,14 @@ impl<W: World> Run<'_, W> {
         task: Task,
     ) -> Result<String, Halt> {
         let waiting = self.waiting_pod.take();
-        let is_waiting =
-            |left: &Object| left.uid() == waiting.as_deref() && progress(left) == Progress::Receives;
-        let left = self.look(&pod.key).await?.filter(|left| !is_waiting(left));
-        let has_all = left.as_ref().is_some_and(|left| is_of_use(left, &pod, SNAPSHOT_LABEL));
+        let (mut left, mut has_all) = (self.look(&pod.key).await?, false);
+        if let Some(found) = &left {
+            match waiting.as_ref().filter(|waiting| found.uid() == Some(&waiting.uid)) {
+                Some(WaitingPod { has_snapshot: true, .. }) => has_all = true,
+                Some(_) if progress(found) == Progress::Receives => left = None,
+                _ => has_all = is_of_use(found, &pod, SNAPSHOT_LABEL),
+            }
+        }
         if !has_all && let Some(left) = left {
             self.end_pod(&pod.key, left.uid().unwrap_or_default()).await?;
         }
@@ -75,7 +86,7 @@ impl<W: World> Run<'_, W> {
                 _ => Ok(Probe::Done(found.uid().map(str::to_owned))),
             }
         });
-        self.waiting_pod = started.await?;
+        self.waiting_pod = started.await?.map(|uid| WaitingPod { uid, has_snapshot: false });
         Ok(())
     }
 

@@ -73,6 +73,8 @@ pub struct LiveWorld {
     members: Mutex<BTreeMap<usize, etcd::Client>>,
     snapshots: snapshots::Places,
     moved: std::sync::OnceLock<Result<etcd::Source, String>>,
+    /// When this run was told that the source has stopped.
+    pub(crate) source_stopped_at: Mutex<Option<tokio::time::Instant>>,
     /// Who stops the source of a move.
     pub(crate) person: Option<Person>,
 }
@@ -107,6 +109,7 @@ impl LiveWorld {
             members: Mutex::new(BTreeMap::new()),
             snapshots: snapshots::Places::new(snapshots),
             moved: Default::default(),
+            source_stopped_at: Mutex::default(),
             person: None,
         })
     }
@@ -512,7 +515,7 @@ impl World for LiveWorld {
     }
 
     async fn read_source(&self) -> Result<SourceReading, Failure> {
-        let read = self.moved()?.read(&self.names.journal(), None).await;
+        let read = self.moved()?.read(&self.names.journal(), None, None).await;
         read.map_err(|why| Failure::NotNow(format!("the source cannot be read: {why}")))
     }
 
@@ -529,7 +532,15 @@ impl World for LiveWorld {
     }
 
     async fn save_source(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
-        self.while_moving(Box::pin(self.save_fenced(cluster_id))).await
+        Ok(self.while_moving(Box::pin(self.save_fenced(cluster_id, None))).await?.0)
+    }
+
+    async fn save_and_send_source(
+        &self,
+        cluster_id: Id,
+        pod: &ObjectKey,
+    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
+        self.while_moving(Box::pin(self.save_fenced(cluster_id, Some(pod)))).await
     }
 
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {

@@ -2,27 +2,30 @@
 //! [`Phase::Stopped`] is recorded, and the source's fence is lifted only before that.
 
 use super::{
-    Halt, Run, World,
+    Failure, Halt, Run, World,
     record_served::News,
     until::{Probe, SECOND, SOON, or_later},
 };
 use crate::{
     clients::etcd::Change,
     plan::{
-        MovePart,
+        MovePart, SnapshotFile,
         move_in::{Stage, Unfinished},
     },
     report::Event,
     value::{
         canonical::sha256,
-        member::Id,
+        member::{DataHash, Id},
         object::Object,
         source::{Copied, Fence, Moving, Phase, Position, Question},
     },
-    world::{observed::Served, rules::source::unfit},
+    world::{
+        observed::Served,
+        rules::source::{Unfit, unfit},
+    },
 };
 
-/// How often the copy is repeated for a source that keeps changing.
+/// How often the copy is made, of a source that keeps changing or whose snapshot fails.
 const ROUNDS: usize = 3;
 
 impl<W: World> Run<'_, W> {
@@ -64,7 +67,7 @@ impl<W: World> Run<'_, W> {
         let began = self.world.now();
         let pod = self.moving(async |world| world.try_source(cluster_id, pod).await).await??;
         let seconds = self.world.now().duration_since(began).as_secs();
-        self.note(format!("the trial took {seconds} s. Writes will pause for about as long, plus the time to stop the source"));
+        self.note(format!("the trial took {seconds} s. Writes should pause for less than that, plus the time to stop the source"));
         self.claim_exists(claim).await?;
         self.start_receiver(&pod).await
     }
@@ -82,8 +85,8 @@ impl<W: World> Run<'_, W> {
             self.moving(async |world| world.ask_person(Question::MayFence, fence).await).await??;
         }
         let source = self.repeated(SECOND, async |run| Ok(run.world.read_source().await)).await?;
-        if let Some((reason, help)) = unfit(&source, Some(fence)) {
-            return Err(Halt::Stopped { reason, details: vec![help.to_owned()] });
+        if let Some(Unfit { reason, help }) = unfit(&source, Some(fence)) {
+            return Err(Halt::Stopped { reason, details: vec![help] });
         }
         self.record_on_volume(News::Source(source.demands())).await?;
         self.record_move(fence, Phase::Fenced, None).await?;
@@ -97,10 +100,37 @@ impl<W: World> Run<'_, W> {
     async fn copy_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
         let fence = self.recorded_move()?.fence;
         let position = self.position(fence).await?;
-        let (file, hash) = self.moving(async |world| world.save_source(fence.cluster_id).await).await??;
+        let (file, hash) = self.save_source(fence.cluster_id, pod).await?;
         (self.events)(Event::StepSaved { number: self.number, path: file.path.clone() });
         self.restore(Some(&file), claim, pod).await?;
         self.record_move(fence, Phase::Fenced, Some(Copied { position, sha256: file.sha256, hash })).await
+    }
+
+    /// Writes are down, and would stay down until a person acts, so a snapshot that fails is tried again.
+    async fn save_source(&mut self, source: Id, pod: &Object) -> Result<(SnapshotFile, DataHash), Halt> {
+        let mut attempts = 0;
+        loop {
+            // After a failure, nobody knows how much that pod has received.
+            let waiting = self.waiting_pod.take();
+            let has_receiver = waiting.is_some();
+            let saved = self.moving(async |world| match has_receiver {
+                true => world.save_and_send_source(source, &pod.key).await,
+                false => Ok((world.save_source(source).await?, false)),
+            });
+            attempts += 1;
+            match saved.await? {
+                Ok((saved, has_snapshot)) => {
+                    self.waiting_pod = waiting;
+                    self.waiting_pod.iter_mut().for_each(|pod| pod.has_snapshot = has_snapshot);
+                    return Ok(saved);
+                }
+                Err(Failure::NotNow(why) | Failure::Unknown(why)) if attempts < ROUNDS => {
+                    self.note(format!("the snapshot is tried again: {why}"));
+                    self.pause(SECOND).await?;
+                }
+                Err(failure) => return Err(failure.into()),
+            }
+        }
     }
 
     async fn stop_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {

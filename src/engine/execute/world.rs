@@ -235,6 +235,14 @@ pub trait World {
     async fn save_source(&self, _cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
         no_source()
     }
+    /// The same, while the snapshot also goes to this pod, which waits for one. `true` if the pod has it then.
+    async fn save_and_send_source(
+        &self,
+        cluster_id: Id,
+        _pod: &ObjectKey,
+    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
+        Ok((self.save_source(cluster_id).await?, false))
+    }
     /// Raises its fence, or lifts it.
     async fn fence_source(&self, _fence: Fence, _is_raised: bool) -> Result<(), Failure> {
         no_source()

@@ -49,7 +49,9 @@ pub async fn auth(
     let is_theirs = !live.former.is_absent() || !stack.inherited.is_nothing();
     // It also decides whether members may stop checking certificates.
     let is_open = stack.tls.clients != ClientTls::Mutual;
-    if !reading.linearizable || stack.auth.is_none() && !is_ours && !is_theirs && !is_open {
+    // Auth may have come with other data, or by hand, and refuse the users of these certificates.
+    let has_users = stack.auth.is_some() || !stack.tls.users.is_empty();
+    if !reading.linearizable || !(has_users || is_ours || is_theirs || is_open) {
         return Lookup::Absent;
     }
     let is_voter = |name: &&String| {

@@ -23,14 +23,14 @@ use super::{
     snapshots, vitals,
 };
 use crate::{
-    backup::{keys::Sources, store},
+    backup::{keys::Sources, snapshot, store},
     clients::{
         etcd,
         kubernetes::{Error, Reader},
     },
     desired::{Desired, ORDINALS, holder, restorer, saver, volume_reader},
     plan::{
-        Intent, Plan, adoptions, in_its_folder, plan, questions,
+        Intent, Plan, Restore, adoptions, in_its_folder, plan, questions,
         reads::{self, Milestone, Read, Reads},
         recovering_pod, settle, snapshot_pods, to_compare,
     },
@@ -207,9 +207,14 @@ impl<'a> Survey<'a> {
             Read::Source => {
                 let (journal, target) = (names.journal(), reader.target().await?);
                 let read = async {
-                    etcd::Source::from_environment()?.read(&journal, target.cluster_uid.found()).await
+                    let limits = Some(stack.etcd.request_limits());
+                    etcd::Source::from_environment()?.read(&journal, target.cluster_uid.found(), limits).await
                 };
                 answer(read.await, |to, it| to.live.source = Some(it))
+            }
+            Read::SnapshotAuth => {
+                let Some(Restore::Snapshot { path, .. }) = &intent.restore else { return Ok(nothing()) };
+                answer(snapshot::auth(Path::new(path)), |to, it| to.live.snapshot_auth = it)
             }
             Read::BackupClaim => {
                 let Some(name) = stack.backup_claim() else { return Ok(nothing()) };

@@ -19,10 +19,11 @@ use crate::{
     },
     world::{
         observed::{Intended, Journal, Live, Observed},
-        rules::source::{misnamed, unfit},
+        rules::source::{Unfit, misnamed, unfit},
     },
 };
 
+mod differences;
 mod unfinished;
 
 pub use unfinished::{Stage, Unfinished};
@@ -54,9 +55,8 @@ fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
 }
 
 fn source(live: &Live) -> Result<&SourceReading, Blocked> {
-    let help = "start it, and name it as for etcdctl, as a user with the role root: ETCDCTL_ENDPOINTS with every member, \
-                ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY and ETCDCTL_USER. ESTACK_SOURCE_NAME is the name in its \
-                certificates, if that is not the host";
+    let help = "if `etcdctl endpoint status` fails too, start the source or correct the variables: ETCDCTL_ENDPOINTS with \
+                every member, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, and ETCDCTL_USER with the role root";
     let read =
         live.source.as_ref().ok_or_else(|| cannot("the source was not asked", "plan against the cluster"))?;
     let otherwise = ". If it is gone for good, `--restore` the newest file of `moved/` in your snapshot folder into \
@@ -124,7 +124,7 @@ fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Block
     }
     let (source, begun) = (source(live)?, moving(live).filter(|it| it.phase > Phase::Open || is_begun(live)));
     match unfit(source, begun.map(|it| it.fence)) {
-        Some((reason, help)) => Err(cannot(reason, help)),
+        Some(Unfit { reason, help }) => Err(cannot(reason, help)),
         None => has_room_for(desired, source.demands()),
     }
 }
@@ -154,7 +154,7 @@ fn may_continue(desired: &Desired, live: &Live, moving: Unfinished<'_>) -> Resul
         return Err(cannot(reason, format!("{}. {}", moving.way_on(), moving.way_back())));
     }
     if let (Phase::Stopping, Some(Ok(source))) = (phase, &live.source)
-        && let Some((reason, help)) = misnamed(source, fence.cluster_id)
+        && let Some(Unfit { reason, help }) = misnamed(source, fence.cluster_id)
     {
         return Err(cannot(reason, help));
     }
@@ -220,20 +220,18 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     let Some((id, source)) = intended.moves_in().zip(source(&observed.live).ok()) else { return Vec::new() };
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();
     let (members, size) = (count(source.members.len(), "member"), Quantity::in_mebibytes(source.bytes()));
+    let name = if desired.uses_tls() { ", whose name belongs in `tls.server.extra_dns_names`" } else { "" };
     let all = [
         format!(
             "the source is cluster {id}: etcd {version}, {members}, {size}. The trial says how long writes will pause"
         ),
         format!(
-            "its clients must find {} at their old address, and trust it. Suspend any job that disarms the source's alarms",
+            "its clients must find {} at their old address{name}. Suspend any job that disarms the source's alarms",
             desired.address()
         ),
         "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`".to_owned(),
     ];
     let tokens = "afterwards, restart every client that logs in with a password: it hangs on its old token";
-    let needs_tls = desired.uses_tls() && !desired.stack.tls.accept_plain;
-    let is_plain = source.endpoints.iter().any(|(url, _)| url.starts_with("http://"));
-    let plain = "the source accepts clients without TLS, but this stack will not: give them certificates, or change `tls.client.mode`";
-    let more = [source.has_auth.then_some(tokens), (is_plain && needs_tls).then_some(plain)];
-    all.into_iter().chain(more.into_iter().flatten().map(str::to_owned)).collect()
+    let differences = differences::warnings(desired, &observed.live, source);
+    all.into_iter().chain(source.has_auth.then(|| tokens.to_owned())).chain(differences).collect()
 }

@@ -24,7 +24,7 @@ use crate::{
         model::given::Given,
         new_defaults,
         order::StepsAround,
-        trust::{access, lost_authority},
+        trust::{access, arriving_users, lost_authority},
     },
     world::observed::{
         Observed,
@@ -44,6 +44,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     found.warnings.extend(delivery.unverified(given));
     found.warnings.extend(keys::of_a_whole_restore(given, intent));
     found.warnings.extend(move_in::warnings(given));
+    arriving_users::check(given, &mut found.warnings, &mut found.blocked);
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
     let state = state(given, restored, delivery, snapshot, recreate);
     let state =
@@ -83,7 +84,9 @@ fn members(
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
     });
     let warnings = [
-        has_new_authority.then(|| lost_authority::what_clients_need(given.desired)),
+        // A move compares the CA with that of its source.
+        (has_new_authority && given.desired.uses_tls() && given.intended.moves_in().is_none())
+            .then(|| lost_authority::what_clients_need(given.desired)),
         restore::room_needed(given, intent).filter(|_| state.known().is_some()),
         draft.to_revert(),
         restore::warning(

@@ -6,8 +6,12 @@ use crate::{
     value::object::{Object, ObjectKey},
 };
 
-pub fn adoptions(inputs: &Inputs<'_>) -> Vec<Step> {
-    let objects = inputs.desired.objects().into_iter().filter(|object| !waits(inputs, &object.key));
+pub fn adoptions(inputs: &Inputs<'_>, is_among: impl Fn(&ObjectKey) -> bool) -> Vec<Step> {
+    let objects = inputs
+        .desired
+        .objects()
+        .into_iter()
+        .filter(|object| is_among(&object.key) && !waits(inputs, &object.key));
     objects.filter_map(|object| adoption(inputs, object)).collect()
 }
 

@@ -138,6 +138,16 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
     changes
 }
 
+/// Why the plan after a restore or a move will be blocked, if the data has these users.
+pub(super) fn blocked_after(desired: &Desired, live: &Live, there: &Auth) -> Vec<Blocked> {
+    let made = live.journal.found().map(Journal::users_in_other_data).unwrap_or_default();
+    let (wanted, mut changes) =
+        (with_root(desired.stack.auth.clone().unwrap_or_default()), Changes::default());
+    let compared = Compared { wanted: &wanted, there, made: &made, delete: &BTreeSet::new(), origin: "" };
+    compared.parts(&with_generated(desired, live, there, &made), &mut changes);
+    changes.blocked
+}
+
 /// Stands for the UID of a Secret that the plan has yet to store.
 const GENERATED: &str = "generated";
 

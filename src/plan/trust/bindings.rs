@@ -4,7 +4,7 @@
 
 use serde_json::Value;
 
-use super::rotation;
+use super::{applications, rotation};
 use crate::{
     desired::{Desired, bindings::named_by},
     plan::{Action, Blocked, Change, Code, Cost, Plan, Step, Verb, model::facts::certificate_in},
@@ -79,13 +79,17 @@ pub fn is_in_copy(desired: &Desired, live: &Live, secret: &str) -> Option<bool> 
 /// Adds all of that to a plan whose other steps are known.
 pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
     let mut first = emptying(plan, written(desired, live).filter(|old| !is_wanted(desired, old)), live);
+    // Of Secrets that exist, which a move leaves alone until its source has stopped.
+    let (stop, mut changes) = (applications::after_the_stop(&plan.steps), Vec::new());
+    // A cluster may be down, or a source fenced.
+    let is_urgent = plan.intended.restore.is_some() && !applications::begin_a_move(&plan.steps);
     for (user, binding) in desired.bindings() {
         let found = writable(&binding, live);
         plan.blocked.extend(lacks_next_authority(plan, desired, live, &binding));
         let generates = user.generated.as_ref().is_some_and(|secret| generates(plan, desired, live, secret));
         let bound = match found {
             Ok(bound) => bound,
-            Err(why) if was_written(&binding, live) || plan.intended.restore.is_some() => {
+            Err(why) if was_written(&binding, live) || is_urgent => {
                 plan.warnings.push(format!("{why}. It stays as it is: {}", help(desired, live, &binding)));
                 continue;
             }
@@ -119,6 +123,9 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
             let adopts = |one: &Action| matches!(one, Action::Adopt { object, .. } if object.key == binding.object.key);
             match plan.steps.iter_mut().find(|step| step.actions.iter().any(adopts)) {
                 Some(step) => step.actions.extend(actions),
+                None if bound.exists && stop.is_some() => {
+                    changes.push(Step::new(binding.describe(Binds::Values), actions))
+                }
                 None => first.push(Step::new(binding.describe(Binds::Values), actions)),
             }
         }
@@ -136,6 +143,9 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
             );
             show(plan, &binding, bound.exists, note);
         }
+    }
+    if let Some(at) = stop {
+        plan.steps.splice(at..at, changes);
     }
     plan.steps.splice(..0, first);
 }

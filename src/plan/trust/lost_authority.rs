@@ -65,9 +65,14 @@ pub fn locks_us_out(intended: &Intended) -> bool {
 
 /// Whether the plan creates the authority for clients.
 pub fn creates_client_authority(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
+    has_own_client_authority(desired)
+        && issues.get(&desired.names.client_authority()) == Some(&IssueReason::Missing)
+}
+
+/// Whether the stack makes that authority itself.
+pub fn has_own_client_authority(desired: &Desired) -> bool {
     let key = desired.names.client_authority();
-    let is_own = desired.secrets.iter().any(|secret| secret.object.key == key && secret.copy_of.is_none());
-    is_own && issues.get(&key) == Some(&IssueReason::Missing)
+    desired.secrets.iter().any(|secret| secret.object.key == key && secret.copy_of.is_none())
 }
 
 /// Whether the plan issues certificates under another authority than clients trust.

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 
 use crate::{
     desired::Desired,
-    plan::{Drift, Remedy},
+    plan::{Drift, Remedy, arriving_users},
     value::{object::STACK_LABEL, quantity::Quantity},
     world::{
         observed::{Live, Pod},
@@ -109,4 +109,16 @@ pub fn orphans(Desired { names, .. }: &Desired, live: &Live) -> Vec<String> {
         .filter(|pod| pod.owner.is_none() && names.ordinal_named(&pod.name).is_some())
         .map(line)
         .collect()
+}
+
+/// The certificates that etcd refuses, because it has auth enabled and no such user.
+pub fn unknown_users(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
+    let Some(auth) = roster.reading.and_then(|reading| reading.auth.found()) else { return Vec::new() };
+    let refused = |name: &str| {
+        format!(
+            "auth is on, and etcd has no user `{name}`, so it refuses that certificate: {}",
+            arriving_users::LIST_IT
+        )
+    };
+    arriving_users::unknown(desired, auth).map(refused).collect()
 }

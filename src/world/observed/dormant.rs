@@ -18,7 +18,7 @@ impl Journal {
     /// The same if this folder was the last that was seen to serve.
     pub(crate) fn use_folder_after(&mut self, folder: &str, last_served: Option<&str>) {
         let Some(next) = self.set_aside.remove(folder) else { return };
-        let auth = if next.is_new { with_any_password(self.auth.clone()) } else { next.auth };
+        let auth = if next.is_new { self.users_in_other_data() } else { next.auth };
         let old = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
         let old = old.map(str::to_owned).or_else(|| self.version.clone());
         // `from_version` describes the old folder's data, not the new one's.
@@ -38,6 +38,11 @@ impl Journal {
             self.before = Some(before.clone());
         }
         self.set_aside.insert(before, left);
+    }
+
+    /// What is known about the users that runs have made, once a snapshot takes the place of the data.
+    pub(crate) fn users_in_other_data(&self) -> Made {
+        with_any_password(self.auth.clone())
     }
 
     /// The journal of the same stack, before any cluster was bootstrapped in it.

@@ -1,26 +1,50 @@
-//! Whether an etcd may be fenced for a move. A plan asks, and its run asks again.
+//! Whether an etcd may be fenced for a move, and whether it stays stopped. A plan asks, and its run asks again.
 
 use std::collections::BTreeSet;
 
 use crate::value::{
     member::Id,
-    source::{Fence, SourceReading},
+    shell::quoted,
+    source::{Answerer, Fence, SourceReading},
     version::{Version, minor_of},
 };
 
-const NAME_ALL: &str =
-    "name each member once in ETCDCTL_ENDPOINTS, and no Service: fenced pods can become unready";
+const NO_SERVICE: &str = "name each member once, and no Service, because fenced pods can become unready";
 const REPAIR: &str = "repair the source first";
 const FENCED: &str = "if another stack has that move, finish or abandon it there. If that stack is gone and never \
                       accepted a write, `etcdctl alarm disarm` at the source is safe. If it did, the source is an old \
                       copy: restore a backup of that stack instead";
 
-/// Why not, and what to do. `fence` is that of a move which has begun.
-pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<(String, &'static str)> {
+const SPLIT: &str = "do not stop any of them, because each may have keys that the others lack. Save a snapshot of each \
+                     with `etcdctl snapshot save`, and move each into a stack of its own, with only its endpoint";
+
+/// Why a source is unfit, and what to do.
+pub struct Unfit {
+    pub reason: String,
+    pub help: String,
+}
+
+fn because(reason: impl Into<String>, help: impl Into<String>) -> Unfit {
+    Unfit { reason: reason.into(), help: help.into() }
+}
+
+/// `fence` is that of a move which has begun.
+pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
+    // A learner answers hardly any request, so it also looks like a broken endpoint.
+    if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
+        return Some(because(
+            format!(
+                "the source's member `{name}` is a learner, so its data cannot be compared with the copy"
+            ),
+            format!(
+                "promote it with `etcdctl member promote {id}`, or remove it with `etcdctl member remove {id}`"
+            ),
+        ));
+    }
     if let Some(why) =
         source.endpoints.iter().find_map(|(url, it)| Some(format!("{url}: {}", it.as_ref().err()?)))
     {
-        return Some((format!("not every endpoint of the source answers: {why}"), REPAIR));
+        return Some(because(format!("not every endpoint of the source answers: {why}"), REPAIR));
     }
     let cluster = fence.map(|fence| fence.cluster_id).or(source.cluster_id())?;
     let named: BTreeSet<_> = source.statuses().map(|status| status.member_id).collect();
@@ -30,42 +54,79 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<(String, &'
         reason
     } else if is_too_old || minors.len() > 1 {
         let minors = Vec::from_iter(minors).join(" and ");
-        (format!("the source runs etcd {minors}"), "bring all its members to one minor version, 3.4 or newer")
+        because(
+            format!("the source runs etcd {minors}"),
+            "bring all its members to one minor version, 3.4 or newer",
+        )
     } else if let Some(status) = source.statuses().find(|status| status.leader.0 == 0) {
-        (format!("member {} of the source has no leader", status.member_id), REPAIR)
+        because(format!("member {} of the source has no leader", status.member_id), REPAIR)
     } else if let Some(alarm) = source.alarms.iter().find(|one| fence.is_none_or(|it| it.alarm() != **one)) {
         if alarm.is_fence(|id| named.contains(&id)) {
             let id = alarm.member_id;
-            (
+            because(
                 format!(
                     "the source has the alarm CORRUPT for {id}, which is no member, as the fence of a move has"
                 ),
                 FENCED,
             )
         } else {
-            (format!("the source has the alarm {} for member {}", alarm.name, alarm.member_id), REPAIR)
+            because(format!("the source has the alarm {} for member {}", alarm.name, alarm.member_id), REPAIR)
         }
     } else if source.stores_kubernetes {
         let why = "the source stores the Kubernetes that this stack is in, which the fence would freeze";
-        (why.to_owned(), "move it into another Kubernetes cluster")
+        because(why, "move it into another Kubernetes cluster")
     } else {
         return None;
     })
 }
 
 /// Why the endpoints are not the members of this cluster. One that does not answer may be any of them.
-pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<(String, &'static str)> {
+pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
     let answers = |id: &Id| source.statuses().any(|status| status.member_id == *id);
     let silent = source.endpoints.len() - source.statuses().count();
-    let mut unnamed = source.members.iter().filter(|(id, _)| !answers(id)).skip(silent);
-    let reason = if let Some(other) = source.statuses().find(|status| status.cluster_id != cluster) {
-        format!("an endpoint belongs to cluster {}, not to {cluster}", other.cluster_id)
-    } else if let Some((id, name)) = unnamed.next() {
-        format!("no endpoint leads to the source's member `{name}` ({id})")
+    let unnamed: Vec<_> = source.members.iter().filter(|(id, _)| !answers(id)).collect();
+    if let Some(other) = source.statuses().find(|status| status.cluster_id != cluster) {
+        let reason = format!("an endpoint belongs to cluster {}, not to {cluster}", other.cluster_id);
+        Some(because(reason, format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}")))
+    } else if !source.split.is_empty() {
+        let all = Vec::from_iter(source.split.iter().cloned()).join(", ");
+        Some(because(
+            format!("{all} share a member ID, but are separate clusters with different data"),
+            SPLIT,
+        ))
+    } else if unnamed.len() > silent {
+        let members = if unnamed.len() == 1 { "member" } else { "members" };
+        let all = Vec::from_iter(unnamed.iter().map(|(id, name)| format!("`{name}` ({id})"))).join(", ");
+        Some(because(format!("no endpoint leads to the source's {members} {all}"), every_endpoint(source)))
     } else if source.endpoints.len() != source.members.len() {
-        "there are more endpoints than the source has members".to_owned()
+        // They may still be separate clusters, whose hashes could not be compared.
+        let help = format!(
+            "make sure with `etcdctl endpoint hashkv` that all have the same data. Then, in ETCDCTL_ENDPOINTS, {NO_SERVICE}"
+        );
+        Some(because("there are more endpoints than the source has members", help))
     } else {
-        return None;
-    };
-    Some((reason, NAME_ALL))
+        None
+    }
+}
+
+/// The variable with the URL that each member advertises. An endpoint that has answered might be a Service.
+fn every_endpoint(source: &SourceReading) -> String {
+    if let Some((id, _)) = source.members.iter().find(|(id, _)| !source.client_urls.contains_key(id)) {
+        return format!("member {id} has never started: start it, or run `etcdctl member remove {id}`");
+    }
+    let all: BTreeSet<&str> = source.client_urls.values().map(String::as_str).collect();
+    // Such as `http://localhost:2379` on every machine.
+    if all.len() < source.members.len() {
+        return format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}");
+    }
+    format!("{NO_SERVICE}: `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(all).join(",")))
+}
+
+/// Whether this is a member of the source. `read` is what the source said before it stopped, if this run has asked.
+pub(crate) fn is_old_member(one: &Answerer, cluster: Id, read: Option<&SourceReading>) -> Option<bool> {
+    if let Some(id) = one.cluster_id {
+        return Some(id == cluster);
+    }
+    let member_id = one.member_id?;
+    Some(read?.members.iter().any(|(id, _)| *id == member_id))
 }

@@ -121,7 +121,7 @@ impl Person {
                 intent.skip_snapshot = true;
             } else if help.contains("`--abandon` drops it") && intent.restore.is_some() {
                 intent.abandon = true;
-            } else if help.starts_with("start it") && is_stopped == Some(true) {
+            } else if help.contains("start the source or correct") && is_stopped == Some(true) {
                 self.starts_the_source();
             } else if help.starts_with("stop the source") && is_stopped == Some(false) {
                 self.world.by_hand(|state| state.source.iter_mut().for_each(|it| it.is_stopped = true));

@@ -282,6 +282,7 @@ pub fn empty(desired: &Desired) -> Observed {
         failed_backup_test: None,
         mixups: [].into(),
         source: None,
+        snapshot_auth: None,
         lacks_backup_claim: false,
         bound: [].into(),
         keys: None,

@@ -105,7 +105,12 @@ fn misses_something(world: &World) -> bool {
 fn needs_more_than_is_recorded(world: &World) -> bool {
     let mut nodes = world.live.nodes.found().into_iter().flatten();
     let chosen = !world.desired.stack.placement.node_selector.is_empty();
-    if chosen || nodes.any(|node| node.traits != Some(Traits::default())) || !world.live.volumes.is_absent() {
+    let has_other_data = world.live.source.is_some() || world.live.snapshot_auth.is_some();
+    if has_other_data
+        || chosen
+        || nodes.any(|node| node.traits != Some(Traits::default()))
+        || !world.live.volumes.is_absent()
+    {
         return true;
     }
     let Members::Read(reading) = &world.members else { return false };

@@ -1,24 +1,28 @@
 //! The snapshots of a move's source, which go through this machine, and the person who stops it.
 
-use std::time::Duration;
+use std::{path::PathBuf, time::Duration};
 
-use futures::future::BoxFuture;
+use futures::{
+    TryFutureExt as _,
+    future::{BoxFuture, join},
+};
 use serde_json::json;
+use tokio::time::Instant;
 
 use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::{
         self, Backup,
-        snapshot::{self, Confirmed, Place, Saved},
+        snapshot::{self, Confirmed, Place, Saved, records::Records},
     },
-    clients::{etcd, progress::report},
-    desired::{drill_pod, saver, with_disk},
+    clients::{etcd, progress::report, tunnel},
+    desired::{RECEIVER, drill_pod, saver, with_disk},
     engine::execute::{Failure, World as _},
     plan::SnapshotFile,
     value::{
         member::{DataHash, Id},
-        object::Object,
-        source::{Fence, Position, Question},
+        object::{Object, ObjectKey},
+        source::{Answerer, Fence, Position, Question},
         transfer::Update,
     },
     world::observed::KnownSnapshot,
@@ -27,52 +31,78 @@ use crate::{
 /// Does what a move asks for, or says why not.
 pub(crate) type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
 
+const DIFFERENT_DATA: &str =
+    "the members of the source have different data: `etcdctl endpoint hashkv` shows which";
+
 impl LiveWorld {
     pub(super) fn moved(&self) -> Result<&etcd::Source, Failure> {
         self.moved.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
     }
 
-    /// In a folder of their own: they are of another cluster, and have its fence.
-    async fn snapshot_of(&self, member: &etcd::Client) -> Result<Saved, Failure> {
+    /// In a folder of their own: they are of another cluster, and have its fence. Says whether the pod has it too.
+    async fn snapshot_of(
+        &self,
+        member: &etcd::Client,
+        pod: Option<&ObjectKey>,
+    ) -> Result<(Saved, bool), Failure> {
         let folder = &self.snapshot_folder()?.join(KnownSnapshot::MOVED);
-        Ok(snapshot::save(member, Confirmed::ByQuorum, Place { folder, ..self.place()? }, self.now()).await?)
+        let (place, now) = (Place { folder, ..self.place()? }, self.now());
+        Ok(match pod {
+            Some(pod) => {
+                let receiver = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
+                snapshot::save_and_send(member, place, now, &receiver).await?
+            }
+            None => (snapshot::save(member, Confirmed::ByQuorum, place, now).await?, false),
+        })
     }
 
+    /// Makes every request that the copy will make, while the source still serves.
     pub(super) async fn drill_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
-        let (pods, (member, _)) = (self.source()?, self.moved()?.member(cluster_id).await?);
-        let saved = self.while_moving(self.snapshot_of(member)).await?;
+        let (pods, source) = (self.source()?, self.moved()?);
+        source.position(cluster_id).await?;
+        let (member, _) = source.member(cluster_id).await?;
+        let (saved, _) = self.while_moving(self.snapshot_of(member, None)).await?;
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
-        let hash = self.while_moving(async { Ok(member.hash(saved.revision).await.ok()) }).await?;
+        let hash = self.while_moving(hash_in_trial(source, saved.revision)).await?;
         // The next run deletes a pod of this name, should this one be killed.
         let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
         drill.key = saver(&self.names);
         drill.body["metadata"]["name"] = json!(drill.key.name);
         let proven =
             pods.prove(&drill, Some(&file), Some(hash.map_or(0, |_| saved.revision)), self.snapshots.idle);
-        let copy = self.in_pod(&drill.key, proven).await?.map_err(refused)?;
+        let too_large = warn_of_large_values(saved.path.clone(), pods.desired.stack.etcd.max_request);
+        let (copy, ()) = self.in_pod(&drill.key, join(proven, too_large)).await?;
         // The source grows until it is fenced.
         let pod = with_disk(pod.clone(), saved.bytes + saved.bytes / 4);
-        match (Backup { saved, member: "the source".to_owned(), hash }).differs_from(&copy) {
+        match (Backup { saved, member: "the source".to_owned(), hash }).differs_from(&copy.map_err(refused)?)
+        {
             Some(difference) => Err(refused(difference)),
             None => Ok(backup::as_nodes_allow(&self.reader, &pod).await),
         }
     }
 
-    pub(super) async fn save_fenced(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
+    pub(super) async fn save_fenced(
+        &self,
+        cluster_id: Id,
+        pod: Option<&ObjectKey>,
+    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
         let source = self.moved()?;
         let (member, _) = source.member(cluster_id).await?;
         // Not both at once: while a member hashes a large database, it may not even answer for its status.
-        let saved = self.snapshot_of(member).await?;
-        let mut hashes = source.hashes().await?;
+        let (saved, is_sent) = self.snapshot_of(member, pod).await?;
+        // Asked twice, because a failure would cost another snapshot.
+        let mut hashes = source.hashes().or_else(|_| source.hashes()).await?;
         hashes.dedup();
-        let [hash] = hashes[..] else {
-            return Err(refused(
-                "the members of the source have different data: `etcdctl endpoint hashkv` shows which",
-            ));
-        };
+        let [hash] = hashes[..] else { return Err(refused(DIFFERENT_DATA)) };
         let file = SnapshotFile { sha256: saved.sha256, path: saved.path.display().to_string() };
-        *self.snapshots.fresh.lock().await = Some(file.clone());
-        Ok((file, hash))
+        *self.snapshots.fresh.lock().await = (!is_sent).then(|| file.clone());
+        Ok(((file, hash), is_sent))
+    }
+
+    /// Who answers at the source's endpoints; `None` if none is named.
+    pub(crate) async fn source_answerers(&self) -> Option<Vec<Answerer>> {
+        let source = self.moved().ok().filter(|source| source.is_named())?;
+        Some(source.answerers().await)
     }
 
     pub(super) async fn ask_and_watch(
@@ -100,7 +130,40 @@ impl LiveWorld {
             answer = person(question) => answer,
             never = watch => never,
         };
+        *self.source_stopped_at.lock().await = (question == Question::StopSource).then(Instant::now);
         // A command that fails may have stopped the source all the same, and then nothing else would tell of the change.
         if has_changed(&seen) { Ok(seen) } else { answer.map(|()| seen).map_err(refused) }
+    }
+}
+
+/// The hash that the members have at this revision; `None` if a compaction has come between.
+async fn hash_in_trial(source: &etcd::Source, revision: i64) -> Result<Option<DataHash>, Failure> {
+    let Ok(all) = source.hashes_in_turn(revision).await else {
+        return Ok(source.hashes_in_turn(0).await.map(|_| None)?);
+    };
+    if all.iter().any(|one| all.iter().any(|other| one.contradicts(*other))) {
+        return Err(refused(DIFFERENT_DATA));
+    }
+    Ok(all.first().copied().filter(|first| all.iter().all(|other| other == first)))
+}
+
+/// Says if clients have written a value that the stack would refuse.
+async fn warn_of_large_values(snapshot: PathBuf, most: u64) {
+    let scan = move || {
+        let mut largest = 0;
+        Records::open(&snapshot)?.each(|_, written| {
+            largest = largest.max(written.record.key.len() + written.record.value.len());
+            Ok::<(), snapshot::Error>(())
+        })?;
+        Ok::<u64, snapshot::Error>(largest as u64)
+    };
+    // The drill says if the snapshot cannot be read.
+    if let Ok(Ok(largest)) = tokio::task::spawn_blocking(scan).await
+        && largest > most
+    {
+        report(Update::Note(format!(
+            "the source has a value of {largest} bytes. It is moved, but clients cannot write one like it until you \
+             raise `etcd.max_request`"
+        )));
     }
 }

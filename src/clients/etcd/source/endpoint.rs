@@ -1,0 +1,147 @@
+//! One endpoint of a source, connected as `etcdctl` would with the same variables.
+//! (`client/v3/config.go`, `newTLSConfig`)
+
+use std::{env, sync::Arc};
+
+use http::Uri;
+
+use super::{dial_tcp, trust::Trust};
+use crate::{
+    clients::{
+        etcd::{
+            Client, Error,
+            channel::Route,
+            login::Login,
+            tls::{Anyone, Tls},
+        },
+        input, pki,
+    },
+    value::{certificate::Shows, limit},
+};
+
+pub struct Endpoint {
+    /// As it was named.
+    pub url: String,
+    pub client: Client,
+    /// `None` without TLS, or if any certificate is accepted.
+    trust: Option<Arc<Trust>>,
+}
+
+/// What the variables say about all endpoints.
+pub struct Variables {
+    pub ca_pem: Option<String>,
+    certificate_and_key: Option<(String, String)>,
+    skips_verification: bool,
+    /// Whether an endpoint without a scheme uses TLS.
+    prefers_tls: bool,
+}
+
+pub fn variable(name: &str) -> Option<String> {
+    env::var(name).ok().filter(|value| !value.is_empty())
+}
+
+fn file(name: &str) -> Result<Option<String>, String> {
+    let read = variable(name).map(|path| input::text(path, limit::CREDENTIAL)).transpose();
+    read.map_err(|error| format!("the file in {name} cannot be read: {error}"))
+}
+
+/// In the spellings of Go's `strconv.ParseBool`.
+fn switch(name: &str) -> Result<Option<bool>, String> {
+    match variable(name).as_deref() {
+        None => Ok(None),
+        Some("1" | "t" | "T" | "true" | "True" | "TRUE") => Ok(Some(true)),
+        Some("0" | "f" | "F" | "false" | "False" | "FALSE") => Ok(Some(false)),
+        Some(_) => Err(format!("{name} must be `true` or `false`")),
+    }
+}
+
+fn login() -> Result<Option<Login>, String> {
+    let Some(user) = variable("ETCDCTL_USER") else { return Ok(None) };
+    let password = variable("ETCDCTL_PASSWORD");
+    let both = password.as_deref().map(|password| (user.as_str(), password)).or(user.split_once(':'));
+    let (user, password) = both.ok_or("ETCDCTL_USER has no password, and ETCDCTL_PASSWORD is not set")?;
+    Ok(Some(Login::of(user, password.to_owned())))
+}
+
+impl Variables {
+    pub fn read() -> Result<Self, String> {
+        let (ca_pem, certificate, key) =
+            (file("ETCDCTL_CACERT")?, file("ETCDCTL_CERT")?, file("ETCDCTL_KEY")?);
+        if certificate.is_some() != key.is_some() {
+            return Err("only one of ETCDCTL_CERT and ETCDCTL_KEY is set".to_owned());
+        }
+        let skips_verification = switch("ETCDCTL_INSECURE_SKIP_TLS_VERIFY")? == Some(true);
+        let prefers_tls = switch("ETCDCTL_INSECURE_TRANSPORT")? == Some(false)
+            || skips_verification
+            || ca_pem.is_some()
+            || certificate.is_some();
+        Ok(Variables { ca_pem, certificate_and_key: certificate.zip(key), skips_verification, prefers_tls })
+    }
+
+    fn tls(&self, host: &str) -> Result<(Tls, Option<Arc<Trust>>), Error> {
+        let name = variable("ESTACK_SOURCE_NAME").unwrap_or_else(|| host.trim_matches(['[', ']']).to_owned());
+        let own =
+            self.certificate_and_key.as_ref().map(|(own, key)| pki::identity(own.as_bytes(), key.as_bytes()));
+        let own =
+            own.transpose().map_err(|why| Error::Unusable(format!("ETCDCTL_CERT and ETCDCTL_KEY: {why}")))?;
+        if self.skips_verification {
+            return Ok((Tls::verifying(&name, Arc::new(Anyone), own)?, None));
+        }
+        let trust = Arc::new(Trust::of(self.ca_pem.as_deref())?);
+        Ok((Tls::verifying(&name, trust.clone(), own)?, Some(trust)))
+    }
+}
+
+impl Endpoint {
+    pub fn at(named: &str, variables: &Variables) -> Result<Self, String> {
+        let is_tcp = |url: &Uri| url.scheme_str().is_none_or(|scheme| ["http", "https"].contains(&scheme));
+        let url = named
+            .parse::<Uri>()
+            .ok()
+            .filter(|url| url.host().is_some() && is_tcp(url) && !named.contains('@'));
+        let url =
+            url.ok_or("ETCDCTL_ENDPOINTS has something other than https://HOST:PORT or http://HOST:PORT")?;
+        let host = url.host().unwrap_or_default();
+        let has_tls = url.scheme_str().map_or(variables.prefers_tls, |scheme| scheme == "https");
+        let (tls, trust) =
+            has_tls.then(|| variables.tls(host)).transpose().map_err(|why| why.to_string())?.unzip();
+        let dial = dial_tcp(format!("{host}:{}", url.port_u16().unwrap_or(2379)));
+        let route = Route::new(host, dial, tls).map_err(|error| error.to_string())?;
+        Ok(Endpoint { url: named.to_owned(), client: Client::over(route, login()?), trust: trust.flatten() })
+    }
+
+    /// The same without a login, which needs a quorum.
+    pub fn anonymous(&self) -> Client {
+        Client::over(self.client.route.clone(), None)
+    }
+
+    /// What a client has to show here. Only the first handshake tells, because later ones resume its session.
+    pub fn shows(&self) -> Shows {
+        match (&self.client.route.tls, self.client.hello().accepts) {
+            (None, _) => Shows::Plain,
+            (Some(_), None) => Shows::Tls,
+            (Some(_), Some(_)) => Shows::Certificate,
+        }
+    }
+
+    pub fn is_unverified(&self) -> bool {
+        self.client.route.tls.is_some() && self.trust.is_none()
+    }
+
+    /// The error in words, with the real cause if that is in the handshake.
+    pub fn explain(&self, error: &Error) -> String {
+        let Error::Refused(text) = error else { return error.to_string() };
+        // The server's alert, before it has shown a certificate.
+        let has_nothing_in_common =
+            text.contains("HandshakeFailure") && self.client.hello().presents.is_none();
+        match self.trust.as_ref().and_then(|trust| trust.objection()) {
+            Some(objection) => objection,
+            None if has_nothing_in_common => {
+                "it has no cipher or key type in common with this tool, as with ECDSA P-521 under TLS 1.2: give it a \
+                 certificate with RSA or ECDSA P-256, and allow a cipher suite with ECDHE and GCM"
+                    .to_owned()
+            }
+            None => error.to_string(),
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! Finds out what a source lets its clients do. etcd does not tell its options, so each limit is tried with a
+//! request that changes nothing.
+
+use serde_json::Value;
+
+use crate::{
+    clients::{
+        etcd::{
+            Client, Error, READ_DEADLINE, http,
+            proto::{self, kv_client::KvClient},
+        },
+        pki,
+    },
+    value::{
+        certificate::Shows,
+        source::{Habits, RequestLimits},
+        vitals,
+    },
+};
+
+/// What etcd adds to `--max-request-bytes` for gRPC's own limit, which also applies to reads.
+const OVERHEAD: u64 = 512 << 10;
+/// A larger request is not worth sending. etcd itself warns above 10 MiB.
+const LARGEST: u64 = 16 << 20;
+
+pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: RequestLimits) -> Habits {
+    let (takes_larger_requests, takes_more_operations, metrics, has_v2_keys) = tokio::join!(
+        takes_more_bytes(client, limits.bytes),
+        takes_more_operations(client, limits.operations),
+        client.metrics(),
+        has_v2_keys(client),
+    );
+    let authorities = pki::authorities(ca_pem.unwrap_or_default().as_bytes());
+    Habits {
+        shows,
+        authorities: authorities.into_iter().map(|one| one.key_sha256).collect(),
+        takes_larger_requests,
+        takes_more_operations,
+        quota: metrics.ok().and_then(|page| vitals::quota(&page)),
+        has_v2_keys,
+    }
+}
+
+async fn takes_more_bytes(client: &Client, limit: u64) -> Option<bool> {
+    let bytes = usize::try_from(Some(limit).filter(|limit| *limit <= LARGEST)? + OVERHEAD + 1).ok()?;
+    accepted(client.get(vec![0; bytes], false).await, "larger than max")
+}
+
+/// A transaction that only compares is a read.
+async fn takes_more_operations(client: &Client, limit: usize) -> Option<bool> {
+    let compare = proto::Compare { key: vec![0], ..proto::Compare::default() };
+    let count = Some(limit).filter(|limit| *limit < 100_000)? + 1;
+    let message = proto::TxnRequest { compare: vec![compare; count], success: Vec::new() };
+    let call = async |channel, request| KvClient::new(channel).txn(request).await;
+    accepted(client.ask(READ_DEADLINE, message, call).await, "too many operations")
+}
+
+/// `refusal` is part of what etcd says if the request is above its limit.
+fn accepted<T>(answer: Result<T, Error>, refusal: &str) -> Option<bool> {
+    match answer {
+        Ok(_) => Some(true),
+        Err(Error::Other { message, .. }) if message.contains(refusal) => Some(false),
+        Err(_) => None,
+    }
+}
+
+async fn has_v2_keys(client: &Client) -> Option<bool> {
+    let Some(page) = http::page_if_found(client.route.for_http(), "/v2/keys/").await.ok()? else {
+        return Some(false);
+    };
+    let root = serde_json::from_slice::<Value>(&page).ok()?;
+    Some(root.get("node")?["nodes"].as_array().is_some_and(|keys| !keys.is_empty()))
+}

@@ -1,0 +1,154 @@
+//! Checks the certificate of a source as `etcdctl` does, and says in plain words why it does not accept one.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use rustls::{
+    CertificateError, DigitallySignedStruct, RootCertStore, SignatureScheme,
+    client::{
+        danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
+        verify_server_name,
+    },
+    server::ParsedCertificate,
+};
+use rustls_pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject as _};
+
+use crate::clients::{
+    etcd::{
+        Error,
+        tls::{Anyone, roots, signed_by},
+    },
+    pki,
+};
+
+const WITHOUT_THE_CHECK: &str =
+    "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true does without the check, if you trust the network to the source";
+const KEY_TYPE: &str = "its certificate has a type of key that this tool cannot verify, such as the ECDSA P-521 of \
+                        `etcd --auto-tls`, or RSA below 2048 bits";
+
+/// The CAs that one endpoint is checked against.
+#[derive(Debug)]
+pub struct Trust {
+    /// As in Go, each of them is also accepted as the server's own certificate.
+    listed: Vec<CertificateDer<'static>>,
+    chains: Arc<dyn ServerCertVerifier>,
+    /// Why the last handshake was refused.
+    objection: Mutex<Option<&'static str>>,
+}
+
+impl Trust {
+    /// Without a PEM text, it has the CAs of this machine.
+    pub fn of(ca_pem: Option<&str>) -> Result<Self, Error> {
+        let (listed, roots) = match ca_pem {
+            Some(pem) => (CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect(), roots(pem)?),
+            None => {
+                let (all, mut roots) =
+                    (rustls_native_certs::load_native_certs().certs, RootCertStore::empty());
+                roots.add_parsable_certificates(all.iter().cloned());
+                (all, roots)
+            }
+        };
+        if roots.is_empty() {
+            return Err(Error::Unusable("this machine trusts no CA: set ETCDCTL_CACERT".to_owned()));
+        }
+        Ok(Trust { listed, chains: signed_by(roots)?, objection: Mutex::default() })
+    }
+
+    /// Why the last handshake was refused, with a way out.
+    pub fn objection(&self) -> Option<String> {
+        let why = (*self.objection.lock().unwrap_or_else(PoisonError::into_inner))?;
+        Some(format!("{why}. {WITHOUT_THE_CHECK}"))
+    }
+
+    fn noting<T>(
+        &self,
+        checked: Result<T, rustls::Error>,
+        why: fn(&rustls::Error) -> Option<&'static str>,
+    ) -> Result<T, rustls::Error> {
+        *self.objection.lock().unwrap_or_else(PoisonError::into_inner) = checked.as_ref().err().and_then(why);
+        checked
+    }
+}
+
+/// Checks a certificate that needs no CA, because it is trusted itself.
+fn verify_listed(
+    certificate: &CertificateDer<'_>,
+    name: &ServerName<'_>,
+    now: UnixTime,
+) -> Result<ServerCertVerified, rustls::Error> {
+    verify_server_name(&ParsedCertificate::try_from(certificate)?, name)?;
+    let dates = pki::read_authority(certificate).map_err(|_| CertificateError::BadEncoding)?;
+    if !(dates.not_before.as_second()..=dates.not_after.as_second()).contains(&now.as_secs().cast_signed()) {
+        return Err(CertificateError::Expired.into());
+    }
+    Ok(ServerCertVerified::assertion())
+}
+
+fn in_plain_words(error: &rustls::Error) -> Option<&'static str> {
+    use CertificateError as Is;
+    let rustls::Error::InvalidCertificate(error) = error else { return None };
+    // The library has no variants of its own for these.
+    let is = |name: &str| format!("{error:?}").contains(name);
+    Some(match error {
+        Is::UnknownIssuer | Is::BadSignature => {
+            "its certificate is from a CA that is not trusted: set ETCDCTL_CACERT to that CA"
+        }
+        Is::NotValidForNameContext { presented, .. } if presented.is_empty() => {
+            "its certificate has no subject alternative name, and a common name does not count"
+        }
+        Is::NotValidForName | Is::NotValidForNameContext { .. } => {
+            "its certificate is not for this host: set ESTACK_SOURCE_NAME to one of the names in it"
+        }
+        Is::Expired | Is::ExpiredContext { .. } | Is::NotValidYet | Is::NotValidYetContext { .. } => {
+            "its certificate has expired, or is not valid yet"
+        }
+        _ if is("UnsupportedCertVersion") => "its certificate is X.509 version 1, which cannot name a host",
+        _ if is("CaUsedAsEndEntity") => {
+            "its certificate is that of a CA: add that very certificate to ETCDCTL_CACERT"
+        }
+        _ if is("UnsupportedSignatureAlgorithm") => {
+            "its certificate is signed in a way that this tool cannot verify, such as with SHA-1 or ECDSA P-521"
+        }
+        _ => return None,
+    })
+}
+
+impl ServerCertVerifier for Trust {
+    fn verify_server_cert(
+        &self,
+        certificate: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        ocsp: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, rustls::Error> {
+        let checked = if self.listed.iter().any(|one| one == certificate) {
+            verify_listed(certificate, name, now)
+        } else {
+            self.chains.verify_server_cert(certificate, intermediates, name, ocsp, now)
+        };
+        self.noting(checked, in_plain_words)
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        self.noting(self.chains.verify_tls12_signature(message, certificate, signed), |_| Some(KEY_TYPE))
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        self.noting(self.chains.verify_tls13_signature(message, certificate, signed), |_| Some(KEY_TYPE))
+    }
+
+    /// More than can be verified, so that the server shows its certificate, and the refusal has a reason.
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        Anyone.supported_verify_schemes()
+    }
+}

@@ -1,0 +1,51 @@
+//! Accepts any server.
+
+use rustls::{
+    DigitallySignedStruct, Error, SignatureScheme,
+    client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
+    crypto::ring::default_provider,
+};
+use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
+
+/// It checks no signature either. A certificate that nobody vouches for proves nothing, and so it may have a version
+/// or a key that the TLS library cannot read.
+#[derive(Debug)]
+pub struct Anyone;
+
+impl ServerCertVerifier for Anyone {
+    fn verify_server_cert(
+        &self,
+        _: &CertificateDer<'_>,
+        _: &[CertificateDer<'_>],
+        _: &ServerName<'_>,
+        _: &[u8],
+        _: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        Ok(ServerCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        _: &[u8],
+        _: &CertificateDer<'_>,
+        _: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        Ok(HandshakeSignatureValid::assertion())
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        _: &[u8],
+        _: &CertificateDer<'_>,
+        _: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        Ok(HandshakeSignatureValid::assertion())
+    }
+
+    /// With P-521, the key type of `etcd --auto-tls`.
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        let mut all = default_provider().signature_verification_algorithms.supported_schemes();
+        all.push(SignatureScheme::ECDSA_NISTP521_SHA512);
+        all
+    }
+}

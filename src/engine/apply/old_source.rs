@@ -1,0 +1,74 @@
+//! Asks the source of a finished move whether it has stayed stopped.
+//!
+//! A supervisor restarts what was killed. The fence then still refuses writes, but clients at that member read old
+//! data and renew leases that have ended in the stack.
+
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use crate::{
+    engine::{execute::LiveWorld, observe::Planned},
+    report::{Event, Outcome, Report},
+    value::source::Answerer,
+    world::rules::source::is_old_member,
+};
+
+/// How long after its stop the source is watched. The kubelet restarts a container after ten seconds.
+const WATCHED: Duration = Duration::from_secs(15);
+
+/// Turns the run into a stopped one if an old member answers. The move stays finished. It has this many `steps`.
+pub(super) async fn check(
+    world: &LiveWorld,
+    planned: &Planned,
+    steps: usize,
+    report: &mut Report,
+    events: &mut dyn FnMut(Event),
+) {
+    let has_moved =
+        report.done >= steps && matches!(report.outcome, Outcome::Completed | Outcome::Stopped { .. });
+    let Some(cluster) = planned.plan.intended.moves_in().filter(|_| has_moved) else { return };
+    let read = planned.observed.live.source.iter().flatten().next();
+    let until = world.source_stopped_at.lock().await.map_or_else(Instant::now, |then| then + WATCHED);
+    let mut note = |text: String| events(Event::StepNote { number: report.done, text });
+    if Instant::now() < until {
+        note("the stack serves; checking that the source stays stopped".to_owned());
+    }
+    loop {
+        let is_last = Instant::now() >= until;
+        let Some(all) = world.source_answerers().await else {
+            return note("the source is not named, so check yourself that it has stayed stopped".to_owned());
+        };
+        let those = |verdict: Option<bool>| {
+            let found = all.iter().filter(|one| is_old_member(one, cluster, read) == verdict);
+            found.map(describe).reduce(|one, other| format!("{one}, {other}"))
+        };
+        if let Some(old) = those(Some(true)) {
+            return stop(report, &old);
+        }
+        if is_last {
+            return those(None)
+                .into_iter()
+                .for_each(|unknown| note(format!("make sure that this is not the source: {unknown}")));
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+}
+
+fn stop(report: &mut Report, old: &str) {
+    let reason = format!(
+        "the source runs again: {old}. Its clients read old data, and keep locks that have ended here"
+    );
+    let help = "stop it for good, together with whatever restarts it. The move is finished, and this stack has the \
+                newest data: do not go back, and do not disarm the source's alarm";
+    if let Outcome::Stopped { details, .. } = &mut report.outcome {
+        return details.extend([reason, help.to_owned()]);
+    }
+    let (number, title) = (report.done + 1, "check that the source stays stopped".to_owned());
+    report.outcome = Outcome::Stopped { number, title, reason, details: vec![help.to_owned()] };
+}
+
+fn describe(Answerer { endpoint, member_id, .. }: &Answerer) -> String {
+    let who = member_id.map_or("something".to_owned(), |id| format!("member {id}"));
+    format!("{who} answers at {endpoint}")
+}

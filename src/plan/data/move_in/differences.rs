@@ -1,0 +1,123 @@
+//! What clients can do at the source of a move, and could not at the stack. Only data travels, and no option does.
+//! Each warning names the key of the stack file that mends it.
+
+use crate::{
+    desired::{Desired, Shows, accepted_clients},
+    plan::{model::facts::certificate_in, trust::lost_authority},
+    value::{
+        quantity::Quantity,
+        source::{Habits, SourceReading},
+    },
+    world::observed::Live,
+};
+
+pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<String> {
+    let mut all = Vec::from_iter(source.is_unverified.then(|| UNVERIFIED.to_owned()));
+    if let Some(habits) = &source.habits {
+        all.extend(locked_out(desired, habits.shows, source.has_auth));
+        all.extend(other_authority(desired, live, habits));
+        all.extend(member_list(desired));
+        all.extend(v2_keys(habits).map(str::to_owned));
+        all.extend(limits(desired, habits));
+    }
+    all
+}
+
+const UNVERIFIED: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, so whoever can intercept the connection to the source \
+                          can read its password, and choose the data that is moved in";
+
+/// Says which clients of the source the stack would refuse.
+fn locked_out(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String> {
+    let accepted = accepted_clients(&desired.stateful_set)?;
+    let mode = match shows {
+        _ if accepted.contains(&shows) => return None,
+        Shows::Plain => "off",
+        _ if !desired.uses_tls() => {
+            return Some(
+                "the source's clients use TLS, but this stack does not: remove `tls.client.mode`".to_owned(),
+            );
+        }
+        Shows::Tls => "server",
+        Shows::Certificate => return None,
+    };
+    let needs =
+        if desired.checks_certificates() { "a certificate, as `[[tls.users]]` issues" } else { "TLS" };
+    // With auth, this tool itself logs in with a certificate.
+    let otherwise = if has_auth || desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled) {
+        ". With auth, that also holds for clients with a password".to_owned()
+    } else {
+        format!(". Or set `tls.client.mode = \"{mode}\"`")
+    };
+    Some(format!(
+        "the source accepts clients {shows}, but this stack will refuse them: each needs {needs}{otherwise}"
+    ))
+}
+
+/// Says that the stack's CA is not one that the source's clients trust.
+fn other_authority(desired: &Desired, live: &Live, habits: &Habits) -> Option<String> {
+    let authority = certificate_in(live, &desired.names.client_authority());
+    let signer =
+        certificate_in(live, &desired.names.server_secret()).and_then(|facts| facts.signed_by.as_ref());
+    let keys = Vec::from_iter(authority.map(|facts| &facts.key_sha256).into_iter().chain(signer));
+    if !desired.uses_tls() || keys.iter().any(|key| habits.authorities.contains(*key)) {
+        None
+    } else if lost_authority::has_own_client_authority(desired) {
+        let mend =
+            if habits.shows == Shows::Plain { "" } else { ". `[tls.ca]` keeps the source's CA instead" };
+        Some(lost_authority::what_clients_need(desired) + mend)
+    } else {
+        (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {
+            "the CA of this stack is not in ETCDCTL_CACERT. Unless one of those has signed it, the source's clients \
+             will not trust it: check `[tls.ca]` or `[tls.existing]`"
+                .to_owned()
+        })
+    }
+}
+
+fn member_list(desired: &Desired) -> Option<String> {
+    let service = &desired.stack.service;
+    (service.kind != "ClusterIP" && service.advertised.is_none()).then(|| {
+        "the member list will only have names inside Kubernetes. If clients outside take their endpoints from that \
+         list, as Patroni does, set `service.advertised_address`"
+            .to_owned()
+    })
+}
+
+fn v2_keys(habits: &Habits) -> Option<&'static str> {
+    match habits.has_v2_keys {
+        Some(false) => None,
+        Some(true) => Some(
+            "the source has keys in the v2 API, which stay behind: this stack has no such API. Switch their clients \
+             to the v3 API before the move",
+        ),
+        None => Some("the source did not say whether it has keys in the v2 API. Any such keys stay behind"),
+    }
+}
+
+fn limits(desired: &Desired, habits: &Habits) -> Vec<String> {
+    let (etcd, limits) = (&desired.stack.etcd, desired.stack.etcd.request_limits());
+    let (bytes, quota) = (Quantity::from_bytes(limits.bytes), Quantity::from_bytes(etcd.quota));
+    // Whether the source allows more, what it allows then, and the key.
+    let compared = [
+        (habits.takes_larger_requests, format!("requests above {bytes}"), "etcd.max_request"),
+        (
+            habits.takes_more_operations,
+            format!("transactions with more than {} operations", limits.operations),
+            "etcd.extra_args.max-txn-ops",
+        ),
+        (habits.quota.map(|theirs| theirs > etcd.quota), format!("a database above {quota}"), "etcd.quota"),
+    ];
+    let each = compared.into_iter().filter_map(|(allows, what, key)| match allows {
+        Some(false) => None,
+        Some(true) => Some(format!("the source allows {what}, but this stack will not: raise `{key}`")),
+        None => {
+            Some(format!("the source did not say whether it allows {what}. This stack will not: see `{key}`"))
+        }
+    });
+    let history = etcd.auto_compaction.describe();
+    let others = format!(
+        "the source's other options cannot be read, and stay behind. This stack {history}: if the source does \
+         otherwise, set `etcd.auto_compaction`"
+    );
+    each.chain([others]).collect()
+}

@@ -1,0 +1,90 @@
+//! What the stack file will do to the users that come with other data.
+//!
+//! Users are only set once that data serves, which for a move is after its point of no return. So the first plan
+//! compares the stack file with the users of the source, or of the snapshot.
+
+use super::access;
+use crate::{
+    desired::Desired,
+    plan::{Blocked, model::given::Given},
+    value::access::{Auth, ROOT},
+    world::observed::journal::Source,
+};
+
+/// A restore is never blocked for its users, because the cluster may be down.
+pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blocked>) {
+    let (desired, live) = (given.desired, &given.observed.live);
+    match (given.restore.map(|restored| &restored.source), &live.source, &live.snapshot_auth) {
+        (Some(Source::Cluster(_)), Some(Ok(source)), _) => {
+            warnings.extend(differences(desired, &source.auth, "source"));
+            warnings.extend(new_passwords(desired, &source.auth));
+            blocked.extend(access::blocked_after(desired, live, &source.auth));
+        }
+        (Some(Source::Snapshot { .. }), _, Some(there)) => {
+            warnings.extend(differences(desired, there, "snapshot"));
+            warnings.extend(access::blocked_after(desired, live, there).into_iter().map(|later| {
+                let help = later.help.unwrap_or_default();
+                format!("the run will stop before it sets the users, because {}: {help}", later.reason)
+            }));
+        }
+        (Some(Source::Snapshot { contents, .. }), _, None) if contents.has_auth => {
+            let nobody = Auth { enabled: true, ..Auth::default() };
+            warnings.extend(unknown(desired, &nobody).map(|name| {
+                format!(
+                    "the snapshot has auth enabled, and its users were not read. Unless it has the user `{name}`, etcd \
+                     will refuse that certificate: {LIST_IT}"
+                )
+            }));
+        }
+        _ => {}
+    }
+}
+
+pub const LIST_IT: &str = "give it a role under `auth.users`";
+
+/// The users of `tls.users` whose certificates etcd refuses with this auth, even once the stack file is applied.
+pub fn unknown<'a>(desired: &'a Desired, there: &'a Auth) -> impl Iterator<Item = &'a str> {
+    let wanted = desired.stack.auth.as_ref();
+    let is_checked = there.enabled && desired.checks_certificates();
+    let is_known = move |name: &str| {
+        there.users.contains_key(name) || wanted.is_some_and(|auth| auth.users.contains_key(name))
+    };
+    let names = desired.stack.tls.users.iter().filter_map(|user| user.common_name());
+    names.filter(move |name| is_checked && !is_known(name))
+}
+
+/// `origin` is what has these users.
+fn differences(desired: &Desired, there: &Auth, origin: &str) -> Vec<String> {
+    let mut all: Vec<String> = unknown(desired, there)
+        .map(|name| {
+            format!("the {origin} has auth enabled, but no user `{name}`, so etcd will refuse that certificate: {LIST_IT}")
+        })
+        .collect();
+    let Some(wanted) = &desired.stack.auth else { return all };
+    for (name, user) in &wanted.users {
+        let Some(has) = there.users.get(name) else { continue };
+        all.extend(has.roles.difference(&user.roles).filter(|_| name != ROOT).map(|role| {
+            format!(
+                "the user `{name}` loses its role `{role}`: to keep that, add it to the user in `auth.users`"
+            )
+        }));
+    }
+    for (name, allows) in &wanted.roles {
+        let had = there.roles.get(name).into_iter().flatten();
+        let lost =
+            had.filter(|(keys, access)| allows.get(keys).is_none_or(|kept| kept.with(**access) != *kept));
+        all.extend(lost.map(|(keys, access)| {
+            format!("the role `{name}` loses its permission `{access} {keys}`: to keep that, add it to the role in `auth.roles`")
+        }));
+    }
+    all
+}
+
+/// Only said of a move. After a restore, users get their passwords again as a matter of course.
+fn new_passwords<'a>(desired: &'a Desired, there: &'a Auth) -> impl Iterator<Item = String> {
+    let wanted = desired.stack.auth.iter().flat_map(|auth| &auth.users);
+    wanted.filter(|(name, _)| there.users.contains_key(*name)).filter_map(|(name, user)| {
+        let secret = user.password_secret.as_ref()?;
+        Some(format!("the user `{name}` gets the password in `Secret/{secret}` in place of its own"))
+    })
+}

@@ -1,0 +1,252 @@
+//! Plans of moves: what would fail or surprise after the fence is said before it.
+
+use etcdctl_stack::{
+    desired::Shows,
+    plan::{Action, Plan, Restore},
+    value::{
+        access::{Access, Auth, Keys, User},
+        binding::Bound,
+        member::{Contents, Id},
+        object::{Kind, ObjectKey},
+        source::{Habits, SourceReading},
+    },
+    world::observed::Lookup,
+};
+
+use crate::harness::worlds::{World, empty, good, reading, reasons, stack, titles};
+
+const APPLICATION: &str = "[[tls.users]]\nname = 'app'\nnamespace = 'shop'\nsecret = 'etcd'\n";
+const READER: &str = "[auth]\nenabled = true\nusers = [{ name = 'app', roles = ['r'] }]\n\
+                      roles = [{ name = 'r', permissions = [{ access = 'read', prefix = '/' }] }]\n";
+
+/// A new stack with these lines, and a healthy source of three members whose clients have certificates.
+fn moving(rest: &str) -> World {
+    let (mut world, desired) = (World::with_namespace(), stack(rest));
+    let etcd = reading(&desired, 3);
+    let url = |name: &str| format!("https://{name}:2379");
+    let members = || etcd.membership.members.iter();
+    let source = SourceReading {
+        endpoints: etcd.statuses.iter().map(|(name, status)| (url(name), status.clone())).collect(),
+        members: members().map(|member| (member.id, member.name.clone())).collect(),
+        client_urls: members().map(|member| (member.id, url(&member.name))).collect(),
+        habits: Some(Habits {
+            shows: Shows::Certificate,
+            authorities: Default::default(),
+            takes_larger_requests: Some(false),
+            takes_more_operations: Some(false),
+            quota: Some(2 << 30),
+            has_v2_keys: Some(false),
+        }),
+        ..SourceReading::default()
+    };
+    world.live = empty(&desired).live;
+    world.store(desired.namespace.clone());
+    (world.desired, world.live.source, world.intent.restore) =
+        (desired, Some(Ok(source)), Some(Restore::Moved));
+    world
+}
+
+fn source(world: &mut World) -> &mut SourceReading {
+    world.live.source.as_mut().unwrap().as_mut().unwrap()
+}
+
+fn habits(world: &mut World) -> &mut Habits {
+    source(world).habits.as_mut().unwrap()
+}
+
+/// Auth with the user `app`, who may read and write everything through either of two roles.
+fn with_writer() -> Auth {
+    let role = |name: &str| (name.to_owned(), [(Keys::prefix("/"), Access::Readwrite)].into());
+    let user = User { roles: ["r", "w"].map(str::to_owned).into(), password_secret: None };
+    Auth { enabled: true, roles: [role("r"), role("w")].into(), users: [("app".to_owned(), user)].into() }
+}
+
+fn warning(plan: &Plan, words: &str) -> Option<String> {
+    assert_eq!(reasons(plan), []);
+    plan.warnings.iter().find(|warning| warning.contains(words)).cloned()
+}
+
+fn refusal(world: &World) -> String {
+    let plan = world.plan();
+    assert_eq!(plan.blocked.len(), 1, "{:?}", reasons(&plan));
+    format!("{}; {}", plan.blocked[0].reason, plan.blocked[0].help.as_deref().unwrap_or_default())
+}
+
+fn step_with(plan: &Plan, is_it: impl Fn(&Action) -> bool) -> usize {
+    plan.steps.iter().position(|step| step.actions.iter().any(&is_it)).unwrap()
+}
+
+#[test]
+fn everything_slow_comes_before_the_fence_and_no_member_before_the_stop() {
+    let plan = moving("").plan();
+    let at = |words: &str| titles(&plan).iter().position(|title| title.contains(words)).expect(words);
+    let order = [
+        "certificates",
+        "as a trial",
+        "fence the source",
+        "with its revisions",
+        "have stopped",
+        "is the leader",
+    ];
+    assert!(order.map(at).is_sorted(), "{:?}", titles(&plan));
+    assert_eq!((plan.needs().downtime.len(), plan.needs().rollback), (1, false));
+    assert_eq!(warning(&plan, "but this stack will"), None);
+}
+
+#[test]
+fn a_learner_blocks_it_even_if_its_endpoint_is_missing() {
+    let mut world = moving("");
+    let source = source(&mut world);
+    source.endpoints.pop();
+    source.learners.insert(source.members[2].0);
+    assert!(
+        refusal(&world).contains("`orders-2` is a learner") && refusal(&world).contains("member promote")
+    );
+}
+
+#[test]
+fn every_missing_member_is_named_with_the_variable_to_paste() {
+    let mut world = moving("");
+    source(&mut world).endpoints.truncate(1);
+    source(&mut world).endpoints[0].0 = "a-service:2379".to_owned();
+    let variable = "ETCDCTL_ENDPOINTS=https://orders-0:2379,https://orders-1:2379,https://orders-2:2379";
+    let said = refusal(&world).replace('\'', "");
+    assert!(["`orders-1`", "`orders-2`", variable].iter().all(|words| said.contains(words)), "{said}");
+
+    source(&mut world).client_urls.values_mut().for_each(|url| *url = "http://localhost:2379".to_owned());
+    assert!(!refusal(&world).contains("export"));
+    source(&mut world).members.push((Id(0xd), String::new()));
+    assert!(refusal(&world).contains("has never started"));
+}
+
+#[test]
+fn servers_that_share_an_id_but_not_their_data_are_never_told_to_drop_an_endpoint() {
+    let mut world = moving("");
+    let source = source(&mut world);
+    source.members.truncate(1);
+    source.split = source.endpoints.iter().map(|(url, _)| url.clone()).collect();
+    let said = refusal(&world);
+    assert!(
+        said.contains("separate clusters") && said.contains("snapshot save") && !said.contains("export"),
+        "{said}"
+    );
+}
+
+#[test]
+fn clients_that_would_be_refused_are_named_and_auth_is_offered_no_other_mode() {
+    for (file, shows, has_auth, expected) in [
+        ("", Shows::Tls, true, Some("also holds for clients with a password")),
+        ("", Shows::Plain, true, Some("also holds for clients with a password")),
+        ("", Shows::Tls, false, Some("mode = \"server\"")),
+        ("", Shows::Plain, false, Some("mode = \"off\"")),
+        ("[tls.client]\nmode = 'server'", Shows::Plain, false, Some("each needs TLS")),
+        ("[tls.client]\nmode = 'server'", Shows::Tls, false, None),
+        ("[tls.client]\nmode = 'server'", Shows::Certificate, false, None),
+        ("[tls.client]\nmode = 'off'", Shows::Certificate, false, Some("clients use TLS")),
+        ("[tls.client]\nmode = 'off'", Shows::Plain, false, None),
+    ] {
+        let mut world = moving(file);
+        (habits(&mut world).shows, source(&mut world).has_auth) = (shows, has_auth);
+        let plan = world.plan();
+        let said = warning(&plan, "will refuse them").or_else(|| warning(&plan, "clients use TLS"));
+        assert_eq!(said.is_some(), expected.is_some(), "{file} {shows}: {said:?}");
+        assert!(said.zip(expected).is_none_or(|(said, words)| said.contains(words)), "{file} {shows}");
+    }
+}
+
+#[test]
+fn a_new_ca_is_mentioned_in_every_attempt_but_only_to_clients_with_tls() {
+    let says = |world: &World| warning(&world.plan(), "clients need new certificates").is_some();
+    assert!(!says(&moving("[tls.client]\nmode = 'off'")));
+    let mut world = moving("");
+    assert!(says(&world));
+    let authority = world.desired.names.client_authority();
+    for secret in world.desired.secrets.clone() {
+        world.live.secrets.insert(secret.object.key.clone(), good(&secret));
+        world.store(secret.object);
+    }
+    assert!(says(&world));
+    let key = world.certificate(&authority).key_sha256.clone();
+    habits(&mut world).authorities.insert(key);
+    assert!(!says(&world));
+}
+
+#[test]
+fn what_stays_behind_is_named_with_its_key_and_so_is_what_could_not_be_read() {
+    type Change = fn(&mut Habits);
+    let cases: [(Change, &str); 6] = [
+        (|it| it.takes_larger_requests = Some(true), "raise `etcd.max_request`"),
+        (|it| it.takes_more_operations = Some(true), "more than 128 operations, but this stack will not"),
+        (|it| it.takes_more_operations = None, "did not say whether it allows transactions"),
+        (|it| it.quota = Some(8 << 30), "raise `etcd.quota`"),
+        (|it| it.has_v2_keys = Some(true), "has keys in the v2 API, which stay behind"),
+        (|it| it.has_v2_keys = None, "did not say whether it has keys in the v2 API"),
+    ];
+    let usual = moving("").plan();
+    assert!(warning(&usual, "keeps 3600 s of history").is_some());
+    for (change, words) in cases {
+        let mut world = moving("");
+        change(habits(&mut world));
+        assert!(warning(&world.plan(), words).is_some() && warning(&usual, words).is_none(), "{words}");
+    }
+}
+
+#[test]
+fn a_service_for_clients_outside_needs_an_address_to_advertise() {
+    let says = |file: &str| warning(&moving(file).plan(), "`service.advertised_address`").is_some();
+    assert!(says("[service]\ntype = 'LoadBalancer'") && !says(""));
+    assert!(!says("[service]\ntype = 'LoadBalancer'\nadvertised_address = 'etcd.example.com'"));
+}
+
+#[test]
+fn lost_roles_and_unknown_users_are_named_for_a_move_and_for_a_restore() {
+    let file = format!("[[tls.users]]\nname = 'other'\n{READER}");
+    let (mut moves, mut restores) = (moving(&file), moving(&file));
+    source(&mut moves).auth = with_writer();
+    let contents = Contents { has_auth: true, ..Contents::default() };
+    restores.intent.restore =
+        Some(Restore::Snapshot { path: "/a.db".into(), sha256: "5a".into(), bytes: 9, contents });
+    restores.live.source = None;
+    assert!(warning(&restores.plan(), "Unless it has the user `other`").is_some());
+    restores.live.snapshot_auth = Some(with_writer());
+    for plan in [moves.plan(), restores.plan()] {
+        for words in
+            ["`app` loses its role `w`", "`r` loses its permission `readwrite prefix /`", "no user `other`"]
+        {
+            assert!(warning(&plan, words).is_some(), "{words}: {:?}", plan.warnings);
+        }
+        assert_eq!(warning(&plan, "role `w` loses"), None);
+    }
+}
+
+#[test]
+fn a_user_of_the_source_without_a_password_here_blocks_the_first_plan() {
+    let mut world = moving(&format!("{APPLICATION}login = 'password'\n{READER}"));
+    world.live.passwords.insert("orders-user-app-generated".to_owned(), Lookup::Absent);
+    assert_eq!(reasons(&world.plan()), []);
+    source(&mut world).auth = with_writer();
+    assert!(refusal(&world).contains("the user `app` needs a password"), "{}", refusal(&world));
+}
+
+#[test]
+fn a_secret_that_the_application_has_is_only_written_once_the_source_has_stopped() {
+    let key = ObjectKey::new(Kind::Secret, "shop", "etcd");
+    for exists in [false, true] {
+        let mut world = moving(APPLICATION);
+        world.live.bound.insert(key.clone(), Ok(Bound { exists, is_ours: exists, ..Bound::default() }));
+        let plan = world.plan();
+        let stop = titles(&plan).iter().position(|title| title.contains("have stopped")).unwrap();
+        let written = step_with(&plan, |action| matches!(action, Action::Bind { .. }));
+        assert_eq!(written > stop, exists, "{:?}", titles(&plan));
+    }
+    let mut world = moving(APPLICATION);
+    world.live.bound.insert(key, Ok(Bound { exists: true, is_taken: true, ..Bound::default() }));
+    assert!(refusal(&world).contains("has data that this stack has not written"));
+}
+
+#[test]
+fn a_source_that_is_not_verified_is_warned_of_even_behind_the_fence() {
+    let mut world = moving("");
+    (source(&mut world).is_unverified, source(&mut world).habits) = (true, None);
+    assert!(warning(&world.plan(), "ETCDCTL_INSECURE_SKIP_TLS_VERIFY").is_some());
+}
