@@ -20,6 +20,8 @@ use crate::{
 };
 
 mod giving_up;
+mod reaching;
+mod surprises;
 
 const TRUSTED: &str = "[tls.ca]\nsecret = 'company'\n";
 const MOVE: [&str; 4] = ["--move-in", "--allow-downtime", "--auto-approve", "--stop-source"];
@@ -122,6 +124,21 @@ impl Company {
     /// The command that points the clients at a stack.
     fn switch_to(&self, place: &Place) -> String {
         format!("printf {}/{}-0 > {}", place.namespace, place.name, self.file("route"))
+    }
+
+    /// One process of etcd 3.5 with these further flags, once it listens, and its address without a scheme.
+    fn runs_one(&self, scheme: &str, flags: &str) -> (Process, String) {
+        let [client, peer] = [(); 2].map(|()| port::reserved(Ipv4Addr::LOCALHOST));
+        let process = self.starts_member(
+            format!(
+                "--data-dir={} --listen-peer-urls=http://{peer} --listen-client-urls={scheme}://{client} \
+                 --advertise-client-urls={scheme}://{client} --unsafe-no-fsync {flags}",
+                client.port()
+            )
+            .trim(),
+        );
+        wait_until("the source listens", 60, || TcpStream::connect(client).is_ok());
+        (process, client.to_string())
     }
 
     /// Processes of etcd 3.5 with TLS and auth, and their endpoints.
@@ -273,7 +290,7 @@ fn soak_three_processes_move_in_under_a_running_api_server() {
     let server = Second::with_store(company.variables(&company.address));
     server.kubectl(&["create", "namespace", "before"]).expect(0);
     place.variables = company.variables(&endpoints[..2].join(","));
-    says(&place.tool("plan", &["--move-in"]).expect(3), &["no endpoint leads to the source's member `old2`"]);
+    says(&place.tool("plan", &["--move-in"]).expect(3), &["source's member `old2`", &endpoints[2]]);
     place.variables = company.variables(&endpoints.join(","));
     says(
         &place.tool("plan", &["--move-in", "--kubeconfig", &server.1]).expect(3),
@@ -307,8 +324,13 @@ fn soak_one_stack_moves_into_another() {
     [&old, &new].into_iter().for_each(|place| company.signs_for(place));
     old.apply(&[]);
     old.types(&company.switch_to(&old)).expect(0);
+    // Fenced pods become unready, and stay in a Service that is told to keep them.
+    old.kubectl(&["patch", "service", "old", "-p", r#"{"spec":{"publishNotReadyAddresses":true}}"#])
+        .expect(0);
     let stop = format!(
-        "kubectl -n {} delete statefulset old --cascade=foreground && {}",
+        "k='kubectl -n {}'; $k wait pod old-0 --for=condition=Ready=false --timeout=90s && sleep 2 && \
+         test \"$($k get endpointslices -l kubernetes.io/service-name=old -o jsonpath='{{..conditions.ready}}')\" = 'true true true' && \
+         $k delete statefulset old --cascade=foreground && {}",
         old.namespace,
         company.switch_to(&new)
     );

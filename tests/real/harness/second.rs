@@ -24,7 +24,7 @@ impl Second {
 
     /// One that keeps them in the etcd that these variables of etcdctl name.
     pub fn with_store(variables: Vec<(&str, String)>) -> Self {
-        Second::of(Command::new(script()).envs(variables).env("PORT", "26445"))
+        Second::of(Command::new(script()).env("PORT", "26445").envs(variables))
     }
 
     fn of(script: &mut Command) -> Self {
