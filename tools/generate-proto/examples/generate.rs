@@ -4,8 +4,10 @@
 //! that building the tool needs neither. Run it after a change of the `.proto`:
 //!
 //! ```console
-//! cargo run --manifest-path tools/generate-proto/Cargo.toml
+//! cargo run --manifest-path tools/generate-proto/Cargo.toml --example generate
 //! ```
+//!
+//! It is an example, because `cargo install --git` refuses a repository in which two packages have a binary.
 
 use std::{error::Error, fs, path::Path};
 
