@@ -38,23 +38,14 @@ pub struct Applies {
     #[arg(long, conflicts_with = "soak")]
     pub keep_going: bool,
     /// Carry out only the plans that were approved on the pull request, without asking
-    ///
-    /// Looks up each digest as `approved` does. Stacks without changes need no approval. A
-    /// comment is marked as applied once all of its plans are.
     #[arg(long, conflicts_with_all = ["auto_approve", "expect"])]
     pub approved: bool,
     #[command(flatten)]
     pub how: RunFlags,
-    /// Record the live state in this file afterwards, as `record --out` does
-    ///
-    /// Defaults to `state/NAME.json` if that file exists. Cannot print to standard output. For
-    /// several stack files or a folder, name a folder.
+    /// Record the live state here afterwards; defaults to `state/NAME.json` if that exists
     #[arg(long, value_name = "FILE", value_parser = PathBufValueParser::new().try_map(a_file))]
     pub record: Option<PathBuf>,
-    /// In a move: a shell command that stops the source for good, and points its clients at the stack
-    ///
-    /// It must exit with 0 only once that is done, and may run again after an interruption. Without it, you are
-    /// asked at the terminal.
+    /// In a move: a shell command that stops the source for good, and exits with 0 only then
     #[arg(long, value_name = "COMMAND")]
     pub stop_source: Option<String>,
     #[command(flatten)]
@@ -145,18 +136,10 @@ pub struct Apply {
 /// How a plan is approved and carried out.
 #[derive(Clone, Debug, Args)]
 pub struct RunFlags {
-    /// Do not ask for approval
-    ///
-    /// If the plan changes before the lock is taken, the new plan is shown and carried out, as long as
-    /// it needs no other allowances, removes no other member and replaces no other data. With --expect
-    /// or a saved plan, a changed plan is still refused.
+    /// Do not ask for approval, even if the plan changes before the lock is taken
     #[arg(long)]
     pub auto_approve: bool,
-    /// Carry out only the plan with this digest, without asking
-    ///
-    /// `plan` prints the digest. At a terminal the short form is enough, such as 7f3a-91c2.
-    /// Without a terminal, pass at least 32 digits from `plan --json`, because a different plan
-    /// could match eight digits by chance.
+    /// Carry out only the plan with this digest, without asking; scripts need 32 digits
     #[arg(long, value_name = "DIGEST")]
     pub expect: Option<String>,
     /// How long a single wait may take, such as 90s, 10m or 1h
@@ -165,18 +148,10 @@ pub struct RunFlags {
     /// How long to wait if another run holds the lock
     #[arg(long, env = "ESTACK_LOCK_TIMEOUT", default_value = "0s", value_name = "TIME", value_parser = time)]
     pub lock_timeout: Duration,
-    /// Where to save any snapshot that the plan calls for
-    ///
-    /// Defaults to ESTACK_SNAPSHOT_DIR. Without either, it goes to the stack's bucket if `backup.image`
-    /// is set, and otherwise to etcdctl-stack/snapshots in XDG_STATE_HOME or
-    /// ~/.local/state.
+    /// Where to save snapshots; defaults to ESTACK_SNAPSHOT_DIR, then to the bucket or ~/.local/state
     #[arg(long, value_name = "DIR")]
     pub snapshot_dir: Option<PathBuf>,
     /// Stop if a snapshot cannot get into the bucket that the plan names
-    ///
-    /// The run then stops before it deletes or replaces data. Without this flag, the snapshot stays on
-    /// this machine, and the run continues with a warning. Use it where the machine is not kept, as in CI.
-    /// A plan only names the bucket if `backup.image` is set.
     #[arg(long)]
     pub strict_snapshot: bool,
     /// Print events to standard output as JSON, one per line

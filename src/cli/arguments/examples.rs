@@ -36,18 +36,12 @@ result counts: 1, then 3, then 2, then 0.";
 pub(super) const APPLY: &str = "\
 Examples:
   etcdctl-stack apply orders.toml
-  etcdctl-stack apply orders.toml --auto-approve
-      do not ask
   etcdctl-stack apply orders.toml --expect 7f3a-91c2
       only if this is still the plan
   etcdctl-stack apply plan.json
       a plan saved with `plan --out`
   etcdctl-stack apply stacks/
       every stack in a folder
-  etcdctl-stack apply stacks/ -R --soak 10m
-      subfolders too, 10 minutes between waves
-  etcdctl-stack apply stacks/ --approved
-      what was approved on the pull request
   etcdctl-stack apply orders.toml --auto-approve --json
       events for programs
 
@@ -55,8 +49,6 @@ Examples:
     etcdctl-stack apply orders.toml --replace orders-1
   restart all members, one by one
     etcdctl-stack apply orders.toml --restart
-  replace the CA that members use among themselves
-    etcdctl-stack apply orders.toml --rotate-ca peer
   scale down: lower `members`, then name the PVCs whose data is deleted
     etcdctl-stack apply orders.toml --allow-data-loss data-orders-4,data-orders-3
 
@@ -71,7 +63,9 @@ step, and the third aborts immediately.
 Exits with 0 if everything was applied; 3 if the plan is blocked, needs an
 allowance or an approval, or an unhealthy wave held it back; 4 if the plan has
 changed since it was approved; 5 if apply stopped part way; 6 if another run
-holds the lock; and 130 or 143 after a signal.";
+holds the lock; and 130 or 143 after a signal.
+
+The manual's page \"Commands\" has more about each flag.";
 
 pub(super) const SHOW: &str = "\
 Examples:

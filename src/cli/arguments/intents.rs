@@ -34,68 +34,39 @@ pub struct Intents {
     #[arg(long)]
     pub restart: bool,
     /// Replace a certificate authority (CA) with a new one, without cutting off anyone; can be repeated
-    ///
-    /// Members restart twice, one by one. For the client CA, clients have to restart
-    /// too: the plan says when.
     #[arg(long, value_name = "client|peer", value_parser = side())]
     pub rotate_ca: Vec<Side>,
     /// Stop trusting the old client CA, once every client has restarted
     #[arg(long, value_name = "client", value_parser = ["client"])]
     pub retire_ca: Option<String>,
     /// Replace a lost CA with a new one; clients then need new certificates
-    ///
-    /// For a stack whose CA's Secret was deleted, if no backup has it. Every certificate is
-    /// issued again, and running members restart together. Does nothing if no CA is lost.
     #[arg(long, visible_alias = "replace-lost-ca")]
     pub allow_new_certificates: bool,
-    /// Remove an unknown member, which does not belong to the stack, by its ID; can be repeated
-    ///
-    /// Use the hexadecimal ID that `etcdctl member list` prints.
+    /// Remove an unknown member, by the ID that `etcdctl member list` prints; can be repeated
     #[arg(long, value_name = "ID", value_parser = id)]
     pub remove: Vec<Id>,
     /// Take ownership of a field from another manager, which loses it; can be repeated
-    ///
-    /// If this is needed, the plan names the field and its manager. A field that the stack
-    /// does not set is removed. To take a field on every apply, add it to the stack file under
-    /// `[[ownership.take]]`.
     #[arg(long, value_name = "KIND/NAME:FIELD@MANAGER")]
     pub take: Vec<Owned>,
     /// Adopt an object that another tool created; can be repeated
-    ///
-    /// The plan names the tool that created it, and shows what would change.
     #[arg(long, value_name = "KIND/NAME")]
     pub adopt: Vec<Named>,
     /// Adopt the stack's objects and PVCs after a backup tool, such as Velero, has restored them
-    ///
-    /// No member restarts. The data on the restored volumes is accepted as it is.
     #[arg(long)]
     pub adopt_restored: bool,
-    /// Compact and defragment the databases, and let a full one accept writes again
-    ///
-    /// Deletes the old values of all keys, then defragments one member after another, the leader last.
-    /// Old values can no longer be read, and clients that watch from an earlier revision have to list
-    /// everything again.
+    /// Delete the old values of all keys, defragment, and let a full database accept writes again
     #[arg(long)]
     pub maintain: bool,
     /// Restore a snapshot or a point in time; `previous` undoes the last restore
     ///
-    /// Takes a file (also in gzip or zip), an address such as s3://BUCKET/NAME or pvc://PVC/NAME, or `latest` for the newest proven
-    /// snapshot that `backups` lists. With `backup.continuous`, it also takes @REVISION, @TIME (such
-    /// as @2026-12-29T14:03:10Z) or @end, the backup that has every write. If backups
-    /// differ, the choices are printed as SNAPSHOT@POINT.
-    ///
-    /// If there is no cluster yet, it is created with that data. Otherwise the snapshot is sent to
-    /// Kubernetes, all members stop, and etcd is unavailable until the first member has started again.
-    /// The old data stays on the volumes, and `--restore previous` returns to it.
+    /// Takes a file, s3://BUCKET/NAME, pvc://PVC/NAME, or `latest`. With `backup.continuous`, also
+    /// @REVISION, @TIME or @end. All members stop, and the old data stays on the volumes.
     #[arg(long, help_heading = RESTORING, value_name = "SNAPSHOT|@POINT|latest|previous")]
     pub restore: Option<Asked>,
     /// With --restore: accept a database without a checksum, such as a copy of member/snap/db
     #[arg(long, help_heading = RESTORING, requires = "restore")]
     pub skip_hash_check: bool,
     /// With --restore: only put back the missing keys with this prefix, while the cluster serves
-    ///
-    /// A revision that etcd still has needs no backup: `changes` finds it. Keys with a lease are left
-    /// alone. Write \xNN for any byte, and \\ for a backslash.
     #[arg(long, help_heading = RESTORING, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
     pub prefix: Option<Key>,
     /// With --prefix: also reset keys that have changed, and delete newer ones
@@ -108,35 +79,21 @@ pub struct Intents {
     #[arg(long, help_heading = RESTORING, requires = "restore")]
     pub keys: bool,
     /// Recover a cluster without a quorum from what its members and their volumes still have
-    ///
-    /// Saves a snapshot of each member that answers, stops the members, reads the databases on their
-    /// volumes, and restores the newest data, unless an existing snapshot is newer. Writes that none of them
-    /// has are gone. Allowed once too many members are lost, or none has served for two minutes. Refused
-    /// while the cluster may be serving.
     #[arg(long, help_heading = RESTORING, conflicts_with_all = ["restore", "skip_snapshot"])]
     pub recover: bool,
-    /// Create the stack with the data of an etcd that runs elsewhere, and keep its revisions
-    ///
-    /// etcdctl's variables name that source: ETCDCTL_ENDPOINTS with every member, ETCDCTL_CACERT, ETCDCTL_CERT,
-    /// ETCDCTL_KEY and ETCDCTL_USER. Its writes fail until you have stopped it and the first member runs here.
-    /// Until you stop it, --abandon gives it back.
+    /// Create the stack with the data of the etcd that ETCDCTL_ENDPOINTS names; its writes pause
     #[arg(long, help_heading = RESTORING, conflicts_with_all = ["restore", "recover", "abandon"])]
     pub move_in: bool,
     /// Do not save a snapshot before a restore, or before members or data are deleted
     #[arg(long, help_heading = ANY_PLAN)]
     pub skip_snapshot: bool,
-    /// In a restore, stop the members before the snapshot is sent
-    ///
-    /// For a namespace or node that has no room for another pod beside the members. The cluster is
-    /// then also unavailable while the snapshot is on its way.
+    /// In a restore, stop the members before the snapshot is sent, if no pod fits beside them
     #[arg(long, help_heading = RESTORING)]
     pub stop_first: bool,
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long, help_heading = ANY_PLAN)]
     pub abandon: bool,
-    /// Check every object with the API server, and TLS on every member's peer port, even if nothing has changed since the last apply
-    ///
-    /// Shows what newer policies and webhooks would change.
+    /// Check every object and peer port, even if nothing has changed since the last apply
     #[arg(long, help_heading = ANY_PLAN)]
     pub verify: bool,
     #[command(flatten)]
@@ -170,10 +127,7 @@ pub struct Deletion {
     /// Allow the data of these PVCs to be deleted or put at risk: the names from the plan, or `all`
     #[arg(long, value_name = "PVC,...|all", value_delimiter = ',')]
     pub allow_data_loss: Vec<String>,
-    /// Allow these objects to be deleted, although they cannot be recreated as they are
-    ///
-    /// For example, the Secret of a user that is no longer in the stack file. `User/NAME` and
-    /// `Role/NAME` delete a user or role of etcd that others created.
+    /// Allow these objects, or users and roles of etcd, to be deleted for good
     #[arg(long, value_name = "KIND/NAME,...", value_delimiter = ',')]
     pub allow_delete: Vec<Named>,
 }
