@@ -71,11 +71,33 @@ fn badge(tone: Tone, words: &str) -> Markup {
     html! { span.badge.(tone.class()) { (words) } }
 }
 
+/// A sentence, with what it has in backquotes as code. A backquote without a partner stays.
+fn prose(text: &str) -> Markup {
+    let (mut parts, mut rest) = (Vec::new(), text);
+    while let Some((words, after)) = rest.split_once('`')
+        && let Some((quoted, after)) = after.split_once('`')
+    {
+        parts.push((words, quoted));
+        rest = after;
+    }
+    html! { @for (words, quoted) in parts { (words) code { (quoted) } } (rest) }
+}
+
 /// Sentences, each on a line of its own.
 fn notes(tone: Tone, lines: &[String]) -> Markup {
     html! {
         @if !lines.is_empty() {
-            ul.notes.(tone.class()) { @for line in lines { li { (line) } } }
+            ul.notes.(tone.class()) { @for line in lines { li { (prose(line)) } } }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn backquotes_become_code_and_nothing_else_becomes_markup() {
+        assert_eq!(prose("run `a <b>` or ` c").into_string(), "run <code>a &lt;b&gt;</code> or ` c");
     }
 }

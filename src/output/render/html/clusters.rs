@@ -6,7 +6,7 @@ use maud::{Markup, html};
 use super::{
     Tone, badge,
     members::{gauge, members},
-    notes, page,
+    notes, page, prose,
 };
 use crate::{
     output::render::{
@@ -165,9 +165,9 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
         (notes(Tone::Mind, &mind))
         @if !status.members.is_empty() { (table(&status.members)) }
         dl {
-            @for Fact { name, mark, words } in facts(status, PLAIN) { dt { (name) } dd { (mark) (words) } }
+            @for Fact { name, mark, words } in facts(status, PLAIN) { dt { (name) } dd { (mark) (prose(&words)) } }
         }
-        @for line in next_step(status, file, PLAIN).unwrap_or_default().lines() { p { code { (line) } } }
+        @for line in next_step(status, file, PLAIN).unwrap_or_default().lines() { p { code { (prose(line)) } } }
     } }
 }
 

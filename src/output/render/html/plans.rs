@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use maud::{Markup, html};
 
-use super::{Tone, badge, members::tally, notes, page};
+use super::{Tone, badge, members::tally, notes, page, prose};
 use crate::{
     output::{
         plan_file::{Content, Saved},
@@ -83,7 +83,7 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
             @if let Some(digest) = &plan.digest { " · plan " code { (digest.short()) } }
         }
         @if plan.is_applicable() && !plan.is_empty() {
-            p { strong { (in_numbers(plan)) ". " } (in_total(plan)) }
+            p { strong { (in_numbers(plan)) ". " } (prose(&in_total(plan))) }
         }
         (notes(Tone::Bad, &reasons))
         @let gone: Vec<String> = deleted(plan).iter().map(|one| format!("{} DELETES DATA", one.key)).collect();
@@ -92,12 +92,12 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
         @if !plan.access.is_empty() {
             (part("Access"))
             ul.plain { @for one in &plan.access {
-                li { (sign(one.verb)) " " code { (one.of) } " " (one.detail.join(", ")) }
+                li { (sign(one.verb)) " " code { (one.of) } " " (prose(&one.detail.join(", "))) }
             } }
         }
         @if not_blocking(plan).next().is_some() {
             (part("Not managed by this stack"))
-            ul.plain { @for one in not_blocking(plan) { li { (one.key) " " code { (one.field) } ": " (owner_and_outcome(one)) } } }
+            ul.plain { @for one in not_blocking(plan) { li { (one.key) " " code { (one.field) } ": " (prose(&owner_and_outcome(one))) } } }
         }
         @if !plan.steps.is_empty() { (part("Steps")) (steps(plan)) }
         @if !plan.changes.is_empty() {
@@ -114,7 +114,7 @@ fn steps(plan: &Plan) -> Markup {
         ol.steps {
             @for (index, step) in plan.steps.iter().enumerate() {
                 li {
-                    div { (step.title) }
+                    div { (prose(&step.title)) }
                     @let remarks = remarks(step, lowest == Some(index));
                     div.voters {
                         @if let Some(counted) = step.tally {
