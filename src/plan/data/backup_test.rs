@@ -16,9 +16,9 @@ use crate::{
 
 /// Whether a plan sets the backup up or changes it, or nothing has shown yet that it works.
 pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
-    let last = live.journal.found().and_then(|journal| journal.run.as_ref());
-    let last = last.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
-    let applied = last.and_then(|run| applied_stack(&run.stack)?.backup);
+    let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
+    let last_run = last_run.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
+    let applied = last_run.and_then(|run| applied_stack(&run.stack)?.backup);
     plan.intended.end.is_none()
         && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test.is_some())
 }
@@ -30,13 +30,13 @@ pub fn failure<'a>(
     live: &'a Live,
     last_backup: Option<Timestamp>,
 ) -> Option<&'a FailedTest> {
-    let streamer = live.object(&desired.names.streamer(Kind::Deployment)).map(|found| &found.body);
+    let streamer = live.object(&desired.names.streamer(Kind::Deployment)).map(|deployment| &deployment.body);
     let conditions =
         streamer.filter(|body| is_rolled_out(body)).map(|body| items(&body["status"]["conditions"]));
     let changes =
-        conditions.into_iter().flatten().filter_map(|one| one["lastUpdateTime"].as_str()?.parse().ok());
-    let worked = changes.chain(last_backup).max();
-    live.failed_backup_test.as_ref().filter(|failed| worked < Some(failed.at))
+        conditions.into_iter().flatten().filter_map(|condition| condition["lastUpdateTime"].as_str()?.parse().ok());
+    let last_worked = changes.chain(last_backup).max();
+    live.failed_backup_test.as_ref().filter(|failed| last_worked < Some(failed.at))
 }
 
 pub fn describe(FailedTest { at, why }: &FailedTest) -> String {

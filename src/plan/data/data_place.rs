@@ -15,42 +15,42 @@ use crate::{
 /// Why the stack file no longer points to the data that the journal records.
 pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     let journal = live.journal.found().filter(|journal| journal.has_data());
-    let Some(is) = journal.and_then(|journal| journal.place.as_ref()) else {
+    let Some(recorded) = journal.and_then(|journal| journal.place.as_ref()) else {
         let Some(set) = live.object(&desired.names.stateful_set()) else {
             if has_unrecorded_cluster(desired, live) {
                 return other_own_folder(desired, own_folder(&live.journal.found()?.place.as_ref()?.folder));
             }
-            let kept = live.claims.found()?.iter().find(|claim| claim.cluster_id.is_some())?;
-            return other_own_folder(desired, kept.own_folder.as_deref());
+            let marked_claim = live.claims.found()?.iter().find(|claim| claim.cluster_id.is_some())?;
+            return other_own_folder(desired, marked_claim.own_folder.as_deref());
         };
         let etcd = set.etcd()?;
-        let start = format!("--data-dir={DATA_MOUNT}/");
-        let path = items(&etcd["args"]).find_map(|argument| argument.as_str()?.strip_prefix(&start));
+        let flag_prefix = format!("--data-dir={DATA_MOUNT}/");
+        let path = items(&etcd["args"]).find_map(|argument| argument.as_str()?.strip_prefix(&flag_prefix));
         return other_own_folder(desired, path.and_then(own_folder));
     };
     let wanted = desired.names.data_place();
     if let Some(reason) =
-        other_own_folder(desired, own_folder(&is.folder)).filter(|_| is.claim == wanted.claim)
+        other_own_folder(desired, own_folder(&recorded.folder)).filter(|_| recorded.claim == wanted.claim)
     {
         return Some(reason);
     }
     let quoted = |value: &str| Some(format!("\"{value}\""));
-    let (key, place, old) = match (&is.claim, &wanted.claim) {
+    let (key, place, old) = match (&recorded.claim, &wanted.claim) {
         (None, Some(_)) => ("storage.kind", "in their pods".to_owned(), Some("its old value".to_owned())),
         (Some(_), None) => ("storage.kind", "on volumes".to_owned(), quoted("volume")),
-        (Some(claim), Some(other)) if claim != other => {
+        (Some(claim), Some(wanted_claim)) if claim != wanted_claim => {
             ("inherited.claim", format!("on the PVCs `{claim}-{}-*`", desired.names.stack), quoted(claim))
         }
-        _ if is.folder != wanted.folder => {
-            ("inherited.data_dir", format!("in the folder `{}`", is.folder), quoted(&is.folder))
+        _ if recorded.folder != wanted.folder => {
+            ("inherited.data_dir", format!("in the folder `{}`", recorded.folder), quoted(&recorded.folder))
         }
-        _ if is.log != wanted.log => match &is.log {
+        _ if recorded.log != wanted.log => match &recorded.log {
             Some(log) => ("inherited.wal_dir", format!("with its log in the folder `{log}`"), quoted(log)),
             None => ("inherited.wal_dir", "with its log in the usual place".to_owned(), None),
         },
         _ => return None,
     };
-    Some(is_final(key, &place, old))
+    Some(cannot_change(key, &place, old))
 }
 
 /// `path` is where members look for their data on their volumes.
@@ -58,17 +58,17 @@ fn own_folder(path: &str) -> Option<&str> {
     path.split_once("/$(POD_NAME)/").map(|(own, _)| own)
 }
 
-fn other_own_folder(desired: &Desired, is: Option<&str>) -> Option<Blocked> {
-    (is != desired.names.own_folder.as_deref()).then(|| match is {
+fn other_own_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> {
+    (actual != desired.names.own_folder.as_deref()).then(|| match actual {
         Some(own) => {
-            is_final("cluster.data_folder", &format!("below the folder `{own}`"), Some(format!("\"{own}\"")))
+            cannot_change("cluster.data_folder", &format!("below the folder `{own}`"), Some(format!("\"{own}\"")))
         }
-        None => is_final("cluster.data_folder", "in the same place on every volume", None),
+        None => cannot_change("cluster.data_folder", "in the same place on every volume", None),
     })
 }
 
 /// `old` is the value that the key had, if it had one.
-fn is_final(key: &str, place: &str, old: Option<String>) -> Blocked {
+fn cannot_change(key: &str, place: &str, old: Option<String>) -> Blocked {
     let undo = old.map_or_else(|| format!("remove `{key}`"), |old| format!("set `{key}` back to {old}"));
     Blocked::because(
         Code::Immutable,

@@ -28,8 +28,8 @@ fn first_claim<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> {
 /// What the first member's PVC would record now, or why its record cannot be read.
 pub(super) fn record(desired: &Desired, live: &Live) -> Result<VolumeRecord, String> {
     let stored = first_claim(desired, live).map_or(Ok(None), VolumeRecord::on)?;
-    let (none, folder) = (Journal::default(), data_folder(desired, live));
-    let journal = live.journal.found().unwrap_or(&none);
+    let (empty_journal, folder) = (Journal::default(), data_folder(desired, live));
+    let journal = live.journal.found().unwrap_or(&empty_journal);
     let mut record = VolumeRecord::updated(stored.as_ref(), journal, &folder);
     // Someone may have started the members by hand.
     if !is_scaled_to_zero(desired, live) && !journal.has_copy_to_start() {

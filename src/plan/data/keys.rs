@@ -60,9 +60,9 @@ fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option
 
 fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<PutBack> {
     let cluster_id = recorded_cluster(desired, &observed.live).ok().flatten();
-    let revisions = match &observed.members {
+    let current_revision = match &observed.members {
         Members::Read(reading) if cluster_id.is_some() => {
-            reading.statuses.values().flatten().map(|one| one.revision).max()
+            reading.statuses.values().flatten().map(|status| status.revision).max()
         }
         _ => None,
     };
@@ -70,7 +70,7 @@ fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<P
         prefix: intent.prefix.clone().unwrap_or_default(),
         overwrite: intent.overwrite || intent.prefix.is_none(),
         origin: intent.restore.as_ref()?.origin()?,
-        planned_at: intent.planned_at.or(revisions).unwrap_or(EMPTY_REVISION),
+        planned_at: intent.planned_at.or(current_revision).unwrap_or(EMPTY_REVISION),
         cluster_id,
     })
 }
@@ -125,17 +125,17 @@ pub fn plan(given: Given<'_>, saves: bool) -> Planned {
     let Some(asked) = intended.put_back.as_ref().filter(|_| !intended.keys_are_back) else {
         return Planned::default();
     };
-    let found = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
-    if let Some(reason) = refused(given, asked).or_else(|| too_large(given, found?)) {
+    let changes = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
+    if let Some(reason) = refused(given, asked).or_else(|| too_large(given, changes?)) {
         return Planned { blocked: vec![reason], ..Planned::default() };
     }
-    let mut warnings = found.map(left_alone).unwrap_or_default();
-    if found.is_some_and(|found| found.writes() == 0) {
+    let mut warnings = changes.map(left_alone).unwrap_or_default();
+    if changes.is_some_and(|changes| changes.writes() == 0) {
         return Planned { warnings, ..Planned::default() };
     }
-    let resets = found.is_some_and(|found| found.reset + found.delete > 0);
-    let action = Action::PutKeysBack { keys: asked.clone(), max_request: in_force(given).1 };
-    let step = Step::new(title(asked, found), vec![action]).costing(resets.then_some(Cost::Rollback));
+    let resets = changes.is_some_and(|changes| changes.reset + changes.delete > 0);
+    let action = Action::PutKeysBack { keys: asked.clone(), max_request: limits_in_force(given).1 };
+    let step = Step::new(title(asked, changes), vec![action]).costing(resets.then_some(Cost::Rollback));
     warnings.push(match asked.cluster_id {
         Some(_) => "keys come back up to 100 at a time, not atomically; watchers see ordinary puts, with new revisions",
         None => "the keys get new, low revisions: restart every client that watched the earlier cluster",
@@ -144,8 +144,8 @@ pub fn plan(given: Given<'_>, saves: bool) -> Planned {
     Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
 }
 
-fn title(asked: &PutBack, found: Option<&KeyChanges>) -> String {
-    let (back, deleted) = found.map_or((None, 0), |found| (Some(found.create + found.reset), found.delete));
+fn title(asked: &PutBack, changes: Option<&KeyChanges>) -> String {
+    let (back, deleted) = changes.map_or((None, 0), |changes| (Some(changes.create + changes.reset), changes.delete));
     let back = back.map_or("the keys".to_owned(), |back| count(back, "key"));
     let deleted =
         if deleted > 0 { format!(" and delete {}", count(deleted, "newer key")) } else { String::new() };
@@ -158,16 +158,16 @@ fn title(asked: &PutBack, found: Option<&KeyChanges>) -> String {
     format!("put back {back}{} from {from}{deleted}{}", asked.prefix.under(), except.unwrap_or_default())
 }
 
-fn left_alone(found: &KeyChanges) -> Vec<String> {
+fn left_alone(changes: &KeyChanges) -> Vec<String> {
     let stay = format!(
         "left alone, because they were written since: {}. `--overwrite` resets or deletes them",
-        count(found.stay, "key")
+        count(changes.stay, "key")
     );
     let leased =
-        format!("left to their owners, because they had or have a lease: {}", count(found.leased, "key"));
-    let nothing = format!("no key{} has to be put back", found.prefix.under());
-    let all = [(found.writes() == 0, nothing), (found.stay > 0, stay), (found.leased > 0, leased)];
-    all.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
+        format!("left to their owners, because they had or have a lease: {}", count(changes.leased, "key"));
+    let nothing = format!("no key{} has to be put back", changes.prefix.under());
+    let warnings = [(changes.writes() == 0, nothing), (changes.stay > 0, stay), (changes.leased > 0, leased)];
+    warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
 }
 
 /// What a whole restore changes, if that was asked for. It blocks nothing.
@@ -201,7 +201,7 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
     }
     if asked.cluster_id.is_none()
         && given.bootstrapped
-        && given.observed.live.journal.found().is_none_or(|it| it.founding.is_none())
+        && given.observed.live.journal.found().is_none_or(|journal| journal.founding.is_none())
     {
         return Some(cannot(
             "a cluster cannot be adopted and restored in one plan",
@@ -284,25 +284,25 @@ fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked
 }
 
 /// The quota and the largest request. Keys are written before any member restarts with larger ones.
-fn in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, u64) {
+fn limits_in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, u64) {
     let (etcd, set) = (&desired.stack.etcd, observed.live.object(&desired.names.stateful_set()));
-    let quotas = roster.members().filter_map(Known::answer).filter_map(|one| running_quota(one, set));
+    let quotas = roster.members().filter_map(Known::answer).filter_map(|status| running_quota(status, set));
     let request = set.and_then(|set| option(set.etcd()?, "max-request-bytes")?.parse().ok());
     (quotas.fold(etcd.quota, u64::min), request.unwrap_or(u64::MAX).min(etcd.max_request))
 }
 
-fn too_large(given: Given<'_>, found: &KeyChanges) -> Option<Blocked> {
-    let (roster, (quota, max_request)) = (given.roster, in_force(given));
+fn too_large(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
+    let (roster, (quota, max_request)) = (given.roster, limits_in_force(given));
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
-    if limit::OLD_KEYS.admit(found.old_bytes).is_err() {
+    if limit::OLD_KEYS.admit(changes.old_bytes).is_err() {
         let reason = format!(
             "the old keys take {}, and at most {} can be put back at once",
-            Quantity::in_mebibytes(found.old_bytes),
+            Quantity::in_mebibytes(changes.old_bytes),
             limit::OLD_KEYS
         );
         return no_room(reason, "choose a longer `--prefix`, and repeat that for the others".to_owned());
     }
-    let written = found.listed.iter().filter(|(fate, ..)| *fate <= Fate::Delete);
+    let written = changes.listed.iter().filter(|(fate, ..)| *fate <= Fate::Delete);
     let largest = written.map(|(_, key, size)| REQUEST + size_in_a_request(key, *size)).max()?;
     if largest > max_request {
         let reason = "a value does not fit into a request together with the check that its key is unchanged";
@@ -315,8 +315,8 @@ fn too_large(given: Given<'_>, found: &KeyChanges) -> Option<Blocked> {
         );
     }
     let in_use =
-        roster.members().filter_map(Known::answer).map(|one| one.db_size_in_use.unsigned_abs()).max();
-    let needs = in_use.unwrap_or(0) + found.bytes + IN_DATABASE * found.writes() as u64;
+        roster.members().filter_map(Known::answer).map(|status| status.db_size_in_use.unsigned_abs()).max();
+    let needs = in_use.unwrap_or(0) + changes.bytes + IN_DATABASE * changes.writes() as u64;
     let is_full =
         roster.reading.is_some_and(|reading| reading.alarms.iter().any(|alarm| alarm.is_of_space()));
     if needs < quota && !is_full {

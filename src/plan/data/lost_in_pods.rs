@@ -85,10 +85,10 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
         Some(_) => known.is_voter(),
         None => known.record.is_some(),
     };
-    let (have, lost): (Vec<_>, Vec<_>) =
+    let (with_data, lost): (Vec<_>, Vec<_>) =
         roster.members().filter(votes).partition(|known| known.has_data_in_pod());
-    let (all, needed) = (have.len() + lost.len(), quorum(have.len() + lost.len()));
-    if !given.desired.names.data_in_pods || roster.has_quorum() || all == 0 || have.len() >= needed {
+    let (voters, needed) = (with_data.len() + lost.len(), quorum(with_data.len() + lost.len()));
+    if !given.desired.names.data_in_pods || roster.has_quorum() || voters == 0 || with_data.len() >= needed {
         return None;
     }
     let names: Vec<&str> = lost.iter().map(|known| known.name.as_str()).collect();
@@ -104,7 +104,7 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(
         Code::DataGone,
         format!(
-            "{} of {all} members lost their data with their pods ({}); a quorum needs {needed} with data, so the \
+            "{} of {voters} members lost their data with their pods ({}); a quorum needs {needed} with data, so the \
              cluster cannot recover",
             lost.len(),
             names.join(", ")

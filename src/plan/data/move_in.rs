@@ -46,7 +46,7 @@ fn is_wanted(live: &Live, intent: &Intent) -> bool {
 
 /// Whether a plan has to ask the source.
 pub fn is_about_source(live: &Live, intent: &Intent) -> bool {
-    let is_over = live.journal.found().is_some_and(|it| it.cluster_id.is_some());
+    let is_over = live.journal.found().is_some_and(|journal| journal.cluster_id.is_some());
     !is_over && intent.end.is_none() && (is_wanted(live, intent) || phase(live) > Phase::Open)
 }
 
@@ -72,23 +72,23 @@ fn finish() -> Command {
 /// What takes the place of the usual plan: why there is no move, or the step that gives the source back.
 pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Result<Step, Blocked>> {
     let live = &observed.live;
-    let Some(moving) = Unfinished::of(desired, observed) else {
+    let Some(unfinished) = Unfinished::of(desired, observed) else {
         return before_the_fence(desired, live, intent);
     };
     if is_wanted(live, intent) {
-        return may_continue(desired, live, moving).err().map(Err);
+        return may_continue(desired, live, unfinished).err().map(Err);
     }
-    Some(match moving.stage {
+    Some(match unfinished.stage {
         Stage::Serves => Err(cannot(
             "the move can no longer be given up: this stack accepts writes, which its source lacks",
-            moving.way_on(),
+            unfinished.way_on(),
         )),
         Stage::Stopped | Stage::MayServe => Err(cannot(
             "a move is unfinished, and its source was stopped",
-            format!("{}. {}", moving.way_on(), moving.way_back()),
+            format!("{}. {}", unfinished.way_on(), unfinished.way_back()),
         )),
         Stage::BeforeTheStop if intent.restore.is_some() || intent.scope.is_some() => {
-            Err(cannot("a move is unfinished", moving.way_on()))
+            Err(cannot("a move is unfinished", unfinished.way_on()))
         }
         Stage::BeforeTheStop => source(live).map(|_| {
             let title =
@@ -114,7 +114,7 @@ fn before_the_fence(desired: &Desired, live: &Live, intent: &Intent) -> Option<R
 
 fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> {
     let is_ours = moving(live).is_some() || is_begun(live);
-    if has_data || !is_ours && live.claims.found().is_some_and(|all| !all.is_empty()) {
+    if has_data || !is_ours && live.claims.found().is_some_and(|claims| !claims.is_empty()) {
         let reason = format!("stack `{}` already has a cluster or PVCs", desired.stack.name);
         return Err(cannot(reason, "move into a stack with another name, or leave out `--move-in`"));
     }
@@ -122,8 +122,8 @@ fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Block
         return Err(cannot("members without volumes cannot keep revisions", "remove `storage.kind`")
             .about("storage.kind"));
     }
-    let (source, begun) = (source(live)?, moving(live).filter(|it| it.phase > Phase::Open || is_begun(live)));
-    match unfit(source, begun.map(|it| it.fence)) {
+    let (source, begun) = (source(live)?, moving(live).filter(|moving| moving.phase > Phase::Open || is_begun(live)));
+    match unfit(source, begun.map(|moving| moving.fence)) {
         Some(Unfit { reason, help }) => Err(cannot(reason, help)),
         None => has_room_for(desired, source.demands()),
     }
@@ -134,12 +134,12 @@ fn has_room_for(desired: &Desired, Demands { bytes, contents }: Demands) -> Resu
 }
 
 /// Checks today's file and variables as the first plan did, as far as a source that may have stopped allows.
-fn may_continue(desired: &Desired, live: &Live, moving: Unfinished<'_>) -> Result<(), Blocked> {
-    let (phase, fence) = (moving.moving.phase, moving.moving.fence);
+fn may_continue(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> Result<(), Blocked> {
+    let (phase, fence) = (unfinished.moving.phase, unfinished.moving.fence);
     if phase == Phase::Fenced {
         return may_begin(desired, live, in_use(desired, live).is_some());
     }
-    if moving.stage == Stage::Serves {
+    if unfinished.stage == Stage::Serves {
         return Ok(());
     }
     // Only the run that has recorded the stop may rely on that record alone.
@@ -149,9 +149,9 @@ fn may_continue(desired: &Desired, live: &Live, moving: Unfinished<'_>) -> Resul
             "set the ETCDCTL_ variables as when the move began, even if the source has stopped",
         ));
     }
-    if phase == Phase::Stopped && moving.source.is_some() {
+    if phase == Phase::Stopped && unfinished.source.is_some() {
         let reason = "the source answers again, and its copy is never served beside it";
-        return Err(cannot(reason, format!("{}. {}", moving.way_on(), moving.way_back())));
+        return Err(cannot(reason, format!("{}. {}", unfinished.way_on(), unfinished.way_back())));
     }
     if let (Phase::Stopping, Some(Ok(source))) = (phase, &live.source)
         && let Some(Unfit { reason, help }) = misnamed(source, fence.cluster_id)
@@ -159,16 +159,16 @@ fn may_continue(desired: &Desired, live: &Live, moving: Unfinished<'_>) -> Resul
         return Err(cannot(reason, help));
     }
     let recorded = || folders::record(desired, live).ok()?.demands;
-    moving.source.map(SourceReading::demands).or_else(recorded).map_or(Ok(()), |it| has_room_for(desired, it))
+    unfinished.source.map(SourceReading::demands).or_else(recorded).map_or(Ok(()), |demands| has_room_for(desired, demands))
 }
 
 /// Says that a plan starts the copy of a move whose run is gone. The source may have served in between, and no
 /// longer answers.
 pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
-    let moving = Unfinished::of(desired, observed).filter(|_| !is_begun(&observed.live))?;
-    let is_unchecked = moving.moving.phase >= Phase::Stopping && moving.source.is_none();
-    let (id, revision) = (intended.moves_in()?, moving.copied_revision()?);
-    (is_unchecked && moving.stage != Stage::Serves).then(|| {
+    let unfinished = Unfinished::of(desired, observed).filter(|_| !is_begun(&observed.live))?;
+    let is_unchecked = unfinished.moving.phase >= Phase::Stopping && unfinished.source.is_none();
+    let (id, revision) = (intended.moves_in()?, unfinished.copied_revision()?);
+    (is_unchecked && unfinished.stage != Stage::Serves).then(|| {
         format!(
             "this plan starts the copy that an earlier move made of cluster {id} at revision {revision}. It leaves out \
              whatever that source has accepted since. To compare the two, start the source, and plan again"
@@ -221,7 +221,7 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();
     let (members, size) = (count(source.members.len(), "member"), Quantity::in_mebibytes(source.bytes()));
     let name = if desired.uses_tls() { ", whose name belongs in `tls.server.extra_dns_names`" } else { "" };
-    let all = [
+    let general = [
         format!(
             "the source is cluster {id}: etcd {version}, {members}, {size}. The trial says how long writes will pause"
         ),
@@ -233,5 +233,5 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     ];
     let tokens = "afterwards, restart every client that logs in with a password: it hangs on its old token";
     let differences = differences::warnings(desired, &observed.live, source);
-    all.into_iter().chain(source.has_auth.then(|| tokens.to_owned())).chain(differences).collect()
+    general.into_iter().chain(source.has_auth.then(|| tokens.to_owned())).chain(differences).collect()
 }

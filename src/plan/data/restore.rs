@@ -137,7 +137,7 @@ fn requested(
     let restored = match begun.filter(|begun| is_same(begun) && continues(begun)) {
         Some(begun) => Restored { source, ..begun },
         None => {
-            let old_version = version_for_data(desired, live, roster.reading).map(|one| one.to_string());
+            let old_version = version_for_data(desired, live, roster.reading).map(|version| version.to_string());
             Restored { source, instead_of: folder, old_version }
         }
     };
@@ -148,7 +148,7 @@ fn requested(
 fn moved(live: &Live, begun: Option<Restored>) -> Option<Restored> {
     begun.filter(|begun| matches!(begun.source, Source::Cluster(_))).or_else(|| {
         let moving = live.journal.found().and_then(|journal| journal.moving.as_ref());
-        let fenced = moving.filter(|it| it.phase > Phase::Open).map(|it| it.fence.cluster_id);
+        let fenced = moving.filter(|moving| moving.phase > Phase::Open).map(|moving| moving.fence.cluster_id);
         let source = Source::Cluster(fenced.or_else(|| live.source.as_ref()?.as_ref().ok()?.cluster_id())?);
         Some(Restored { source, instead_of: None, old_version: None })
     })
@@ -286,8 +286,8 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) 
             lost.join(", ")
         ));
     }
-    let mut going = live.claims.found().into_iter().flatten().filter(|claim| claim.terminating);
-    if let Some(claim) = going.find(|claim| previous.members.values().any(|one| one.claim_uid == claim.uid)) {
+    let mut terminating = live.claims.found().into_iter().flatten().filter(|claim| claim.terminating);
+    if let Some(claim) = terminating.find(|claim| previous.members.values().any(|member| member.claim_uid == claim.uid)) {
         return Some(format!(
             "PVC `{}`, which has data from before the last restore, is being deleted",
             claim.name
@@ -383,7 +383,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
 
 /// Refuses a request that a restore would not carry out.
 fn dropped(intent: &Intent) -> Option<Blocked> {
-    let flag = OPERATIONS.iter().find(|one| one.waits_for_restore && one.is_in(intent))?.flag();
+    let flag = OPERATIONS.iter().find(|operation| operation.waits_for_restore && operation.is_in(intent))?.flag();
     let help = format!("finish the restore first, then apply again with `{flag}`");
     Some(cannot(format!("`{flag}` cannot be combined with a restore"), help))
 }
@@ -391,44 +391,44 @@ fn dropped(intent: &Intent) -> Option<Blocked> {
 /// Why nothing can be restored now. `recreate` says whether the StatefulSet would have to be recreated.
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let mut all = Vec::from_iter(if desired.names.data_in_pods {
+    let mut blocked = Vec::from_iter(if desired.names.data_in_pods {
         let reason = "the members keep their data in their pods, so there are no volumes to return to";
         Some(cannot(reason, "name a snapshot with `--restore`"))
     } else {
         adopt_cluster::half_adopted(desired, live)
     });
-    all.extend(wrong_version(given));
+    blocked.extend(wrong_version(given));
     let (set, has_pods) =
         (desired.names.stateful_set(), live.pods.found().is_some_and(|pods| !pods.is_empty()));
     if live.object(&set).is_none() && has_pods && (roster.has_quorum() || roster.serves_unseen()) {
         let help = "first run `apply` without `--restore`, which creates it again";
-        all.push(cannot(format!("`{set}` does not exist, but its pods are running"), help));
+        blocked.push(cannot(format!("`{set}` does not exist, but its pods are running"), help));
     }
     if desired.stack.hibernate {
         let help = "first remove `cluster.hibernate` from the stack file";
-        all.push(cannot("the cluster is set to hibernate", help));
+        blocked.push(cannot("the cluster is set to hibernate", help));
     }
     if adopt_cluster::is_recorded_first(given) {
-        all.push(cannot(
+        blocked.push(cannot(
             "a cluster cannot be adopted and restored in one plan",
             "adopt it first, then restore",
         ));
     } else if recreate && !larger::may_recreate(given) {
         let help = "change `[storage]` before or after the restore; if the old storage is gone, delete the \
                     StatefulSet and plan again";
-        all.push(cannot("a restore cannot also recreate the StatefulSet", help));
+        blocked.push(cannot("a restore cannot also recreate the StatefulSet", help));
     }
-    all.extend(larger::still_full(given, recreate));
+    blocked.extend(larger::still_full(given, recreate));
     // A recovery has checks of its own.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
     if roster.has_quorum() || !recovers && roster.has_answers() {
-        all.extend(on_silent_node(roster).or_else(|| unplaced(given)));
+        blocked.extend(on_silent_node(roster).or_else(|| unplaced(given)));
     }
     if roster.has_quorum() && lost_authority::is_pending(given) {
         let reason = "the members would refuse the new certificates, so their data could not be saved first";
-        all.push(cannot(reason, "first apply with `--allow-new-certificates` alone, then restore"));
+        blocked.push(cannot(reason, "first apply with `--allow-new-certificates` alone, then restore"));
     }
-    all
+    blocked
 }
 
 /// The other members would be down while the pod of this one is waited for.

@@ -89,7 +89,7 @@ pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
 /// The data in other folders that clients have or may have been served.
 fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<String> {
     let Served { last, since } = &record.served;
-    let each = record.served.other_than(started).map(|folder| {
+    let descriptions = record.served.other_than(started).map(|folder| {
         let verb = match (last.as_deref() == Some(folder), since.is_empty()) {
             (true, true) => "were last",
             (true, false) => "were earlier",
@@ -98,7 +98,7 @@ fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<S
         format!("{}, which clients {verb} served", describe(journal, record, folder))
     });
     let doubt = if since.contains(started) { ". Either may have the newest writes" } else { "" };
-    Some(each.reduce(|one, other| format!("{one}, or {other}"))? + doubt)
+    Some(descriptions.reduce(|joined, next| format!("{joined}, or {next}"))? + doubt)
 }
 
 /// What the data in a folder is.

@@ -12,7 +12,7 @@ use crate::{
 /// The backup with the last write.
 pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     let choices = is_absent(desired, live).then(|| way_back::judge(desired, live).choices)?;
-    choices.into_iter().find(|one| one.revision > EMPTY_REVISION)
+    choices.into_iter().find(|backup| backup.revision > EMPTY_REVISION)
 }
 
 fn is_absent(desired: &Desired, live: &Live) -> bool {

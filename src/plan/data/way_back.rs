@@ -28,13 +28,13 @@ pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     judge(desired, live)
         .of_cluster(cluster(desired, live)?)
         .into_iter()
-        .min_by_key(|one| one.revision)
+        .min_by_key(|backup| backup.revision)
         .cloned()
 }
 
 /// Refuses to continue with the members' data at this revision, if a backup has that and more.
 pub fn has_more(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option<Blocked> {
-    let newest = of_members(desired, &observed.live).filter(|one| one.revision > best)?;
+    let newest = of_members(desired, &observed.live).filter(|backup| backup.revision > best)?;
     let what = if newest.is_log() { "the change log" } else { "a snapshot" };
     Some(Blocked::because(
         Code::SnapshotIsNewer,
@@ -46,12 +46,12 @@ pub fn has_more(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option
 /// How to go back, in a sentence; `None` without a backup.
 pub fn help(desired: &Desired, live: &Live) -> Option<String> {
     let judge = judge(desired, live);
-    let each = judge
+    let options = judge
         .choices
         .iter()
-        .map(|one| format!("use {} for {}", Command::restore(&one.path), judge.describe(one)));
-    let all = each.reduce(|one, other| format!("{one}. Or {other}"))?;
-    Some(judge.question().map_or(all.clone(), |why| format!("choose, because {why}: {all}")))
+        .map(|backup| format!("use {} for {}", Command::restore(&backup.path), judge.describe(backup)));
+    let advice = options.reduce(|joined, next| format!("{joined}. Or {next}"))?;
+    Some(judge.question().map_or(advice.clone(), |why| format!("choose, because {why}: {advice}")))
 }
 
 /// The backups that may have writes which the members lack. Volumes are compared once a run has read them.
@@ -77,15 +77,15 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
         return Vec::new();
     }
     let (judge, beyond) = (judge(desired, &observed.live), beyond_members(given));
-    let left = match (source(intended), &intended.restore) {
+    let left_out = match (source(intended), &intended.restore) {
         (Some(path), _) => judge.left_out_by(path),
         (_, Some(restored)) if !restored.is_recovery() => return Vec::new(),
         _ => beyond.iter().collect(),
     };
-    let left = only_in(&left).map(|writes| {
+    let left_out = only_in(&left_out).map(|writes| {
         format!("this may leave out {writes}. Their backups stay, but are no longer advised: `etcdctl-stack backups FILE` lists them")
     });
-    let accepts = if intended.restore.as_ref().is_some_and(|one| one.is_recovery()) {
+    let accepts = if intended.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
         ". `--allow-rollback` accepts that risk"
     } else {
         ""
@@ -96,7 +96,7 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
         .unread
         .as_ref()
         .map(|why| format!("a backup may have more, as {why}{accepts}"));
-    left.into_iter().chain(unread).collect()
+    left_out.into_iter().chain(unread).collect()
 }
 
 /// The pod that restores this source, or else the members' data. It jumps past every revision that a backup has:
@@ -104,8 +104,8 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
 pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Object {
     let judge = judge(desired, live);
     let from = source.map_or_else(|| of_members(desired, live), |path| Some(judge.locate(path)?.1));
-    let highest = judge.lineage.copies.iter().map(|one| one.end.0).max().unwrap_or(0);
-    let ahead = usize::try_from(highest - from.map_or(0, |one| one.revision)).unwrap_or(0);
+    let highest = judge.lineage.copies.iter().map(|copy| copy.end.0).max().unwrap_or(0);
+    let ahead = usize::try_from(highest - from.map_or(0, |backup| backup.revision)).unwrap_or(0);
     restore_pod_past(&desired.stack, &desired.names, live.journal.found().map_or(0, Journal::clusters), ahead)
 }
 

@@ -12,15 +12,15 @@ use crate::{
 };
 
 pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<String> {
-    let mut all = Vec::from_iter(source.is_unverified.then(|| UNVERIFIED.to_owned()));
+    let mut warnings = Vec::from_iter(source.is_unverified.then(|| UNVERIFIED.to_owned()));
     if let Some(habits) = &source.habits {
-        all.extend(locked_out(desired, habits.shows, source.has_auth));
-        all.extend(other_authority(desired, live, habits));
-        all.extend(member_list(desired));
-        all.extend(v2_keys(habits).map(str::to_owned));
-        all.extend(limits(desired, habits));
+        warnings.extend(locked_out(desired, habits.shows, source.has_auth));
+        warnings.extend(other_authority(desired, live, habits));
+        warnings.extend(member_list(desired));
+        warnings.extend(v2_keys(habits).map(str::to_owned));
+        warnings.extend(limits(desired, habits));
     }
-    all
+    warnings
 }
 
 const UNVERIFIED: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, so whoever can intercept the connection to the source \
@@ -107,7 +107,7 @@ fn limits(desired: &Desired, habits: &Habits) -> Vec<String> {
         ),
         (habits.quota.map(|theirs| theirs > etcd.quota), format!("a database above {quota}"), "etcd.quota"),
     ];
-    let each = compared.into_iter().filter_map(|(allows, what, key)| match allows {
+    let warnings = compared.into_iter().filter_map(|(allows, what, key)| match allows {
         Some(false) => None,
         Some(true) => Some(format!("the source allows {what}, but this stack will not: raise `{key}`")),
         None => {
@@ -115,9 +115,9 @@ fn limits(desired: &Desired, habits: &Habits) -> Vec<String> {
         }
     });
     let history = etcd.auto_compaction.describe();
-    let others = format!(
+    let other_options = format!(
         "the source's other options cannot be read, and stay behind. This stack {history}: if the source does \
          otherwise, set `etcd.auto_compaction`"
     );
-    each.chain([others]).collect()
+    warnings.chain([other_options]).collect()
 }

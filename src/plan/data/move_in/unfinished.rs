@@ -56,12 +56,12 @@ impl<'a> Unfinished<'a> {
         let recorded = Unfinished::recorded(journal, &served)?;
         let (fence, roster) = (recorded.moving.fence, Roster::of(&desired.names, observed));
         let serves =
-            roster.has_quorum() && roster.reading.is_some_and(|it| !it.alarms.contains(&fence.alarm()));
+            roster.has_quorum() && roster.reading.is_some_and(|reading| !reading.alarms.contains(&fence.alarm()));
         // The source's address may lead to the new member by now.
-        let is_it = |source: &&SourceReading| source.statuses().any(|it| it.cluster_id == fence.cluster_id);
+        let is_the_source = |source: &&SourceReading| source.statuses().any(|status| status.cluster_id == fence.cluster_id);
         Some(Unfinished {
             stage: if serves { Stage::Serves } else { recorded.stage },
-            source: live.source.iter().flatten().find(is_it),
+            source: live.source.iter().flatten().find(is_the_source),
             ..recorded
         })
     }

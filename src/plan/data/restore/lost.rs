@@ -21,11 +21,11 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
     if !recorded.is_empty() || is_founded_here || !is_marked || is_half_adopted {
         return recorded;
     }
-    let is_one = |known: &&Known<'_>| match roster.reading {
+    let is_voter = |known: &&Known<'_>| match roster.reading {
         Some(_) => known.is_voter(),
         None => known.pod.is_some() || known.ordinal < desired.stack.members.into(),
     };
-    roster.members().filter(is_one).collect()
+    roster.members().filter(is_voter).collect()
 }
 
 /// Whether too few voters can serve to ever be a quorum again.
@@ -39,12 +39,12 @@ pub fn may_revive(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
 }
 
 fn are_too_few(desired: &Desired, live: &Live, roster: &Roster<'_>, is_lost: fn(&Known<'_>) -> bool) -> bool {
-    let all = voters(desired, live, roster);
+    let all_voters = voters(desired, live, roster);
     // A list without a quorum may be older than a member, but a removed one also keeps exiting.
     let is_removed = |known: &Known<'_>| {
         let exits = known.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
         roster.reading.is_some() && known.listed.is_none() && exits
     };
-    let left = all.iter().filter(|known| !is_lost(known) && !is_removed(known));
-    !all.is_empty() && left.count() < quorum(all.len())
+    let left = all_voters.iter().filter(|known| !is_lost(known) && !is_removed(known));
+    !all_voters.is_empty() && left.count() < quorum(all_voters.len())
 }

@@ -51,14 +51,14 @@ pub fn remains_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
 
 fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
-    let all = voters(desired, live, roster);
-    if let Some(reason) = too_early(given, &all, is_given_up) {
+    let all_voters = voters(desired, live, roster);
+    if let Some(reason) = too_early(given, &all_voters, is_given_up) {
         return Err(reason);
     }
     let stops_first = may_revive(desired, live, roster);
     let answers = |known: &Known<'_>| known.answer().is_some() && !lost_authority::locks_us_out(intended);
-    let answering: Vec<&Known<'_>> = all.iter().copied().filter(|known| answers(known)).collect();
-    let to_read = all.iter().copied().filter(|known| stops_first || !answers(known));
+    let answering: Vec<&Known<'_>> = all_voters.iter().copied().filter(|known| answers(known)).collect();
+    let to_read = all_voters.iter().copied().filter(|known| stops_first || !answers(known));
     let may_have_data = |known: &&Known<'_>| {
         // No new pod can use a claim that is being deleted.
         known.may_hold_data()
@@ -70,7 +70,7 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     // The first volume takes the recovered data.
     let is_needed =
         stranded.iter().any(|known| known.ordinal == 0) || answering.is_empty() && volumes.is_empty();
-    if is_needed && let Some(help) = unreachable(&stranded) {
+    if is_needed && let Some(help) = help_for_stranded(&stranded) {
         let reason = format!("the volume of {} is out of reach", names(&stranded));
         return Err(Blocked::because(Code::CannotRecover, reason, help));
     }
@@ -78,26 +78,26 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     if stops_first
         && answering.is_empty()
         && !volumes.is_empty()
-        && let Some(reason) = kept_by_pods(given, &all, true)
+        && let Some(reason) = kept_by_pods(given, &all_voters, true)
     {
         return Err(reason);
     }
-    let ordinals = |all: &[&Known<'_>]| all.iter().map(|known| known.ordinal).collect();
+    let ordinals = |members: &[&Known<'_>]| members.iter().map(|known| known.ordinal).collect();
     let remains = Remains { answering: ordinals(&answering), volumes: ordinals(&volumes), stops_first };
     if volumes.iter().any(|known| !intended.read.contains_key(&known.name)) {
         return Ok(remains);
     }
-    let known = answering.iter().filter_map(|known| Some(known.answer()?.revision));
-    let best = known.chain(intended.read.values().flatten().copied()).chain(rescued(given)).max();
+    let answered_revisions = answering.iter().filter_map(|known| Some(known.answer()?.revision));
+    let best = answered_revisions.chain(intended.read.values().flatten().copied()).chain(rescued(given)).max();
     match best.and_then(|best| way_back::has_more(given, best)) {
         Some(reason) => Err(reason),
-        _ if answering.is_empty() && volumes.is_empty() => Err(data_gone(given, &all)),
+        _ if answering.is_empty() && volumes.is_empty() => Err(data_gone(given, &all_voters)),
         _ => Ok(remains),
     }
 }
 
 /// Why nothing may be given up yet.
-fn too_early(given: Given<'_>, all: &[&Known<'_>], is_given_up: bool) -> Option<Blocked> {
+fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     let run = live.journal.found().and_then(Journal::unfinished);
@@ -116,7 +116,7 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>], is_given_up: bool) -> Option<
             help.to_owned(),
         );
     }
-    if let Some((pod, node)) = all.iter().find_map(|known| Some((&known.name, known.unseen_on()?))) {
+    if let Some((pod, node)) = all_voters.iter().find_map(|known| Some((&known.name, known.unseen_on()?))) {
         return not_yet(
             format!("{pod} is on {node}, which does not answer, so the member may still be running there"),
             format!(
@@ -124,7 +124,7 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>], is_given_up: bool) -> Option<
             ),
         );
     }
-    if all.len() < quorum(roster.voters()) {
+    if all_voters.len() < quorum(roster.voters()) {
         let member =
             roster.members().find(|known| known.answer().is_some()).map_or("NAME", |known| &known.name);
         let help = format!(
@@ -142,36 +142,36 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>], is_given_up: bool) -> Option<
     {
         return None;
     }
-    let left: Vec<&Known<'_>> = all.iter().copied().filter(|known| !known.cannot_start_again()).collect();
-    if unreachable(&left).is_none()
+    let left: Vec<&Known<'_>> = all_voters.iter().copied().filter(|known| !known.cannot_start_again()).collect();
+    if help_for_stranded(&left).is_none()
         && let Some(reason) = stalled::too_early(given)
     {
         return Some(reason);
     }
-    let (reason, first) = match all.len() {
+    let (reason, first) = match all_voters.len() {
         1 => (
             format!("{}, the only member, still has its volume", names(&left)),
             "bring its pod back: once it runs".to_owned(),
         ),
-        all => (
-            format!("{} of {all} members still have their volumes: {}", left.len(), names(&left)),
-            format!("bring their pods back: once {} of them run", quorum(all)),
+        count => (
+            format!("{} of {count} members still have their volumes: {}", left.len(), names(&left)),
+            format!("bring their pods back: once {} of them run", quorum(count)),
         ),
     };
-    let stranded = unreachable(&left).map(|how| format!(". {how}")).unwrap_or_default();
+    let stranded = help_for_stranded(&left).map(|how| format!(". {how}")).unwrap_or_default();
     not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
 }
 
 /// Data that only the pods of silent members can still read.
-fn kept_by_pods(given: Given<'_>, all: &[&Known<'_>], has_other_volumes: bool) -> Option<Blocked> {
+fn kept_by_pods(given: Given<'_>, all_voters: &[&Known<'_>], has_other_volumes: bool) -> Option<Blocked> {
     let is_kept_by_its_pod = |known: &&Known<'_>| {
         known.pod.is_some_and(|pod| !pod.terminating) && known.may_hold_data() && known.claim_is_terminating()
     };
-    let going: Vec<&Known<'_>> = all.iter().copied().filter(is_kept_by_its_pod).collect();
-    going.first()?;
+    let kept: Vec<&Known<'_>> = all_voters.iter().copied().filter(is_kept_by_its_pod).collect();
+    kept.first()?;
     let mut help = "keep its pod, because the data is deleted with it. Follow \"Copying a member's database\" in docs/runbooks.md".to_owned();
     if has_other_volumes {
-        let pods: Vec<&str> = going.iter().map(|known| known.name.as_str()).collect();
+        let pods: Vec<&str> = kept.iter().map(|known| known.name.as_str()).collect();
         help += &format!(
             ". Or give that data up with `kubectl -n {} delete pod {}`, and recover from the other volumes",
             given.desired.names.namespace,
@@ -180,19 +180,19 @@ fn kept_by_pods(given: Given<'_>, all: &[&Known<'_>], has_other_volumes: bool) -
     }
     let reason = format!(
         "no member answers, and the PVC of {} is being deleted, so no other pod can read it",
-        names(&going)
+        names(&kept)
     );
     Some(Blocked::because(Code::ClaimLost, reason, help))
 }
 
-fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
+fn data_gone(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
-    if let Some(reason) = kept_by_pods(given, all, false) {
+    if let Some(reason) = kept_by_pods(given, all_voters, false) {
         return reason;
     }
-    let reason = match all {
+    let reason = match all_voters {
         [only] => format!("{}, the only member, has lost its data", only.name),
-        _ => format!("all {} members have lost their data ({})", all.len(), names(all)),
+        _ => format!("all {} members have lost their data ({})", all_voters.len(), names(all_voters)),
     };
     let help = where_saved(given).or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
         format!(
@@ -211,12 +211,12 @@ fn rescued(given: Given<'_>) -> Option<i64> {
     Some(run.snapshot.as_ref()?.revision)
 }
 
-fn names(all: &[&Known<'_>]) -> String {
-    all.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
+fn names(members: &[&Known<'_>]) -> String {
+    members.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
 /// What to do about volumes that no node can use.
-fn unreachable(among: &[&Known<'_>]) -> Option<String> {
+fn help_for_stranded(among: &[&Known<'_>]) -> Option<String> {
     let claims = claims_of(among.iter().copied().filter(|known| known.is_stranded()));
     (!claims.is_empty()).then(|| {
         format!(
@@ -254,7 +254,7 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
         (Some(revision) != OF_ANOTHER_CLUSTER).then(|| format!("; {} is at revision {revision}", known.name))
     };
     let snapshot =
-        way_back::of_members(desired, live).map(|one| format!("; {} has {one}", one.as_the_newest()));
+        way_back::of_members(desired, live).map(|backup| format!("; {} has {backup}", backup.as_the_newest()));
     let stranded: Vec<&Known<'_>> = roster.members().filter(|known| known.is_stranded()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", names(&stranded))

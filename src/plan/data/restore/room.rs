@@ -18,8 +18,8 @@ const NEXT_FILE: u64 = NEW_LOG / 2;
 pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let first = roster.at(0)?;
     let capacity = first.claim?.capacity?;
-    let has = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
-    (Quantity::from_bytes(has.saturating_add(bytes)) > capacity).then(|| {
+    let database_bytes = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
+    (Quantity::from_bytes(database_bytes.saturating_add(bytes)) > capacity).then(|| {
         Blocked::because(
             Code::NoRoom,
             format!(
@@ -55,9 +55,9 @@ pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
         Some(Err(why)) => Some(format!(" ({why})")),
         None => Some(String::new()),
     };
-    let is_on_it = |one: &DormantCluster| one.members.values().any(|member| member.claim_uid == claim.uid);
+    let is_on_claim = |dormant: &DormantCluster| dormant.members.values().any(|member| member.claim_uid == claim.uid);
     let holds_more =
-        given.observed.live.journal.found().is_some_and(|it| it.set_aside.values().any(is_on_it));
+        given.observed.live.journal.found().is_some_and(|journal| journal.set_aside.values().any(is_on_claim));
     let earlier =
         if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
     let verdict =

@@ -77,7 +77,7 @@ fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
         Err(reason) if reason.is(Code::DataGone) || is_stopped && !reason.is(Code::SnapshotIsNewer) => {
             Remains::default()
         }
-        other => other?,
+        result => result?,
     };
     if is_stopped
         || roster.members().filter_map(Known::answer).all(|status| status.revision <= saved.revision)

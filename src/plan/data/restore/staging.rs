@@ -39,7 +39,7 @@ impl Delivery {
     pub fn of(given: Given<'_>, intent: &Intent) -> Self {
         let Given { desired, observed, roster, .. } = given;
         let serves = roster.has_quorum() || roster.serves_unseen();
-        let is_snapshot = given.restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
+        let is_snapshot = given.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
         let staged = if serves && is_snapshot {
             staged_pod(desired, &observed.live, intent, way_back::source(given.intended))
         } else {
@@ -79,7 +79,7 @@ impl Delivery {
             if !admission_help::is_about_room(message) {
                 return Some(refused);
             }
-            return Some(Blocked { help: Some(format!("{}. {STOP_FIRST}", self.room(message))), ..refused });
+            return Some(Blocked { help: Some(format!("{}. {STOP_FIRST}", self.help_for_room(message))), ..refused });
         }
         let (key, message) = rejection(&restorer(&given.desired.names))?;
         let is_disk = message.contains(DISK);
@@ -90,13 +90,13 @@ impl Delivery {
         }
         let refused = admission_help::refused(&key, message);
         Some(if is_disk {
-            Blocked::because(Code::PodRefused, refused.reason, self.room(message))
+            Blocked::because(Code::PodRefused, refused.reason, self.help_for_room(message))
         } else {
             refused
         })
     }
 
-    fn room(&self, message: &str) -> String {
+    fn help_for_room(&self, message: &str) -> String {
         let what = if admission_help::is_quota_exceeded(message) { "quota" } else { "LimitRange" };
         if message.contains("storage") && self.bytes > 0 {
             format!(
@@ -130,10 +130,10 @@ pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Obj
 /// The pod that a requested restore needs once all members have stopped.
 pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
     live.object(&desired.namespace.key)?;
-    let needs_one =
+    let needs_pod =
         matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors | Restore::Moved))
             && !keys::is_asked(desired, intent);
-    needs_one.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), size(intent)))
+    needs_pod.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), size(intent)))
 }
 
 /// The same for a recovery, whose size is only known once the members have answered.
@@ -147,7 +147,7 @@ pub fn recovering_pod(desired: &Desired, observed: &Observed, intent: &Intent) -
 
 /// The size of the largest database among the members that answer.
 pub fn largest_database(roster: &Roster<'_>) -> Option<u64> {
-    u64::try_from(roster.members().filter_map(Known::answer).map(|one| one.db_size).max()?).ok()
+    u64::try_from(roster.members().filter_map(Known::answer).map(|status| status.db_size).max()?).ok()
 }
 
 /// The size of the snapshot to restore; 0 if it is not known.

@@ -31,11 +31,11 @@ pub(super) fn version_for_data(
 ) -> Option<Version> {
     let reported = reading.map(EtcdReading::versions).unwrap_or_default();
     let (replaced, configured) = (being_replaced(desired, live), configured_version(desired, live));
-    let wanted = reported.iter().copied().find(|one| one.minor == desired.stack.version.minor);
+    let wanted = reported.iter().copied().find(|version| version.minor == desired.stack.version.minor);
     let chosen = wanted.or(replaced).or(reported.first().copied()).or(configured)?;
     // The patch version is part of the digest, so it should not depend on which members answer.
     let mut recorded = [replaced, configured, live.version_before()].into_iter().flatten();
-    Some(recorded.find(|one| one.minor == chosen.minor).unwrap_or(chosen))
+    Some(recorded.find(|version| version.minor == chosen.minor).unwrap_or(chosen))
 }
 
 /// Whether a snapshot replaces data that members can never go back to.
@@ -52,7 +52,7 @@ fn untried(given: Given<'_>) -> Option<Version> {
         .observed
         .live
         .version_before()
-        .filter(|one| !given.roster.has_answers() && one.minor == given.desired.stack.version.minor)
+        .filter(|version| !given.roster.has_answers() && version.minor == given.desired.stack.version.minor)
 }
 
 /// What an unfinished restore has recorded, until it switches folders.
