@@ -58,10 +58,10 @@ impl<W: World> Run<'_, W> {
 
     async fn no_other_learner(&mut self, peer_url: &str) -> Result<(), Halt> {
         let mut members = self.list().await?.members.into_iter();
-        let Some(other) = members.find(|it| it.role == Role::Learner && !it.is_at(peer_url)) else {
+        let Some(learner) = members.find(|member| member.role == Role::Learner && !member.is_at(peer_url)) else {
             return Ok(());
         };
-        let (id, urls) = (other.id, other.peer_urls.join(", "));
+        let (id, urls) = (learner.id, learner.peer_urls.join(", "));
         Err(Halt::because(format!(
             "member {id} at {urls} is already a learner, and etcd allows only one learner at a time"
         )))
@@ -122,10 +122,10 @@ impl<W: World> Run<'_, W> {
         let live = self.stateful_set().await?;
         match live.map_or(Some(0), |live| live.replicas()) {
             Some(replicas) if one_of.contains(&replicas) => Ok(()),
-            other => Err(Halt::because(format!(
+            actual => Err(Halt::because(format!(
                 "`{}` has {}, but the step was planned for {}",
                 self.names.stateful_set(),
-                other.map_or("an unknown size".to_owned(), |replicas| count(replicas, "replica")),
+                actual.map_or("an unknown size".to_owned(), |replicas| count(replicas, "replica")),
                 one_of.iter().map(ToString::to_string).collect::<Vec<_>>().join(" or ")
             ))),
         }

@@ -18,11 +18,11 @@ use crate::{
 };
 
 /// How many keys and bytes a request has at most. etcd allows 128 operations, and other clients wait for it.
-const KEYS: usize = 100;
-const BYTES: u64 = 1 << 20;
+const MAX_KEYS: usize = 100;
+const MAX_BYTES: u64 = 1 << 20;
 /// After how many keys the progress is reported, and how many of those that were left are named.
-const REPORTED: usize = 10_000;
-const NAMED: usize = 3;
+const PROGRESS_STEP: usize = 10_000;
+const MAX_NAMED: usize = 3;
 
 /// How far it has got.
 struct Tally {
@@ -47,9 +47,9 @@ impl<W: World> Run<'_, W> {
 
     pub(super) async fn put_keys_back(&mut self, planned: &PutBack, max_request: u64) -> Result<(), Halt> {
         // The plan of a recovery cannot name the snapshot that it has yet to save.
-        let is_open = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
+        let lacks_snapshot = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
         let recorded = self.journal.run.as_ref().and_then(|run| run.intended.put_back.clone());
-        let keys = &recorded.filter(|_| is_open).unwrap_or_else(|| planned.clone());
+        let keys = &recorded.filter(|_| lacks_snapshot).unwrap_or_else(|| planned.clone());
         let list = async |run: &mut Self| {
             let via = run.follower().await?;
             run.say("the list of keys".to_owned());
@@ -64,7 +64,7 @@ impl<W: World> Run<'_, W> {
         done.map_err(|why| {
             Halt::because(format!("{} could not be written: {why}", count(tally.left.len(), "key")))
         })?;
-        self.note(tally.in_words(keys));
+        self.note(tally.describe(keys));
         self.journal.run.iter_mut().for_each(|run| run.intended.keys_are_back = true);
         self.write_journal().await
     }
@@ -73,7 +73,7 @@ impl<W: World> Run<'_, W> {
     async fn write_unchanged(
         &mut self,
         keys: &PutBack,
-        most: u64,
+        max_request: u64,
         tally: &mut Tally,
     ) -> Result<Probe<(), String>, Halt> {
         let via = self.follower().await?;
@@ -89,9 +89,9 @@ impl<W: World> Run<'_, W> {
             self.fail_if_aborted()?;
             self.say(format!(
                 "at most {} to be written",
-                count(tally.left.len().next_multiple_of(REPORTED).min(before), "key")
+                count(tally.left.len().next_multiple_of(PROGRESS_STEP).min(before), "key")
             ));
-            let from = tally.left.len() - fitting(&tally.left, most);
+            let from = tally.left.len() - count_that_fits(&tally.left, max_request);
             let answers = match or_later(self.world.write_keys(via, &tally.left[from..]).await)? {
                 Ok(answers) => answers,
                 Err(why) if tally.left.len() < before => return Ok(Probe::Progress(why)),
@@ -114,29 +114,29 @@ impl<W: World> Run<'_, W> {
 }
 
 /// How many of the last writes fit into one request: at least one.
-fn fitting(left: &[KeyWrite], max_request: u64) -> usize {
+fn count_that_fits(left: &[KeyWrite], max_request: u64) -> usize {
     let mut size = REQUEST;
     let fits = |write: &&KeyWrite| {
         size += size_in_a_request(&write.key, write.value.as_ref().map_or(0, |value| value.len() as u64));
-        size <= max_request.min(BYTES)
+        size <= max_request.min(MAX_BYTES)
     };
-    left.iter().rev().take(KEYS).take_while(fits).count().max(1)
+    left.iter().rev().take(MAX_KEYS).take_while(fits).count().max(1)
 }
 
 impl Tally {
-    fn in_words(&mut self, keys: &PutBack) -> String {
+    fn describe(&mut self, keys: &PutBack) -> String {
         let written = format!("wrote {}", count(self.written, "key"));
         if self.changed.is_empty() {
             return written;
         }
         self.changed.sort();
-        let named: Vec<String> = self.changed.iter().take(NAMED).map(|key| format!("`{key}`")).collect();
+        let named: Vec<String> = self.changed.iter().take(MAX_NAMED).map(|key| format!("`{key}`")).collect();
         format!(
             "{written}, and left {} that a client or an earlier attempt has changed since revision {}: {}{}",
             self.changed.len(),
             keys.planned_at,
             named.join(", "),
-            if self.changed.len() > NAMED { " and more" } else { "" }
+            if self.changed.len() > MAX_NAMED { " and more" } else { "" }
         )
     }
 }

@@ -37,8 +37,8 @@ impl<W: World> Run<'_, W> {
         let mut read = BTreeMap::new();
         for (name, pod) in pods {
             let above = best.as_ref().map_or(EMPTY_REVISION, |best| best.revision);
-            let found = self.moving(async |world| world.read_volume(pod, cluster, above).await).await?;
-            let (revision, what) = match found.map_err(|failure| self.not_read(name, failure.into()))? {
+            let on_volume = self.moving(async |world| world.read_volume(pod, cluster, above).await).await?;
+            let (revision, what) = match on_volume.map_err(|failure| self.explain_unread_volume(name, failure.into()))? {
                 OnVolume::Nothing(why) => (None, format!("no usable database: {why}")),
                 OnVolume::Older(..=EMPTY_REVISION) => (None, "an empty database".to_owned()),
                 OnVolume::Older(revision) => (Some(revision), format!("revision {revision}")),
@@ -56,10 +56,10 @@ impl<W: World> Run<'_, W> {
             run.snapshot.clone_from(&best);
         }
         self.write_journal().await?;
-        self.compare(best.map(|best| best.revision), newest)
+        self.require_newest_data(best.map(|best| best.revision), newest)
     }
 
-    fn compare(&mut self, best: Option<i64>, newest: Option<&NewestSnapshot>) -> Result<(), Halt> {
+    fn require_newest_data(&mut self, best: Option<i64>, newest: Option<&NewestSnapshot>) -> Result<(), Halt> {
         let snapshot = newest.map_or("no snapshot of this cluster was found".to_owned(), |newest| {
             format!("the newest snapshot has revision {}", newest.revision)
         });
@@ -81,7 +81,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The volume may have the newest data, so a run does not go on without it.
-    fn not_read(&self, name: &str, halt: Halt) -> Halt {
+    fn explain_unread_volume(&self, name: &str, halt: Halt) -> Halt {
         let Halt::Stopped { reason, .. } = halt else { return halt };
         let claim =
             self.names.ordinal_named(name).map(|ordinal| self.names.claim(ordinal).name).unwrap_or_default();

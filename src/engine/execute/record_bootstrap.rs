@@ -25,16 +25,16 @@ impl<W: World> Run<'_, W> {
         if self.names.data_in_pods {
             return Ok(());
         }
-        let seen = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.clone());
+        let recorded_uid = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.clone());
         let name = self.names.claim(0).name;
-        let may = "the original volume may have held the cluster's data";
-        match (self.claim(0).await?, seen) {
+        let danger = "the original volume may have held the cluster's data";
+        match (self.claim(0).await?, recorded_uid) {
             (Some(claim), Some(uid)) if claim.uid == uid => Ok(()),
             (Some(_), Some(_)) => {
-                Err(Halt::because(format!("PVC `{name}` was recreated during the bootstrap: {may}")))
+                Err(Halt::because(format!("PVC `{name}` was recreated during the bootstrap: {danger}")))
             }
             (None, Some(_)) => {
-                Err(Halt::because(format!("PVC `{name}` was deleted during the bootstrap: {may}")))
+                Err(Halt::because(format!("PVC `{name}` was deleted during the bootstrap: {danger}")))
             }
             (None, None) => Ok(()),
             (Some(claim), None) => {
@@ -49,7 +49,7 @@ impl<W: World> Run<'_, W> {
 
     /// Clears the NOSPACE alarm that came with a snapshot. If the database is still full, a write
     /// raises it again now, before a member is added that could not be promoted.
-    async fn leave_alarm_behind(&mut self) -> Result<(), Halt> {
+    async fn clear_inherited_alarm(&mut self) -> Result<(), Halt> {
         let via = self.via().await?;
         self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
         match self.world.change(via, &Change::WriteEntry).await {
@@ -66,7 +66,7 @@ impl<W: World> Run<'_, W> {
         self.record_bootstrap_claim().await?;
         let status = self.answer(0).await?;
         if status.repeats_alarms() {
-            self.leave_alarm_behind().await?;
+            self.clear_inherited_alarm().await?;
         }
         match self.journal.cluster_id {
             Some(id) if id != status.cluster_id => Err(Halt::because(format!(

@@ -11,20 +11,20 @@ impl<W: World> Run<'_, W> {
     /// Records the objects that a step created or recreated, before waiting for anything:
     /// by the next run, the stack file may no longer name them.
     pub(super) async fn record_created_objects(&mut self, step: &Step) -> Result<(), Halt> {
-        let mut news = false;
-        let made: Vec<&ObjectKey> =
+        let mut has_changed = false;
+        let created: Vec<&ObjectKey> =
             step.actions.iter().filter_map(|action| self.created_object(action)).collect();
-        for key in made {
-            let found = self.look(key).await?;
-            let is_ours = |found: &Object| match key.kind {
+        for key in created {
+            let live = self.look(key).await?;
+            let is_ours = |live: &Object| match key.kind {
                 Kind::Namespace => true,
-                _ => found.label(STACK_LABEL) == Some(&self.names.stack),
+                _ => live.label(STACK_LABEL) == Some(&self.names.stack),
             };
-            if let Some(uid) = found.filter(is_ours).as_ref().and_then(Object::uid) {
-                news |= self.journal.inventory.record(key, uid);
+            if let Some(uid) = live.filter(is_ours).as_ref().and_then(Object::uid) {
+                has_changed |= self.journal.inventory.record(key, uid);
             }
         }
-        if news { self.write_journal().await } else { Ok(()) }
+        if has_changed { self.write_journal().await } else { Ok(()) }
     }
 
     /// Records that an object is about to be recreated after this run deleted it: the

@@ -30,7 +30,7 @@ impl<W: World> Run<'_, W> {
             self.journal.place = place;
         } else if !self.journal.has_data() && self.journal.place != place {
             // The members would not find a snapshot that was restored to the old place.
-            self.journal.set_aside.retain(|_, one| !one.is_new);
+            self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
             self.journal.place = place;
         }
         // If the journal was deleted, the ID comes from wherever else it is recorded. An
@@ -116,21 +116,21 @@ impl<W: World> Run<'_, W> {
             );
             return Err(Halt::because(reason));
         }
-        let Some(found) = self.claim(ordinal).await? else {
+        let Some(live_claim) = self.claim(ordinal).await? else {
             return Err(Halt::because(format!("the PVC of {name} is gone")));
         };
         // Once any member is recorded, 0 may have been replaced, or restored by a backup tool.
-        let alone = self.journal.members.is_empty();
+        let none_recorded = self.journal.members.is_empty();
         let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
-        if ordinal == 0 && alone && bootstrapped_on.is_some_and(|uid| *uid != found.uid) {
-            return Err(Halt::because(format!("PVC `{}` was recreated after the bootstrap", found.name)));
+        if ordinal == 0 && none_recorded && bootstrapped_on.is_some_and(|uid| *uid != live_claim.uid) {
+            return Err(Halt::because(format!("PVC `{}` was recreated after the bootstrap", live_claim.name)));
         }
         let recorded =
-            RecordedMember { peer_url: peer_url.to_owned(), id: listed.id, claim_uid: found.uid.clone() };
+            RecordedMember { peer_url: peer_url.to_owned(), id: listed.id, claim_uid: live_claim.uid.clone() };
         self.journal.members.insert(name.to_owned(), recorded);
         self.write_journal().await?;
         let Some(mut claim) = claim.cloned() else { return Ok(()) };
-        if found.prunable {
+        if live_claim.prunable {
             self.protect_claim(ordinal).await?;
         }
         let mut take = Vec::new();
@@ -138,7 +138,7 @@ impl<W: World> Run<'_, W> {
             claim.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
             take.extend(self.look(&claim.key).await?.iter().flat_map(copied_marks));
         }
-        self.apply(&claim, &Expects::Uid(found.uid), &[Fill::ClusterId], &take).await
+        self.apply(&claim, &Expects::Uid(live_claim.uid), &[Fill::ClusterId], &take).await
     }
 
     /// Writes the journal, and then what the first member's PVC keeps of it.
@@ -188,8 +188,8 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
 /// The version that a run starts from. While a member is unhealthy, the others may be ahead of it,
 /// so what an earlier run has recorded still counts.
 fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
-    let is_whole = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
-    let earlier = if is_whole { None } else { journal.from_version.as_ref() };
+    let all_healthy = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
+    let earlier = if all_healthy { None } else { journal.from_version.as_ref() };
     earlier.or_else(|| etcd?.oldest_version.as_ref()).or(journal.version.as_ref()).cloned()
 }
 

@@ -43,13 +43,13 @@ impl<W: World> Run<'_, W> {
     /// Records what has become of the members since the last run ended. That run is still the journal's.
     pub(super) async fn record_what_runs(&mut self, plan: &Plan) -> Result<(), Halt> {
         let fence = self.journal.moving.as_ref().map(|moving| moving.fence.alarm());
-        let serves = |etcd: &&Etcd| etcd.has_quorum && fence.iter().all(|it| !etcd.alarms.contains(it));
+        let serves = |etcd: &&Etcd| etcd.has_quorum && fence.iter().all(|alarm| !etcd.alarms.contains(alarm));
         let Some(etcd) = plan.etcd.as_ref().filter(serves) else {
             if !VolumeRecord::is_kept_for(&self.journal) {
                 return Ok(());
             }
             let stateful_set = self.look(&self.names.stateful_set()).await?;
-            let news = stateful_set.map_or(News::Journal, |found| self.news_of(&found));
+            let news = stateful_set.map_or(News::Journal, |live| self.news_of(&live));
             return self.record_on_volume(news).await;
         };
         let has_changed_folders = self.record_serving().await?;
@@ -83,7 +83,7 @@ impl<W: World> Run<'_, W> {
         if self.journal.cluster_id != Some(etcd.cluster_id) || self.names.data_in_pods {
             return Ok(());
         }
-        let mut found = Vec::new();
+        let mut voters = Vec::new();
         for member in etcd.members.iter().filter(|member| member.role == Role::Voter) {
             if self.journal.members.contains_key(&member.name) {
                 continue;
@@ -95,12 +95,12 @@ impl<W: World> Run<'_, W> {
                 return Ok(());
             };
             let Some(claim) = self.claim(ordinal).await? else { return Ok(()) };
-            found.push((
+            voters.push((
                 member.name.clone(),
                 RecordedMember { peer_url, id: member.id, claim_uid: claim.uid },
             ));
         }
-        self.journal.members.extend(found);
+        self.journal.members.extend(voters);
         Ok(())
     }
 
@@ -113,8 +113,8 @@ impl<W: World> Run<'_, W> {
 
     /// Notes that the members serve, if this step has waited for that.
     pub(super) async fn record_return(&mut self, step: &Step) -> Result<(), Halt> {
-        let shows_it = |wait: &Wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. });
-        let has_changed_folders = step.after.iter().any(shows_it) && self.record_serving().await?;
+        let proves_serving = |wait: &Wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. });
+        let has_changed_folders = step.after.iter().any(proves_serving) && self.record_serving().await?;
         // A restore records its choice itself.
         let restores = self.journal.run.as_ref().is_some_and(|run| run.intended.chooses_data());
         if has_changed_folders && !restores { self.record_choice().await } else { Ok(()) }

@@ -43,14 +43,14 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn require_same_managers(
         &mut self,
         key: &ObjectKey,
-        these: &[Predecessor],
+        planned_managers: &[Predecessor],
     ) -> Result<(), Halt> {
-        let now = self.look(key).await?.map(|live| takeover::others(&live.body)).unwrap_or_default();
-        match now.iter().find(|one| !these.iter().any(|planned| planned.covers(one))) {
+        let managers = self.look(key).await?.map(|live| takeover::others(&live.body)).unwrap_or_default();
+        match managers.iter().find(|current| !planned_managers.iter().any(|planned| planned.covers(current))) {
             None => Ok(()),
-            Some(other) => Err(Halt::because(format!(
+            Some(unplanned) => Err(Halt::because(format!(
                 "`{key}` was not recreated, because {} set fields in it after the plan was made: plan again",
-                other.manager
+                unplanned.manager
             ))),
         }
     }
@@ -137,9 +137,9 @@ impl<W: World> Run<'_, W> {
         }
         for ordinal in 0..replicas {
             let name = self.names.member(ordinal);
-            let is_its = |pod: &Pod| pod.owner.as_deref() == live.uid() && !pod.terminating;
+            let is_adopted = |pod: &Pod| pod.owner.as_deref() == live.uid() && !pod.terminating;
             match self.pod(ordinal).await? {
-                Some(pod) if is_its(&pod) => {}
+                Some(pod) if is_adopted(&pod) => {}
                 Some(pod) if pod.terminating => return Ok(Some((ordinal, super::awaited::leaving(&pod)))),
                 Some(_) => return Ok(Some((ordinal, format!("`{key}` to adopt {name}")))),
                 None => return Ok(Some((ordinal, format!("{name} to be created")))),

@@ -55,9 +55,9 @@ fn find(live: &Object, field: &str, managers: &BTreeSet<String>) -> Found {
     let paths = owners.iter().filter(named).flat_map(|owner| &owner.fields);
     let Some(path) = paths.into_iter().find(|path| path.is_shown_as(field)) else { return Found::Gone };
     let Some(pointer) = path.pointer(&live.body) else { return Found::Gone };
-    let sets = |owner: &&Owner| owner.fields.iter().any(|one| one.is_within(path));
-    let other = owners.iter().filter(sets).find(|owner| owner.manager != OURS && !named(owner));
-    other.map_or(Found::At(pointer), |other| Found::OfOthers(other.manager.clone()))
+    let sets = |owner: &&Owner| owner.fields.iter().any(|owned| owned.is_within(path));
+    let other_owner = owners.iter().filter(sets).find(|owner| owner.manager != OURS && !named(owner));
+    other_owner.map_or(Found::At(pointer), |other_owner| Found::OfOthers(other_owner.manager.clone()))
 }
 
 #[cfg(test)]

@@ -26,7 +26,7 @@ impl<W: World> Run<'_, W> {
         let removed = self.until(Deadline::Refusals, SECOND, async |run| {
             let membership = run.list_but(ordinal).await?;
             let Some(member) = membership.at(peer_url) else { return Ok(Probe::Done(membership)) };
-            is_planned(name, member, planned)?;
+            require_planned_member(name, member, planned)?;
             let id = member.id;
             if !member.name.is_empty() {
                 run.remember_data(ordinal).await?;
@@ -45,7 +45,7 @@ impl<W: World> Run<'_, W> {
             .await?
             .map_err(|reason| Halt::because(format!("etcd could not remove {name}: {reason}")))?;
         let recorded = self.journal.members.get(name).map(|recorded| recorded.id);
-        let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|m| m.id != *id));
+        let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|member| member.id != *id));
         let Some(id) = gone else { return Ok(()) };
         self.lower_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await
     }
@@ -65,8 +65,8 @@ impl<W: World> Run<'_, W> {
 
     /// Requests the removal. Returns the reason if the list must be read again.
     async fn remove_now(&mut self, id: Id) -> Result<Option<String>, Halt> {
-        let Some(stays) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
-        Ok(or_later(self.world.change(stays, &Change::Remove(id)).await)?.err())
+        let Some(via) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
+        Ok(or_later(self.world.change(via, &Change::Remove(id)).await)?.err())
     }
 
     /// Lets etcd accept writes again once its database has room, and checks that it does:
@@ -88,7 +88,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn lower_alarms(
         &mut self,
         which: &str,
-        is_one: impl Fn(&Alarm) -> bool,
+        is_to_clear: impl Fn(&Alarm) -> bool,
     ) -> Result<(), Halt> {
         let mut is_retry = false;
         let lowered = self.until(Deadline::Refusals, SECOND, async |run| {
@@ -96,7 +96,7 @@ impl<W: World> Run<'_, W> {
                 run.list().await?;
             }
             is_retry = true;
-            let Err(reason) = or_later(run.lower_now(&is_one).await)? else { return Ok(Probe::Done(())) };
+            let Err(reason) = or_later(run.lower_now(&is_to_clear).await)? else { return Ok(Probe::Done(())) };
             run.say(format!("etcd to clear alarms ({which}): {reason}"));
             Ok(Probe::NotYet(reason))
         });
@@ -105,11 +105,11 @@ impl<W: World> Run<'_, W> {
             .map_err(|reason| Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")))
     }
 
-    async fn lower_now(&mut self, is_one: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
-        let stays = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
-        let raised = self.world.alarms(stays).await?;
-        for alarm in raised.iter().filter(|alarm| is_one(alarm)) {
-            self.world.change(stays, &Change::Disarm(alarm.clone())).await?;
+    async fn lower_now(&mut self, is_to_clear: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
+        let via = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
+        let raised = self.world.alarms(via).await?;
+        for alarm in raised.iter().filter(|alarm| is_to_clear(alarm)) {
+            self.world.change(via, &Change::Disarm(alarm.clone())).await?;
         }
         Ok(())
     }
@@ -122,7 +122,7 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Fails if there is now another member at the same peer URL than when the plan was made.
-fn is_planned(name: &str, member: &Member, planned: Option<Id>) -> Result<(), Halt> {
+fn require_planned_member(name: &str, member: &Member, planned: Option<Id>) -> Result<(), Halt> {
     match planned {
         Some(id) if id == member.id => Ok(()),
         Some(id) => Err(Halt::because(format!(

@@ -34,10 +34,10 @@ impl<W: World> Run<'_, W> {
         {
             self.require_no_member_above(wanted).await?;
         }
-        let has = live.and_then(replicas).unwrap_or(0);
+        let current = live.and_then(replicas).unwrap_or(0);
         match replicas(body) {
-            Some(wanted) if wanted < has => self.check_scale_down(wanted, has).await,
-            Some(wanted) if wanted > has => self.check_scale_up(has, wanted).await,
+            Some(wanted) if wanted < current => self.check_scale_down(wanted, current).await,
+            Some(wanted) if wanted > current => self.check_scale_up(current, wanted).await,
             _ => Ok(()),
         }
     }
@@ -71,24 +71,24 @@ impl<W: World> Run<'_, W> {
 
     fn require_planned_replicas(&self, live: &Object) -> Result<(), Halt> {
         match replicas(live).zip(self.planned_replicas()) {
-            Some((has, planned)) if !planned.contains(&has) => Err(Halt::because(format!(
+            Some((current, planned)) if !planned.contains(&current) => Err(Halt::because(format!(
                 "someone has scaled `{}` to {} during this step",
                 live.key,
-                count(has, "replica")
+                count(current, "replica")
             ))),
             _ => Ok(()),
         }
     }
 
-    async fn check_scale_down(&mut self, wanted: usize, has: usize) -> Result<(), Halt> {
+    async fn check_scale_down(&mut self, wanted: usize, current: usize) -> Result<(), Halt> {
         let membership = self.list().await?;
         let listed = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_some();
-        match (wanted..has).find(listed) {
+        match (wanted..current).find(listed) {
             None => Ok(()),
             Some(ordinal) => Err(Halt::because(format!(
                 "`{}` now has {} and the step would set {wanted}, but etcd still lists {}",
                 self.names.stateful_set(),
-                count(has, "replica"),
+                count(current, "replica"),
                 self.names.member(ordinal)
             ))),
         }
@@ -97,22 +97,22 @@ impl<W: World> Run<'_, W> {
     /// The member list decides. Without the missing pods, there may be no quorum to
     /// confirm it. Then the journal decides, or the list that a recorded voter has
     /// applied: a pod whose member was removed since cannot rejoin anyway.
-    async fn check_scale_up(&mut self, has: usize, wanted: usize) -> Result<(), Halt> {
-        if (has, wanted) == (0, 1) && self.journal.cluster_id.is_none() {
+    async fn check_scale_up(&mut self, current: usize, wanted: usize) -> Result<(), Halt> {
+        if (current, wanted) == (0, 1) && self.journal.cluster_id.is_none() {
             return Ok(());
         }
         let membership = match self.try_list(None).await? {
             Ok(membership) => membership,
-            Err(_) if self.are_recorded(has..wanted).await? => return Ok(()),
+            Err(_) if self.are_recorded(current..wanted).await? => return Ok(()),
             Err(_) => match self.applied_list().await {
                 Some(membership) => membership,
                 None => self.list().await?,
             },
         };
         let unlisted = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_none();
-        for ordinal in (has..wanted).filter(unlisted) {
+        for ordinal in (current..wanted).filter(unlisted) {
             // A pod that has outlived its StatefulSet is only adopted.
-            if has > 0 || self.pod(ordinal).await?.is_none_or(|pod| pod.terminating) {
+            if current > 0 || self.pod(ordinal).await?.is_none_or(|pod| pod.terminating) {
                 return Err(Halt::because(format!(
                     "`{}` would have {}, but etcd does not list {}",
                     self.names.stateful_set(),

@@ -69,16 +69,16 @@ impl<W: World> Run<'_, W> {
             self.stop_leading(ordinal, name, &pod, hand_over).await?;
         }
         // The step's precondition was checked for all members, before the first one restarted.
-        let is_of_it = |precondition: &&Precondition| matches!(precondition, Precondition::MayRestart { ordinal: of, .. } if *of == ordinal);
+        let is_for_member = |precondition: &&Precondition| matches!(precondition, Precondition::MayRestart { ordinal: checked, .. } if *checked == ordinal);
         let usual = Precondition::MayRestart { ordinal, full: false, unreachable: false };
-        let needs_one = !matches!(why, RestartReason::Refusing | RestartReason::Unreachable);
+        let needs_health_check = !matches!(why, RestartReason::Refusing | RestartReason::Unreachable);
         if let Some(precondition) =
-            self.preconditions.iter().find(is_of_it).cloned().or(needs_one.then_some(usual))
+            self.preconditions.iter().find(is_for_member).cloned().or(needs_health_check.then_some(usual))
         {
             self.healthy_enough(&precondition).await?;
         }
         if why != RestartReason::NoVolume {
-            self.keeps_its_data(ordinal).await?;
+            self.require_data_survives(ordinal).await?;
         }
         self.disarm_stop_hook(ordinal).await?;
         self.delete(&self.names.pod(ordinal), &pod_uid).await
@@ -95,7 +95,7 @@ impl<W: World> Run<'_, W> {
             let Some(pod) = self.pod(*ordinal).await?.filter(is_old) else { continue };
             let key = self.names.pod(*ordinal);
             if !pod.terminating {
-                self.keeps_its_data(*ordinal).await?;
+                self.require_data_survives(*ordinal).await?;
                 self.disarm_stop_hook(*ordinal).await?;
                 self.delete(&key, &pod.uid).await?;
             }
@@ -109,7 +109,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if the claim is being deleted: only the pod still keeps it, and without the
     /// pod its data is lost.
-    async fn keeps_its_data(&mut self, ordinal: usize) -> Result<(), Halt> {
+    async fn require_data_survives(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
         let holds_data = if self.names.data_in_pods {
             self.journal.members.contains_key(&name)
@@ -145,8 +145,8 @@ impl<W: World> Run<'_, W> {
         for _ in 0..5 {
             match self.world.status(ordinal).await {
                 Ok(status) if status.leader == status.member_id && status.role == Role::Voter => {
-                    let going = Stopping { ordinal: Some(ordinal), name, id: status.member_id };
-                    return self.transfer_leadership(&going, to).await;
+                    let stopping = Stopping { ordinal: Some(ordinal), name, id: status.member_id };
+                    return self.transfer_leadership(&stopping, to).await;
                 }
                 Err(failure) if pod.ready => {
                     self.say(format!("{name} to report whether it is the leader: {failure}"))

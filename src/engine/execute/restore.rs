@@ -53,14 +53,14 @@ impl<W: World> Run<'_, W> {
     /// Deletes the pods that an interrupted run has left, and that this one does not need. Those of a
     /// restore would keep the first member's volume.
     pub(super) async fn end_former_pods(&mut self, plan: &Plan) -> Result<(), Halt> {
-        let mut left = Vec::new();
+        let mut leftovers = Vec::new();
         if self.journal.unfinished().is_some() {
-            left.extend([saver(self.names), volume_reader(self.names)]);
+            leftovers.extend([saver(self.names), volume_reader(self.names)]);
         }
         if abandons_restore(&self.journal, &plan.steps) {
-            left.extend([restorer(self.names), holder(self.names)]);
+            leftovers.extend([restorer(self.names), holder(self.names)]);
         }
-        for key in left {
+        for key in leftovers {
             if let Some(uid) = self.delete_job(&key).await? {
                 self.gone(&key, &uid).await?;
             }
@@ -70,8 +70,8 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes a pod if it has this stack's labels, and returns its uid.
     async fn delete_job(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
-        let found = self.look(key).await?.filter(|found| is_job_of(self.names, found));
-        let Some(uid) = found.as_ref().and_then(Object::uid) else { return Ok(None) };
+        let pod = self.look(key).await?.filter(|pod| is_job_of(self.names, pod));
+        let Some(uid) = pod.as_ref().and_then(Object::uid) else { return Ok(None) };
         self.delete(key, uid).await?;
         Ok(Some(uid.to_owned()))
     }
@@ -101,12 +101,12 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if the pod has lost the snapshot since then.
     pub(super) async fn still_staged(&mut self, key: &ObjectKey) -> Result<(), Halt> {
-        if self.journal.set_aside.values().any(|one| one.is_new) {
+        if self.journal.set_aside.values().any(|dormant| dormant.is_new) {
             return Ok(());
         }
-        let found =
-            self.look(key).await?.filter(|found| found.body.pointer("/metadata/deletionTimestamp").is_none());
-        let what = match found.as_ref().map(progress) {
+        let pod =
+            self.look(key).await?.filter(|pod| pod.body.pointer("/metadata/deletionTimestamp").is_none());
+        let what = match pod.as_ref().map(progress) {
             Some(Progress::Holds | Progress::Done) => return Ok(()),
             Some(Progress::Evicted(how)) => how,
             Some(_) => "no longer has the snapshot".to_owned(),
@@ -172,14 +172,14 @@ impl<W: World> Run<'_, W> {
     /// The folder with this snapshot that no member has used yet, on the volume that is there.
     pub(super) async fn restored(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
         let Some(claim) = self.claim(0).await? else { return Ok(None) };
-        let is_it = |(_, one): &(&String, &DormantCluster)| {
-            one.founding.as_ref().is_some_and(|founding| {
-                one.is_new
+        let has_snapshot = |(_, dormant): &(&String, &DormantCluster)| {
+            dormant.founding.as_ref().is_some_and(|founding| {
+                dormant.is_new
                     && founding.snapshot.as_deref() == Some(sha256)
                     && founding.claim_uid.as_ref() == Some(&claim.uid)
             })
         };
-        Ok(self.journal.set_aside.iter().find(is_it).map(|(folder, _)| folder.clone()))
+        Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(folder, _)| folder.clone()))
     }
 
     pub(super) async fn claim_exists(&mut self, claim: &Object) -> Result<(), Halt> {
@@ -205,14 +205,14 @@ impl<W: World> Run<'_, W> {
         let was_used = self.journal.cluster_id.is_some() || self.journal.founding.is_some();
         let in_use = in_use.or(was_used.then(|| self.names.data_folder()));
         self.journal.folder = self.journal.folder.take().or(in_use.map(str::to_owned));
-        self.journal.set_aside.retain(|_, one| !one.is_new);
+        self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
         self.journal.set_aside.insert(folder, restored);
         self.write_journal().await
     }
 
     /// The folder that members are to use: a new one with a snapshot, or the one that they use.
     pub(super) fn folder(&self, live: Option<&Object>) -> Option<String> {
-        let new = self.journal.set_aside.iter().find(|(_, one)| one.is_new).map(|(folder, _)| folder.clone());
+        let new = self.journal.set_aside.iter().find(|(_, dormant)| dormant.is_new).map(|(folder, _)| folder.clone());
         new.or_else(|| live.and_then(data_folder).map(str::to_owned))
     }
 

@@ -24,14 +24,14 @@ impl<W: World> Run<'_, W> {
         let known: Vec<(usize, DataHash)> =
             voters.into_iter().zip(hashes).filter_map(|(voter, hash)| Some((voter, hash?))).collect();
         let differ =
-            |one: &DataHash, other: &DataHash| one.compacted == other.compacted && one.hash != other.hash;
+            |left: &DataHash, right: &DataHash| left.compacted == right.compacted && left.hash != right.hash;
         for (voter, hash) in &known {
-            if let Some((other, _)) = known.iter().find(|(_, other)| differ(hash, other)) {
-                let (one, other) = (self.names.member(*voter), self.names.member(*other));
+            if let Some((other_voter, _)) = known.iter().find(|(_, other_hash)| differ(hash, other_hash)) {
+                let (name, other_name) = (self.names.member(*voter), self.names.member(*other_voter));
                 return Err(Halt::because(format!(
-                    "{one} and {other} hold different data up to revision {revision}, and a snapshot covers \
-                     only one member: save both with `etcdctl-stack connect FILE --member {one} -- etcdctl snapshot save \
-                     {one}.db` and the same for {other}, then continue with `--skip-snapshot`"
+                    "{name} and {other_name} hold different data up to revision {revision}, and a snapshot covers \
+                     only one member: save both with `etcdctl-stack connect FILE --member {name} -- etcdctl snapshot save \
+                     {name}.db` and the same for {other_name}, then continue with `--skip-snapshot`"
                 )));
             }
         }

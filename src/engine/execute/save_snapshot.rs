@@ -28,10 +28,10 @@ impl<W: World> Run<'_, W> {
     /// Saves what each of the last members has, and keeps the newest. They are not restarted
     /// before that: without a quorum, they would not answer again.
     pub(super) async fn save_survivors(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
-        let mut all = Vec::new();
+        let mut by_survivor = Vec::new();
         for ordinal in ordinals {
             // Files are named by revision and second, and survivors tend to have the same revision.
-            if !all.is_empty() {
+            if !by_survivor.is_empty() {
                 self.pause(SECOND).await?;
             }
             let name = self.names.member(*ordinal);
@@ -39,9 +39,9 @@ impl<W: World> Run<'_, W> {
             let status = self.answer(*ordinal).await?;
             let saved = self.moving(async |world| world.snapshot(*ordinal, Confirmed::No).await).await??;
             (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
-            all.push((status, saved));
+            by_survivor.push((status, saved));
         }
-        if let (Some(run), Some(saved)) = (&mut self.journal.run, snapshots::newest(all)) {
+        if let (Some(run), Some(saved)) = (&mut self.journal.run, snapshots::newest(by_survivor)) {
             run.snapshot = Some(saved);
         }
         self.write_journal().await

@@ -17,7 +17,7 @@ impl<W: World> Run<'_, W> {
         self.repeated(SECOND, async |run| {
             let membership = run.list().await?;
             let at_url = peer_urls.first().and_then(|url| membership.at(url)).map(|member| member.id);
-            let id = if at_url.is_some() { at_url } else { run.in_pod_of(name).await };
+            let id = if at_url.is_some() { at_url } else { run.member_id_in_pod(name).await };
             let Some(member) = membership.members.iter().find(|member| Some(member.id) == id) else {
                 return Err(Halt::because(format!("etcd no longer lists {name}")));
             };
@@ -33,7 +33,7 @@ impl<W: World> Run<'_, W> {
 
     /// The member that answers in this pod, until a cluster is recorded: another tool may have listed it at
     /// any address.
-    async fn in_pod_of(&self, name: &str) -> Option<Id> {
+    async fn member_id_in_pod(&self, name: &str) -> Option<Id> {
         if self.journal.cluster_id.is_some() {
             return None;
         }

@@ -6,9 +6,9 @@ use crate::plan::{Precondition, Step};
 
 /// Whether this is such a step. It has a precondition, an action and a wait for each member, in the same order.
 pub(super) fn are_in(step: &Step) -> bool {
-    let all = step.actions.len();
-    all > 1
-        && [step.before.len(), step.after.len()] == [all; 2]
+    let restarts = step.actions.len();
+    restarts > 1
+        && [step.before.len(), step.after.len()] == [restarts; 2]
         && step.before.iter().all(|precondition| matches!(precondition, Precondition::MayRestart { .. }))
 }
 

@@ -24,7 +24,7 @@ const HEALTH_INTERVAL: Duration = Duration::from_secs(60);
 const RETRIES: u32 = 8;
 
 /// After how many looks a wait checks whether it is in vain, which takes a request for each member.
-const DOUBTS_AFTER: u32 = 10;
+const PROBES_PER_LOSS_CHECK: u32 = 10;
 
 /// When a wait ends without success.
 #[derive(Clone, Copy, Debug)]
@@ -62,7 +62,7 @@ impl<W: World> Run<'_, W> {
         let (mut began, mut retries) = (self.world.now(), 0);
         loop {
             let why = match probe(self).await? {
-                Probe::Done(found) => return Ok(Ok(found)),
+                Probe::Done(value) => return Ok(Ok(value)),
                 Probe::Again => continue,
                 Probe::NotYet(why) => why,
                 Probe::Progress(why) => {
@@ -80,7 +80,7 @@ impl<W: World> Run<'_, W> {
                 return Ok(Err(why));
             }
             retries += 1;
-            if retries % DOUBTS_AFTER == 0 {
+            if retries % PROBES_PER_LOSS_CHECK == 0 {
                 Box::pin(self.fail_if_pods_are_lost()).await?;
             }
             self.pause(pause).await?;
@@ -101,14 +101,14 @@ impl<W: World> Run<'_, W> {
         pause: Duration,
         mut probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, String>, Halt>,
     ) -> Result<T, Halt> {
-        let found = self.until(Deadline::Step, pause, async |run| {
-            let found = probe(run).await?;
-            if let Probe::NotYet(missing) | Probe::Progress(missing) = &found {
+        let outcome = self.until(Deadline::Step, pause, async |run| {
+            let probed = probe(run).await?;
+            if let Probe::NotYet(missing) | Probe::Progress(missing) = &probed {
                 run.say(missing.clone());
             }
-            Ok(found)
+            Ok(probed)
         });
-        found.await?.map_err(|missing| waited(self.options.step_timeout, &missing))
+        outcome.await?.map_err(|missing| waited(self.options.step_timeout, &missing))
     }
 
     /// Repeats a call until its outcome is known, reading the live state each time.

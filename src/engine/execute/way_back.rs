@@ -11,7 +11,7 @@ use crate::{
     value::{object::Kind, streamer::is_rolled_out},
 };
 
-const FOR_STREAMER: Duration = Duration::from_secs(30);
+const STREAMER_PATIENCE: Duration = Duration::from_secs(30);
 
 impl<W: World> Run<'_, W> {
     pub(super) async fn read_back(&mut self) -> Result<(), Halt> {
@@ -41,7 +41,7 @@ impl<W: World> Run<'_, W> {
             let saved = run
                 .snapshot
                 .as_ref()
-                .filter(|_| run.intended.restore.as_ref().is_some_and(|it| it.is_recovery()));
+                .filter(|_| run.intended.restore.as_ref().is_some_and(|restore| restore.is_recovery()));
             source(&run.intended).or(saved.map(|saved| saved.path.as_str())).map(str::to_owned)
         });
         let via = self.answered.unwrap_or(0);
@@ -56,8 +56,8 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn streamer_started(&mut self) -> Result<(), Halt> {
         let key = self.names.streamer(Kind::Deployment);
         self.say(format!("{} to be Ready", key.name));
-        let is_ready = self.until(Deadline::After(FOR_STREAMER), SECOND, async |run| {
-            let is_ready = run.look(&key).await?.is_some_and(|found| is_rolled_out(&found.body));
+        let is_ready = self.until(Deadline::After(STREAMER_PATIENCE), SECOND, async |run| {
+            let is_ready = run.look(&key).await?.is_some_and(|deployment| is_rolled_out(&deployment.body));
             Ok(if is_ready { Probe::Done(()) } else { Probe::NotYet(()) })
         });
         if is_ready.await?.is_err() {
