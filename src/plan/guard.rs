@@ -71,7 +71,7 @@ pub enum Task {
 
 /// What decisions are made from.
 #[derive(Clone, Copy)]
-struct Scene<'a> {
+struct GuardContext<'a> {
     desired: &'a Desired,
     observed: &'a Observed,
     roster: &'a Roster<'a>,
@@ -85,8 +85,8 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     let mut decision = Decision::default();
     let (roster, no_journal) = (&Roster::of(&desired.names, observed), Journal::default());
     let journal = observed.live.journal.found().unwrap_or(&no_journal);
-    let scene = Scene { desired, observed, roster, journal, now };
-    if let Some((why, message)) = standing::stands_down(scene) {
+    let context = GuardContext { desired, observed, roster, journal, now };
+    if let Some((why, message)) = standing::stands_down(context) {
         decision.inactive = Some(why);
         decision.notices.extend(message.map(Notice::stood_down));
         // What a person does looks like damage, and must not count towards any wait.
@@ -95,12 +95,12 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
             return decision;
         }
     }
-    let (needs, concerns) = (proofs::needs(scene, waits), proofs::concerns(scene));
+    let (needs, concerns) = (proofs::needs(context, waits), proofs::concerns(context));
     let mut begun = journal.unfinished().map(|run| run.intended.repairs.clone()).unwrap_or_default();
-    waits.keep_only(scene, &needs, &concerns);
+    waits.keep_only(context, &needs, &concerns);
     decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
     decision.is_calm = decision.needed.is_empty() && concerns.iter().all(|concern| concern.wait.is_zero());
-    decision.notices.extend(needs.iter().map(|need| Notice::needed(scene, need)));
+    decision.notices.extend(needs.iter().map(|need| Notice::needed(context, need)));
     decision
         .notices
         .extend(journal.guard.breakers.iter().map(|(repair, open)| Notice::breaker(*repair, open)));
@@ -108,9 +108,9 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
         let is_due = decision.is_due(waits.until(&concern.key, concern.wait, now), now);
         decision.notices.extend(is_due.then(|| Notice::unproven(concern)));
     }
-    let due = decision.due(scene, waits, &needs, &mut begun);
+    let due = decision.due_needs(context, waits, &needs, &mut begun);
     if decision.inactive.is_none() && decision.task.is_none() {
-        decision.choose(scene, waits, &due, begun);
+        decision.choose_task(context, waits, &due, begun);
     }
     if decision.inactive.is_some()
         || desired.stack.guard.iter().flat_map(|guard| guard.allowed()).next().is_none()
@@ -125,19 +125,19 @@ impl Decision {
     /// Whether a time has come. If not, the guard looks again then.
     fn is_due(&mut self, time: Timestamp, now: Timestamp) -> bool {
         if time > now {
-            self.again_at = Some(self.again_at.map_or(time, |other| other.min(time)));
+            self.again_at = Some(self.again_at.map_or(time, |earliest| earliest.min(time)));
         }
         time <= now
     }
 
     /// Whether the limits allow a repair now. If not, says why.
-    fn is_within_limits(&mut self, scene: Scene<'_>, repair: Repair, needs: &[&Need]) -> bool {
-        match limits::limited(scene, repair, needs) {
+    fn is_within_limits(&mut self, context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> bool {
+        match limits::limited(context, repair, needs) {
             None => return true,
             Some(Limited::Stopped) => {}
             Some(Limited::UsedUp(reason)) => self.task = Some(Task::OpenBreaker(repair, reason)),
             Some(Limited::Until(time, why)) => {
-                self.is_due(time, scene.now);
+                self.is_due(time, context.now);
                 self.notices.insert(Notice::blocked(repair, &why, needs));
             }
         }
@@ -146,32 +146,32 @@ impl Decision {
 
     /// The needs that nothing holds up. A repair is made for all of its subjects, or for none. Unfinished
     /// repairs that may not resume are taken out of `begun`.
-    fn due<'a>(
+    fn due_needs<'a>(
         &mut self,
-        scene: Scene<'_>,
+        context: GuardContext<'_>,
         waits: &mut Waits,
-        all: &'a [Need],
+        all_needs: &'a [Need],
         begun: &mut Proofs,
     ) -> Vec<&'a Need> {
         let mut due = Vec::new();
         for repair in Repair::ALL.iter().copied() {
-            let needs: Vec<&Need> = all.iter().filter(|need| need.repair == repair).collect();
+            let needs: Vec<&Need> = all_needs.iter().filter(|need| need.repair == repair).collect();
             // A cluster that is being resized follows its plan, whatever it looks like in between.
             let resumes = repair == Repair::Sizes && begun.contains_key(&repair);
-            let ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, scene.now)).max();
-            let Some(ends) = ends else { continue };
-            if !scene.is_named(repair) {
+            let wait_ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, context.now)).max();
+            let Some(wait_ends) = wait_ends else { continue };
+            if !context.is_named(repair) {
                 continue;
             }
-            let has_waited = self.is_due(ends, scene.now);
+            let has_waited = self.is_due(wait_ends, context.now);
             if !resumes && let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()) {
                 self.notices.insert(Notice::blocked(repair, why, &needs));
-                begun.retain(|one, _| !(one.defragments() && repair.defragments()));
-            } else if has_waited && self.is_within_limits(scene, repair, &needs) {
+                begun.retain(|unfinished, _| !(unfinished.defragments() && repair.defragments()));
+            } else if has_waited && self.is_within_limits(context, repair, &needs) {
                 due.extend(needs);
             } else if repair == Repair::Replicas {
                 // The rest of an earlier run would set the replicas back too, without the wait and the limit.
-                begun.retain(|one, _| !one.scales());
+                begun.retain(|unfinished, _| !unfinished.scales());
             }
         }
         due
@@ -179,38 +179,38 @@ impl Decision {
 
     /// Plans everything that is due or unfinished. Certificates come first and alone, because members
     /// may not answer until they are renewed.
-    fn choose(&mut self, scene: Scene<'_>, waits: &mut Waits, due: &[&Need], mut begun: Proofs) {
-        let (leaves, others): (Vec<&Need>, Vec<&Need>) =
+    fn choose_task(&mut self, context: GuardContext<'_>, waits: &mut Waits, due: &[&Need], mut begun: Proofs) {
+        let (renewals, others): (Vec<&Need>, Vec<&Need>) =
             due.iter().partition(|need| need.repair == Repair::Certificates);
-        if !leaves.is_empty() {
-            self.task = self.try_to(scene, waits, &leaves, Proofs::new());
+        if !renewals.is_empty() {
+            self.task = self.plan_repair(context, waits, &renewals, Proofs::new());
         }
         if begun.len() > 1 || !others.is_empty() {
             begun.remove(&Repair::Certificates);
         }
-        begun.retain(|repair, _| self.is_within_limits(scene, *repair, &[]));
+        begun.retain(|repair, _| self.is_within_limits(context, *repair, &[]));
         if self.task.is_none() && !begun.is_empty() {
-            self.task = self.try_to(scene, waits, &others, begun);
+            self.task = self.plan_repair(context, waits, &others, begun);
         }
         // A repair that is stuck keeps no other one waiting.
         if self.task.is_none() && !others.is_empty() {
-            self.task = self.try_to(scene, waits, &others, Proofs::new());
+            self.task = self.plan_repair(context, waits, &others, Proofs::new());
         }
     }
 
     /// The repair, unless its plan is blocked or has more in it than it may.
-    fn try_to(
+    fn plan_repair(
         &mut self,
-        scene: Scene<'_>,
+        context: GuardContext<'_>,
         waits: &mut Waits,
         needs: &[&Need],
         begun: Proofs,
     ) -> Option<Task> {
-        let Scene { desired, observed, now, .. } = scene;
-        let (scope, mut intent) = request(scene, needs, begun.clone());
+        let GuardContext { desired, observed, now, .. } = context;
+        let (scope, mut intent) = scope_and_intent(context, needs, begun.clone());
         intent.scope = Some(scope.clone());
         let mut plan = plan(desired, observed, &intent, now);
-        if let Some(why) = vetting::objection(scene, &scope, &plan) {
+        if let Some(why) = vetting::objection(context, &scope, &plan) {
             self.notices.extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needs)));
             return None;
         }
@@ -221,17 +221,17 @@ impl Decision {
             let need = need
                 .clone()
                 .recreating(ordinal, "the wait is over, and a new pod tries the volume once more");
-            return self.try_to(scene, waits, &[&need], begun);
+            return self.plan_repair(context, waits, &[&need], begun);
         }
-        plan.guard.counted.retain(|one| now.duration_since(one.at) < DAY);
-        plan.guard.counted.extend(needs.iter().filter_map(|need| limits::counted(scene, need)));
+        plan.guard.counted.retain(|counted| now.duration_since(counted.at) < DAY);
+        plan.guard.counted.extend(needs.iter().filter_map(|need| limits::counted(context, need)));
         Some(Task::Repair(scope.repairs, Box::new(plan)))
     }
 }
 
 /// What a person would type for these needs, and what the plan is limited to.
-fn request(scene: Scene<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) {
-    let Scene { desired, roster, .. } = scene;
+fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) {
+    let GuardContext { desired, roster, .. } = context;
     let mut scope = Scope { repairs: begun, recreate: needs.iter().find_map(|need| need.recreate) };
     for repair in needs.iter().map(|need| need.repair) {
         let proofs = needs.iter().filter(|need| need.repair == repair).map(|need| need.proof.as_str());
@@ -241,27 +241,27 @@ fn request(scene: Scene<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) 
         scope.repairs.retain(|repair, _| *repair == Repair::LostVolume);
     }
     // Members without volumes lose their data when they are scaled away, and no member joins while another is dead.
-    if scope.any(Repair::scales) && scene.is_named(Repair::LostPod) && proofs::has_lost_pods(scene) {
+    if scope.any(Repair::scales) && context.is_named(Repair::LostPod) && proofs::has_lost_pods(context) {
         scope
             .repairs
             .entry(Repair::LostPod)
             .or_insert_with(|| "members have lost their pods during a scale".to_owned());
     }
     let shrinks = roster.members().skip(desired.stack.members.into()).any(|known| known.listed.is_some());
-    let saves = |repair: Repair| {
+    let needs_snapshot = |repair: Repair| {
         repair.needs_snapshot(desired.names.data_in_pods) && !(repair == Repair::Sizes && shrinks)
     };
     let replaced = needs.iter().filter(|need| need.repair.replaces() && scope.recreate.is_none());
     let intent = Intent {
         replace: replaced.map(|need| need.subject.clone()).collect(),
-        skip_snapshot: !scope.any(saves)
+        skip_snapshot: !scope.any(needs_snapshot)
             || desired.stack.guard.as_ref().is_some_and(|guard| guard.skip_snapshot),
         ..Intent::default()
     };
     (scope, intent)
 }
 
-impl Scene<'_> {
+impl GuardContext<'_> {
     /// Whether the stack file names a repair, in either mode.
     fn is_named(&self, repair: Repair) -> bool {
         self.desired.stack.guard.as_ref().is_some_and(|guard| guard.repairs.contains(&repair))

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::{
-    Scene,
+    GuardContext,
     proofs::{Concern, Need},
 };
 use crate::{
@@ -83,10 +83,10 @@ impl Notice {
         matches!(self.reason, Reason::RepairStarted | Reason::RepairCompleted)
     }
 
-    pub(super) fn needed(scene: Scene<'_>, need: &Need) -> Self {
-        let may = scene.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
-        let who = match (may, need.wait.as_secs()) {
-            (false, _) if scene.is_named(need.repair) => {
+    pub(super) fn needed(context: GuardContext<'_>, need: &Need) -> Self {
+        let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
+        let who = match (may_repair, need.wait.as_secs()) {
+            (false, _) if context.is_named(need.repair) => {
                 "The guard only reports it, because of `guard.mode`".to_owned()
             }
             (false, _) => "The guard only reports it, because `guard.repairs` does not name it".to_owned(),
@@ -94,7 +94,7 @@ impl Notice {
             (true, seconds) => format!("The guard repairs it if that lasts for {seconds} s"),
         };
         let reason =
-            if may && need.repair == Repair::Replicas { Reason::ScaleRefused } else { Reason::RepairNeeded };
+            if may_repair && need.repair == Repair::Replicas { Reason::ScaleRefused } else { Reason::RepairNeeded };
         Notice::about(reason, need.repair, &format!("{}. {who}. By hand: {}", need.proof, need.command))
     }
 

@@ -3,7 +3,7 @@
 
 use jiff::SignedDuration;
 
-use super::{Scene, Waits};
+use super::{GuardContext, Waits};
 use crate::{
     plan::{
         Command, Intent,
@@ -67,7 +67,7 @@ pub struct Concern {
 
 impl Need {
     /// A need of the whole cluster, which a plain `apply` would repair.
-    fn new(scene: Scene<'_>, repair: Repair, proof: String) -> Self {
+    fn new(context: GuardContext<'_>, repair: Repair, proof: String) -> Self {
         Need {
             repair,
             subject: String::new(),
@@ -75,7 +75,7 @@ impl Need {
             pod: None,
             proof,
             command: Command::apply(Intent::default()),
-            wait: wait_of(scene, repair),
+            wait: wait_of(context, repair),
             obstacle: None,
             recreate: None,
             aged: None,
@@ -103,103 +103,103 @@ impl Need {
 }
 
 /// How long a proof must hold, and how long a repair rests after it has failed once.
-pub fn wait_of(scene: Scene<'_>, repair: Repair) -> SignedDuration {
+pub fn wait_of(context: GuardContext<'_>, repair: Repair) -> SignedDuration {
     let most = match repair {
         Repair::LostPod | Repair::Certificates | Repair::Sizes => 0,
         Repair::Replicas => 30,
         Repair::Space => 60,
         Repair::LostVolume | Repair::LostNode | Repair::History => u32::MAX,
     };
-    up_to(scene, most)
+    wait_capped_at(context, most)
 }
 
-fn up_to(scene: Scene<'_>, seconds: u32) -> SignedDuration {
-    let wait = scene.desired.stack.guard.as_ref().map_or(seconds, |guard| guard.wait.min(seconds));
+fn wait_capped_at(context: GuardContext<'_>, seconds: u32) -> SignedDuration {
+    let wait = context.desired.stack.guard.as_ref().map_or(seconds, |guard| guard.wait.min(seconds));
     SignedDuration::from_secs(wait.into())
 }
 
 /// Everything that is proven, whether or not the stack file names its repair.
-pub fn needs(scene: Scene<'_>, waits: &mut Waits) -> Vec<Need> {
-    let mut all = certificates(scene);
-    all.extend(members::lost(scene, waits));
-    all.extend(full_database(scene));
-    all.extend(size::scaled(scene));
-    all
+pub fn needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
+    let mut needs = certificates(context);
+    needs.extend(members::lost(context, waits));
+    needs.extend(full_database(context));
+    needs.extend(size::scaled(context));
+    needs
 }
 
 /// Whether members have lost their data with their pods, with or without new ones.
-pub fn has_lost_pods(Scene { desired, roster, .. }: Scene<'_>) -> bool {
+pub fn has_lost_pods(GuardContext { desired, roster, .. }: GuardContext<'_>) -> bool {
     desired.names.data_in_pods && lost_in_pods::lost(roster, desired.stack.members.into()).next().is_some()
 }
 
-fn certificates(scene: Scene<'_>) -> Vec<Need> {
-    let due = due_leaves(scene.desired, &scene.observed.live, scene.now).into_iter();
+fn certificates(context: GuardContext<'_>) -> Vec<Need> {
+    let due = due_leaves(context.desired, &context.observed.live, context.now).into_iter();
     due.map(|(key, leaf)| {
-        let proof = format!("the certificate in `{}` {}", key.name, end(days_left(leaf, scene.now)));
-        let need = Need::new(scene, Repair::Certificates, proof);
+        let proof = format!("the certificate in `{}` {}", key.name, end(days_left(leaf, context.now)));
+        let need = Need::new(context, Repair::Certificates, proof);
         Need { subject: key.name.clone(), identity: leaf.sha256.clone(), ..need }
     })
     .collect()
 }
 
 /// Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
-fn full_database(scene: Scene<'_>) -> Option<Need> {
-    if !scene.roster.has_space_alarm() {
+fn full_database(context: GuardContext<'_>) -> Option<Need> {
+    if !context.roster.has_space_alarm() {
         return None;
     }
-    let used = scene.roster.reading?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
-    let quota = scene.desired.stack.etcd.quota;
+    let used = context.roster.reading?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
+    let quota = context.desired.stack.etcd.quota;
     let is_mostly_free = u64::try_from(used).ok()?.saturating_mul(100) < quota.saturating_mul(MOSTLY_FREE);
     let (repair, than) =
         if is_mostly_free { (Repair::Space, "less than") } else { (Repair::History, "at least") };
     let proof = format!("etcd has raised NOSPACE, and {than} {MOSTLY_FREE}% of the quota is in use");
     Some(Need {
-        obstacle: too_frail(scene, None),
+        obstacle: too_frail(context, None),
         command: Command::maintain(),
-        ..Need::new(scene, repair, proof)
+        ..Need::new(context, repair, proof)
     })
 }
 
 /// Why the cluster could not bear a pause or a deleted claim: that needs three or more members, and all
 /// voters healthy but this one.
-fn too_frail(scene: Scene<'_>, but: Option<&Known<'_>>) -> Option<String> {
-    let is_other = |known: &&Known<'_>| but.is_none_or(|but| but.ordinal != known.ordinal);
-    let others = || scene.roster.members().filter(is_other).filter(|known| known.is_voter());
-    let sick = || others().find(|known| scene.roster.complaint(known).is_some());
-    no_quorum(scene).or_else(|| sick().map(|known| format!("{} is not healthy", known.name))).or_else(|| {
-        (others().count() + usize::from(but.is_some()) < 3)
+fn too_frail(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<String> {
+    let is_other = |known: &&Known<'_>| except.is_none_or(|except| except.ordinal != known.ordinal);
+    let others = || context.roster.members().filter(is_other).filter(|known| known.is_voter());
+    let sick = || others().find(|known| context.roster.complaint(known).is_some());
+    no_quorum(context).or_else(|| sick().map(|known| format!("{} is not healthy", known.name))).or_else(|| {
+        (others().count() + usize::from(except.is_some()) < 3)
             .then(|| "there are fewer than three voters".to_owned())
     })
 }
 
-fn no_quorum(scene: Scene<'_>) -> Option<String> {
-    (!scene.roster.has_quorum()).then(|| "there is no quorum".to_owned())
+fn no_quorum(context: GuardContext<'_>) -> Option<String> {
+    (!context.roster.has_quorum()).then(|| "there is no quorum".to_owned())
 }
 
 /// What is wrong without being a need.
-pub fn concerns(scene: Scene<'_>) -> Vec<Concern> {
-    let Scene { desired, observed, roster, now, .. } = scene;
+pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
+    let GuardContext { desired, observed, roster, now, .. } = context;
     let concern =
-        |key: String, message: String| Concern { key, message, wait: up_to(scene, 60), is_of_access: false };
-    let (live, mut all) = (&observed.live, Vec::new());
+        |key: String, message: String| Concern { key, message, wait: wait_capped_at(context, 60), is_of_access: false };
+    let (live, mut concerns) = (&observed.live, Vec::new());
     match &observed.members {
         Members::Failed(why) => {
-            all.push(concern("members".to_owned(), format!("no member answers the guard: {why}")))
+            concerns.push(concern("members".to_owned(), format!("no member answers the guard: {why}")))
         }
         _ if !roster.has_quorum() => {
             let message = "there is no quorum, and the guard replaces no member without one".to_owned();
-            all.push(concern("quorum".to_owned(), message));
+            concerns.push(concern("quorum".to_owned(), message));
         }
         _ => {
-            all.extend(members::unproven(scene).map(|(known, message)| concern(known.name.clone(), message)))
+            concerns.extend(members::unproven(context).map(|(known, message)| concern(known.name.clone(), message)))
         }
     }
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
-    all.extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} is left to a person"))));
+    concerns.extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} is left to a person"))));
     for (key, trouble) in bindings::states(desired, live) {
         let Some(trouble) = trouble else { continue };
-        all.push(match bindings::grant_for_guard(desired, &key).filter(|_| trouble.contains("forbidden")) {
+        concerns.push(match bindings::grant_for_guard(desired, &key).filter(|_| trouble.contains("forbidden")) {
             Some(grant) => {
                 let message = format!("the guard may not renew `{key}`. To allow that, run {grant}");
                 Concern { is_of_access: true, ..concern(key.to_string(), message) }
@@ -215,8 +215,8 @@ pub fn concerns(scene: Scene<'_>) -> Vec<Concern> {
         if is_late && !was_renewed(live, key, facts, now) {
             let end = end(days_left(facts, now));
             let message = format!("the certificate in `{}` {end}, and the guard cannot renew it", key.name);
-            all.push(Concern { wait: SignedDuration::ZERO, ..concern(key.to_string(), message) });
+            concerns.push(Concern { wait: SignedDuration::ZERO, ..concern(key.to_string(), message) });
         }
     }
-    all
+    concerns
 }

@@ -1,6 +1,6 @@
 //! When a guard does nothing at all.
 
-use super::Scene;
+use super::GuardContext;
 use crate::{
     plan::compare,
     world::observed::{Lookup, Unread, guard::is_guard},
@@ -46,7 +46,7 @@ impl Inactive {
 
 /// Why the guard does nothing, with a message if people should know.
 pub fn stands_down(
-    Scene { desired, observed, journal, now, .. }: Scene<'_>,
+    GuardContext { desired, observed, journal, now, .. }: GuardContext<'_>,
 ) -> Option<(Inactive, Option<String>)> {
     let (live, names) = (&observed.live, &desired.names);
     let needed = [names.stateful_set(), names.bootstrap()];
@@ -60,9 +60,9 @@ pub fn stands_down(
         if matches!(&live.lease, Lookup::Found(holder) if holder.until > now && !is_guard(&holder.identity)) {
             return Some((Inactive::RunInProgress, None));
         }
-        let (done, all) = (run.steps.done, run.steps.all);
+        let (done, total) = (run.steps.done, run.steps.all);
         let message = format!(
-            "a person's run has stopped after {done} of {all} steps, and nothing is repaired until it is finished. \
+            "a person's run has stopped after {done} of {total} steps, and nothing is repaired until it is finished. \
              `etcdctl-stack apply FILE` resumes it"
         );
         return Some((Inactive::RunUnfinished, Some(message)));

@@ -1,7 +1,7 @@
 //! What the plan of each repair may contain. The planner is not trusted with that: whatever is not
 //! listed here keeps the whole plan from running.
 
-use super::Scene;
+use super::GuardContext;
 use crate::{
     plan::{Action, Check, Cost, Outcome, Plan, Scope, Step},
     value::{binding::Binds, certificate::Writes, object::Kind, repair::Repair},
@@ -9,33 +9,33 @@ use crate::{
 };
 
 /// Why a plan is not carried out.
-pub fn objection(scene: Scene<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
+pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
     let is_allowed = |step: &Step| {
-        let is_listed = |action: &Action| scope.any(|repair| is_part_of(scene, scope, plan, repair, action));
-        let is_harmless = |cost: &Cost| matches!(cost, Cost::Restart { .. } | Cost::DataLoss { .. });
-        step.actions.iter().all(is_listed) && step.costs.iter().all(is_harmless)
+        let is_listed = |action: &Action| scope.any(|repair| repair_allows(context, scope, plan, repair, action));
+        let is_allowed_cost = |cost: &Cost| matches!(cost, Cost::Restart { .. } | Cost::DataLoss { .. });
+        step.actions.iter().all(is_listed) && step.costs.iter().all(is_allowed_cost)
     };
-    let beyond = || plan.steps.iter().find(|step| !is_allowed(step));
+    let forbidden_step = || plan.steps.iter().find(|step| !is_allowed(step));
     (plan.blocked.first().map(|blocked| blocked.reason.clone()))
         .or_else(|| plan.unread.first().map(ToString::to_string))
-        .or_else(|| beyond().map(|step| format!("only a person may approve this step: {}", step.title)))
-        .or_else(|| without_a_node(scene, scope, plan))
-        .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| waits_for(scene).to_owned()))
+        .or_else(|| forbidden_step().map(|step| format!("only a person may approve this step: {}", step.title)))
+        .or_else(|| room_is_unknown(context, scope, plan))
+        .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| why_no_steps(context).to_owned()))
 }
 
 /// Why a plan has no steps, although something is left.
-fn waits_for(scene: Scene<'_>) -> &'static str {
-    if scene.roster.has_quorum() { "a member that was removed cannot join yet" } else { "there is no quorum" }
+fn why_no_steps(context: GuardContext<'_>) -> &'static str {
+    if context.roster.has_quorum() { "a member that was removed cannot join yet" } else { "there is no quorum" }
 }
 
 /// A removed member cannot come back, so it must be known that a new one has somewhere to run.
-fn without_a_node(scene: Scene<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
+fn room_is_unknown(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
     if !scope.any(Repair::replaces) || crate::plan::removed(&plan.steps).next().is_none() {
         return None;
     }
     let is_unknown = |check: &&Check| {
         check.name == Check::VOLUMES && check.outcome == Outcome::Unchecked
-            || check.name == "nodes" && scene.observed.live.nodes.found().is_none()
+            || check.name == "nodes" && context.observed.live.nodes.found().is_none()
     };
     let unknown = plan.checks.iter().find(is_unknown)?;
     Some(format!(
@@ -44,14 +44,14 @@ fn without_a_node(scene: Scene<'_>, scope: &Scope, plan: &Plan) -> Option<String
     ))
 }
 
-fn is_part_of(scene: Scene<'_>, scope: &Scope, plan: &Plan, repair: Repair, action: &Action) -> bool {
-    let Scene { desired, roster, .. } = scene;
+fn repair_allows(context: GuardContext<'_>, scope: &Scope, plan: &Plan, repair: Repair, action: &Action) -> bool {
+    let GuardContext { desired, roster, .. } = context;
     let names = &desired.names;
     let joins = repair.replaces() || matches!(repair, Repair::LostPod | Repair::Sizes);
     let is_replaced = |ordinal: usize| {
         joins && repair != Repair::Sizes && plan.intended.replace.contains_key(&names.member(ordinal))
     };
-    let is_new = |ordinal: usize| roster.at(ordinal).is_some_and(|known| known.record.is_none());
+    let is_unrecorded = |ordinal: usize| roster.at(ordinal).is_some_and(|known| known.record.is_none());
     match action {
         Action::Issue { object, writes: Writes::Another | Writes::ByNext, .. } => {
             let mut leaves = desired.secrets.iter().filter(|secret| secret.authority.is_some());
@@ -63,7 +63,7 @@ fn is_part_of(scene: Scene<'_>, scope: &Scope, plan: &Plan, repair: Repair, acti
             leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(Known::answer).is_none()
         }),
         Action::Empty { ordinal, .. } | Action::DeleteClaim { ordinal, .. } => {
-            is_replaced(*ordinal) || repair == Repair::Sizes && is_new(*ordinal) && is_old(scene, *ordinal)
+            is_replaced(*ordinal) || repair == Repair::Sizes && is_unrecorded(*ordinal) && has_old_claim_at(context, *ordinal)
         }
         Action::AddLearner { ordinal, .. } => is_replaced(*ordinal) || repair == Repair::Sizes,
         Action::StartAgain { .. } | Action::Promote { .. } | Action::RecordMember { .. } => joins,
@@ -85,6 +85,6 @@ fn is_part_of(scene: Scene<'_>, scope: &Scope, plan: &Plan, repair: Repair, acti
     }
 }
 
-fn is_old(scene: Scene<'_>, ordinal: usize) -> bool {
-    scene.roster.at(ordinal).is_some_and(|known| super::proofs::has_old_claim(scene, known))
+fn has_old_claim_at(context: GuardContext<'_>, ordinal: usize) -> bool {
+    context.roster.at(ordinal).is_some_and(|known| super::proofs::has_old_claim(context, known))
 }

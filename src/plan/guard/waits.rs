@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::{SignedDuration, Timestamp};
 
 use super::{
-    Scene,
+    GuardContext,
     proofs::{Concern, Need},
 };
 use crate::{value::member::Id, world::roster::Known};
@@ -63,12 +63,12 @@ impl Waits {
 
     /// Forgets what no longer holds. A pod that keeps crashing has no last words while it tries again, so
     /// what it has proven holds for as long as its member is down.
-    pub(super) fn keep_only(&mut self, scene: Scene<'_>, needs: &[Need], concerns: &[Concern]) {
+    pub(super) fn keep_only(&mut self, context: GuardContext<'_>, needs: &[Need], concerns: &[Concern]) {
         let is_down = |known: &&Known<'_>| known.listed.is_some() && known.answer().is_none();
-        let down: Vec<&Known<'_>> = scene.roster.members().filter(is_down).collect();
-        let is_among = |member: &Id| down.iter().any(|known| known.id() == Some(*member));
-        self.first_pods.retain(|member, _| is_among(member));
-        self.retries.retain(|member, _| is_among(member));
+        let down: Vec<&Known<'_>> = context.roster.members().filter(is_down).collect();
+        let is_still_down = |member: &Id| down.iter().any(|known| known.id() == Some(*member));
+        self.first_pods.retain(|member, _| is_still_down(member));
+        self.retries.retain(|member, _| is_still_down(member));
         let crashing = down.iter().filter_map(|known| Some(Need::key_of_lost_volume(&known.pod?.uid)));
         let concerns = concerns.iter().map(|concern| concern.key.clone());
         let held: Vec<String> = needs.iter().map(Need::key).chain(concerns).chain(crashing).collect();

@@ -1,6 +1,6 @@
 //! What proves that a member has lost its data.
 
-use super::{Need, Scene, Waits, no_quorum, too_frail};
+use super::{Need, GuardContext, Waits, no_quorum, too_frail};
 use crate::{
     plan::{Command, data::lost_in_pods},
     value::repair::Repair,
@@ -11,22 +11,22 @@ use crate::{
 };
 
 /// Every member that is proven to have lost its data.
-pub fn lost(scene: Scene<'_>, waits: &mut Waits) -> Vec<Need> {
-    scene.roster.members().filter_map(|known| need(scene, waits, known)).collect()
+pub fn lost(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
+    context.roster.members().filter_map(|known| need(context, waits, known)).collect()
 }
 
-fn need(scene: Scene<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
-    let ((repair, proof), subject) = (proof(scene, known)?, known.name.clone());
+fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
+    let ((repair, proof), subject) = (proof(context, known)?, known.name.clone());
     if repair == Repair::LostPod {
-        let need = Need::new(scene, repair, proof);
-        return Some(Need { subject, obstacle: no_quorum(scene), is_free: true, ..need });
+        let need = Need::new(context, repair, proof);
+        return Some(Need { subject, obstacle: no_quorum(context), is_free: true, ..need });
     }
-    let claim = known.claim.filter(|claim| !claim.terminating && !scene.desired.names.data_in_pods);
+    let claim = known.claim.filter(|claim| !claim.terminating && !context.desired.names.data_in_pods);
     let (id, command) =
         (known.id()?, Command::replace(&subject).losing(claim.map(|claim| claim.name.clone())));
-    let obstacle = too_frail(scene, Some(known));
+    let obstacle = too_frail(context, Some(known));
     let need =
-        Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(scene, repair, proof) };
+        Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(context, repair, proof) };
     if repair == Repair::LostNode {
         return Some(need);
     }
@@ -40,22 +40,22 @@ fn need(scene: Scene<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> 
         return Some(need.recreating(known.ordinal, "only its pod is recreated for now"));
     }
     let need = Need { proof: format!("{}, also in a second pod", need.proof), ..need };
-    if waits.is_fresh(id, pod, scene.now) {
+    if waits.is_fresh(id, pod, context.now) {
         return Some(Need { wait: Default::default(), ..need });
     }
     Some(Need { aged: Some((known.ordinal, id)), ..need })
 }
 
 /// Members that are not healthy without such a proof, each in words.
-pub fn unproven<'a>(scene: Scene<'a>) -> impl Iterator<Item = (&'a Known<'a>, String)> {
-    scene.roster.members().filter(move |known| proof(scene, known).is_none()).filter_map(move |known| {
-        let live = &scene.observed.live;
+pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Known<'a>, String)> {
+    context.roster.members().filter(move |known| proof(context, known).is_none()).filter_map(move |known| {
+        let live = &context.observed.live;
         let what = match (known.listed, known.trouble()) {
             (None, _) => known.record.map(|_| "is not in etcd's member list".to_owned())?,
             (_, Some(trouble)) if known.answer().is_none() => {
                 format!("does not run ({})", trouble.describe())
             }
-            _ => scene.roster.complaint(known)?,
+            _ => context.roster.complaint(known)?,
         };
         let unknown = match (&live.nodes, &live.volumes) {
             (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if known.is_stranded() => {
@@ -68,7 +68,7 @@ pub fn unproven<'a>(scene: Scene<'a>) -> impl Iterator<Item = (&'a Known<'a>, St
 }
 
 /// The repair that a member needs, and its proof in words.
-fn proof(Scene { desired, roster, .. }: Scene<'_>, known: &Known<'_>) -> Option<(Repair, String)> {
+fn proof(GuardContext { desired, roster, .. }: GuardContext<'_>, known: &Known<'_>) -> Option<(Repair, String)> {
     let (name, wanted, in_pods) = (&known.name, desired.stack.members.into(), desired.names.data_in_pods);
     let can_be_replaced = if in_pods {
         lost_in_pods::lost(roster, wanted).any(|(lost, _)| lost.ordinal == known.ordinal)

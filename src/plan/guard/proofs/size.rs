@@ -1,6 +1,6 @@
 //! What someone asks for by scaling the StatefulSet: another size, or nothing that can be had.
 
-use super::{Need, Scene, no_quorum, too_frail};
+use super::{Need, GuardContext, no_quorum, too_frail};
 use crate::{
     plan::{
         Command, Intent, Plan, Precondition,
@@ -11,8 +11,8 @@ use crate::{
     world::roster::Known,
 };
 
-pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
-    let Scene { desired, observed, journal, .. } = scene;
+pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
+    let GuardContext { desired, observed, journal, .. } = context;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
     let Some(scaled) = who_has_scaled(set) else { return Vec::new() };
     // Each change waits and counts by itself, even if it has interrupted the repair of the one before.
@@ -20,18 +20,18 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
         let need = Need {
             identity: generation(set).to_string(),
             command: Command::apply(Intent { take: take.into_iter().collect(), ..Intent::default() }),
-            ..Need::new(scene, Repair::Replicas, proof)
+            ..Need::new(context, Repair::Replicas, proof)
         };
         let undoes_a_shrink = journal.guard.size.is_some_and(|size| size < desired.stack.members);
-        let claims = if undoes_a_shrink { old_claims(scene, &need) } else { Vec::new() };
+        let claims = if undoes_a_shrink { old_claims(context, &need) } else { Vec::new() };
         [need].into_iter().chain(claims).collect()
     };
     let Some(scaler) = scalers(set).into_iter().next() else { return set_back(scaled, None) };
-    let (now, wanted) = (replicas(set), desired.stack.members);
-    if now != usize::from(wanted) {
+    let (scaled_to, wanted) = (replicas(set), desired.stack.members);
+    if scaled_to != usize::from(wanted) {
         let (why, take) = match desired.stack.sizes() {
             None => (format!("but the cluster has {wanted} members"), Some(scaler)),
-            Some(sizes) if sizes.iter().any(|size| usize::from(*size) == now) => {
+            Some(sizes) if sizes.iter().any(|size| usize::from(*size) == scaled_to) => {
                 (format!("which leaves no quorum of {wanted} members"), None)
             }
             Some(_) => ("which is not one of `guard.sizes`".to_owned(), None),
@@ -39,30 +39,30 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
         return set_back(format!("{scaled}, {why}"), take);
     }
     let Some(size) = journal.guard.size.filter(|size| *size != wanted) else { return Vec::new() };
-    let need = Need::new(scene, Repair::Sizes, format!("{scaled}, and the cluster has {size} members"));
+    let need = Need::new(context, Repair::Sizes, format!("{scaled}, and the cluster has {size} members"));
     if wanted < size {
-        return vec![Need { obstacle: no_quorum(scene), is_free: true, ..need }];
+        return vec![Need { obstacle: no_quorum(context), is_free: true, ..need }];
     }
     // A learner that never starts would keep every other member from being replaced.
-    let waits = joining(scene).find(|known| !can_join(scene, known));
-    let obstacle = waits.map(|known| format!("the pod of {} has not started yet", known.name));
-    let growth = Need { obstacle: too_frail(scene, None).or(obstacle), ..need.clone() };
-    [growth].into_iter().chain(old_claims(scene, &need)).collect()
+    let not_ready = joining(context).find(|known| !can_join(context, known));
+    let obstacle = not_ready.map(|known| format!("the pod of {} has not started yet", known.name));
+    let growth = Need { obstacle: too_frail(context, None).or(obstacle), ..need.clone() };
+    [growth].into_iter().chain(old_claims(context, &need)).collect()
 }
 
 /// The members that the wanted size has, and etcd does not list.
-fn joining<'a>(scene: Scene<'a>) -> impl Iterator<Item = &'a Known<'a>> {
-    scene.roster.members().take(scene.desired.stack.members.into()).filter(|known| known.listed.is_none())
+fn joining<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a Known<'a>> {
+    context.roster.members().take(context.desired.stack.members.into()).filter(|known| known.listed.is_none())
 }
 
 /// A need like this one for each claim that a growth would delete, so that each is counted.
-fn old_claims(scene: Scene<'_>, like: &Need) -> Vec<Need> {
-    let one = |known: &Known<'_>| {
+fn old_claims(context: GuardContext<'_>, like: &Need) -> Vec<Need> {
+    let need_for_claim = |known: &Known<'_>| {
         let (subject, claim) = (known.name.clone(), known.claim?);
         let proof = format!("PVC `{}` has the data of a former member", claim.name);
         Some(Need { repair: Repair::Sizes, subject, identity: claim.uid.clone(), proof, ..like.clone() })
     };
-    joining(scene).filter(|known| has_old_claim(scene, known)).filter_map(one).collect()
+    joining(context).filter(|known| has_old_claim(context, known)).filter_map(need_for_claim).collect()
 }
 
 /// Who has set the replicas, in words, unless it was this tool.
@@ -74,7 +74,7 @@ fn who_has_scaled(set: &Object) -> Option<String> {
 
 /// Who has set the replicas, if that was after this repair was planned. `before` is the StatefulSet when its run began.
 pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<String> {
-    let is_unexpected = |one: &Precondition| matches!(one, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
+    let is_unexpected = |precondition: &Precondition| matches!(precondition, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
     let has_changed =
         generation(before) != generation(now) || plan.steps.first()?.before.iter().any(is_unexpected);
     if has_changed { who_has_scaled(now) } else { None }
@@ -86,15 +86,15 @@ fn generation(set: &Object) -> u64 {
 }
 
 /// Whether the pod of a new member has a node, and it is known what is on its volume.
-fn can_join(scene: Scene<'_>, known: &Known<'_>) -> bool {
-    let is_known = scene.desired.names.data_in_pods || is_unused(known) || has_old_claim(scene, known);
+fn can_join(context: GuardContext<'_>, known: &Known<'_>) -> bool {
+    let is_known = context.desired.names.data_in_pods || is_unused(known) || has_old_claim(context, known);
     is_known && known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating)
 }
 
 /// Whether a claim has the data of a member that was removed from this cluster.
-pub fn has_old_claim(scene: Scene<'_>, known: &Known<'_>) -> bool {
+pub fn has_old_claim(context: GuardContext<'_>, known: &Known<'_>) -> bool {
     let is_ours = known
         .claim
-        .is_some_and(|claim| claim.cluster_id.is_some() && claim.cluster_id == scene.journal.cluster_id);
+        .is_some_and(|claim| claim.cluster_id.is_some() && claim.cluster_id == context.journal.cluster_id);
     is_ours && known.listed.is_none()
 }
