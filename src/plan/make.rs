@@ -104,7 +104,7 @@ fn plan_for_intent(
         }
         None => {}
     }
-    let with = |snapshot: Snapshot| {
+    let plan_with = |snapshot: Snapshot| {
         let mut request = Request::resolve(desired, observed, intent, now);
         request.intended.adopt.extend(claims.iter().cloned());
         match (&intent.scope, restore::pending(desired, live, &request.intended).cloned()) {
@@ -114,16 +114,16 @@ fn plan_for_intent(
         }
     };
     if intent.skip_snapshot {
-        return with(Snapshot::Skipped);
+        return plan_with(Snapshot::Skipped);
     }
     // A snapshot is good for what is left of the run that saved it, and for nothing more.
     if let Some(run) = snapshot::saved_by(live, intent, now)
         && !restore::saves_again(desired, live)
     {
-        let rest = with(Snapshot::Saved);
+        let rest = plan_with(Snapshot::Saved);
         if resumes(&run.actions, &action_hashes(&rest.steps)) {
             return rest;
         }
     }
-    with(Snapshot::Owed)
+    plan_with(Snapshot::Owed)
 }

@@ -33,36 +33,36 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
         request.intended.restart = resolve::every_pod(live);
     }
     let given = Given { bootstrapped, recorded: recorded.ok().flatten(), ..request.given() };
-    let mut found = request.compare(given);
-    found.blocked.extend(access.blocked.iter().cloned());
-    found.unread.extend(access.unread.iter().cloned());
-    found.warnings.extend(access.warnings.iter().cloned());
-    let foreign = request.foreign_fields(&mut found);
-    let (inputs, asked) = (Inputs::of(given, &found, snapshot), snapshot);
+    let mut comparison = request.compare(given);
+    comparison.blocked.extend(access.blocked.iter().cloned());
+    comparison.unread.extend(access.unread.iter().cloned());
+    comparison.warnings.extend(access.warnings.iter().cloned());
+    let foreign = request.foreign_fields(&mut comparison);
+    let (inputs, requested_snapshot) = (Inputs::of(given, &comparison, snapshot), snapshot);
     // An adoption saves the snapshot first, then an upgrade, then the first move that deletes something.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
     // Keys come back where access is granted: before any member changes, and before clients find a new cluster.
     let keys = keys::plan(given, snapshot.after(upgrade::is_saved_first(given)).is_owed());
     let for_moves =
         snapshot.after(upgrade::is_saved_first(given) || keys.steps.iter().any(Step::saves_snapshot));
-    found.blocked.extend(keys.blocked);
-    found.warnings.extend(keys.warnings);
-    let mut state = member_state::state(given, &found, for_moves);
+    comparison.blocked.extend(keys.blocked);
+    comparison.warnings.extend(keys.warnings);
+    let mut state = member_state::state(given, &comparison, for_moves);
     if let MemberState::Known(state) = &mut state {
         state.shrink.is_crowded = is_crowded(given, state);
-        found.blocked.extend(hibernate::refused(given, state, &access));
+        comparison.blocked.extend(hibernate::refused(given, state, &access));
     }
     access.gives.splice(..0, keys.steps);
-    let (members, findings) = membership::membership(given, &state, &inputs, &found);
-    findings.add_to(&mut found);
+    let (members, findings) = membership::membership(given, &state, &inputs, &comparison);
+    findings.add_to(&mut comparison);
     let around = StepsAround {
-        peer_urls: peer_urls::peer_urls(given, &members.moves, &mut found),
-        upgrade: upgrade::upgrade(given, snapshot, &members.moves, &mut found),
-        budget: budget::schedule(given, &members.moves, &mut found),
+        peer_urls: peer_urls::peer_urls(given, &members.moves, &mut comparison),
+        upgrade: upgrade::upgrade(given, snapshot, &members.moves, &mut comparison),
+        budget: budget::schedule(given, &members.moves, &mut comparison),
     };
     let after = members.moves.last().map(|last| &last.after).or(state.known()).cloned();
-    let mut plan = Parts { given, inputs, found, foreign, access, members, around }.into_plan();
-    super::onward::add(&mut plan, given, after, asked);
+    let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
+    super::onward::add(&mut plan, given, after, requested_snapshot);
     plan.sealed(desired, observed)
 }
 

@@ -33,8 +33,8 @@ struct Kept<'a> {
 pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(index) = plan.steps.iter().position(stops_all) else { return };
     let kept = kept(plan, &plan.steps[index], desired, live);
-    let with = |is_local| kept.iter().filter(|one| one.is_local == is_local).collect::<Vec<_>>();
-    let (local, unknown) = (with(Some(true)), with(None));
+    let with_locality = |is_local| kept.iter().filter(|claim| claim.is_local == is_local).collect::<Vec<_>>();
+    let (local, unknown) = (with_locality(Some(true)), with_locality(None));
     let in_bucket = is_saved_in_bucket(plan, desired, live, intent);
     if !kept.is_empty() {
         plan.checks.push(check(live, &local, &unknown));
@@ -48,7 +48,7 @@ pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent
         plan.warnings
             .push(format!("the members' volumes are tied to their nodes, so {}. {snapshot}", risk(&local)));
     }
-    let costs = local.iter().map(|one| Cost::EmptiedNode { claim: one.claim.clone(), in_bucket });
+    let costs = local.iter().map(|kept| Cost::EmptiedNode { claim: kept.claim.clone(), in_bucket });
     plan.steps[index].costs.extend(costs);
 }
 
@@ -59,12 +59,12 @@ fn stops_all(step: &Step) -> bool {
 /// The claims of the members that a step takes off the nodes of an autoscaler.
 fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<Kept<'a>> {
     let (names, deleted) = (&desired.names, plan.needs().data_loss);
-    let one = |wait: &Wait| {
+    let kept_claim = |wait: &Wait| {
         let Wait::Gone { ordinal } = *wait else { return None };
         let node = live.pod(&names.member(ordinal))?.node.as_deref()?;
         let key = names.claim(ordinal);
         let claim = live.claim(&key.name)?.name.clone();
-        let volume = live.volumes.found().and_then(|all| placement::bound(all, &key));
+        let volume = live.volumes.found().and_then(|volumes| placement::bound(volumes, &key));
         let is_local = volume.and_then(|volume| match volume.only_node() {
             Some(_) => Some(true),
             None => volume.reaches_new_nodes().then_some(false),
@@ -72,12 +72,12 @@ fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<
         let is_gone = deleted.contains(&claim) || placement::without_its_node(live, &key).is_some();
         (!is_gone && is_autoscaled(desired, live, node)).then_some(Kept { claim, node, is_local })
     };
-    if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(one).collect() }
+    if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(kept_claim).collect() }
 }
 
 fn is_autoscaled(desired: &Desired, live: &Live, name: &str) -> bool {
     let is_managed =
-        |node: &Node| node.traits.as_ref().is_some_and(|it| it.labels.contains_key(OF_KARPENTER));
+        |node: &Node| node.traits.as_ref().is_some_and(|traits| traits.labels.contains_key(OF_KARPENTER));
     let mut nodes = live.nodes.found().into_iter().flatten();
     desired.stack.placement.autoscaler || nodes.any(|node| node.name == name && is_managed(node))
 }
@@ -92,7 +92,7 @@ fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Inte
     let earlier = intent.unfinished_run(live).and_then(|run| run.snapshot.as_ref());
     !intent.skip_snapshot
         && live.has_snapshot
-        && earlier.is_some_and(|one| one.path.starts_with(bucket.cloud.scheme()))
+        && earlier.is_some_and(|snapshot| snapshot.path.starts_with(bucket.cloud.scheme()))
 }
 
 /// Volumes are only read for a plan that has a check of this name.
@@ -104,7 +104,7 @@ fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
         _ if unknown.is_empty() => (Outcome::Pass, "other nodes can mount the volumes".to_owned()),
         Lookup::Failed(reason) => (Outcome::Unchecked, reason.clone()),
         Lookup::Found(_) | Lookup::Absent => {
-            let claims: Vec<&str> = unknown.iter().map(|one| one.claim.as_str()).collect();
+            let claims: Vec<&str> = unknown.iter().map(|kept| kept.claim.as_str()).collect();
             (Outcome::Unchecked, format!("whether other nodes can mount {}", claims.join(", ")))
         }
     };
@@ -112,7 +112,7 @@ fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
 }
 
 fn risk(kept: &[&Kept<'_>]) -> String {
-    let nodes: BTreeSet<&str> = kept.iter().map(|one| one.node).collect();
+    let nodes: BTreeSet<&str> = kept.iter().map(|claim| claim.node).collect();
     format!(
         "the data is lost if the autoscaler removes those nodes while no member runs on them. To keep them, \
          first run `kubectl annotate --overwrite node {} {KEEP}`",

@@ -70,24 +70,24 @@ fn cannot_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<B
 pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
     let run = observed.live.journal.found().and_then(Journal::unfinished);
     let moving = Unfinished::of(desired, observed);
-    let mut first = Vec::new();
+    let mut warnings = Vec::new();
     match (intent.end, run) {
         _ if !plan.blocked.is_empty() => {}
-        (None, None) if intent.abandon && moving.is_none() => first.push(NOTHING_TO_ABANDON.to_owned()),
-        (None, Some(run)) if intent.abandon && moving.is_none() => first.push(dropped(run)),
+        (None, None) if intent.abandon && moving.is_none() => warnings.push(NOTHING_TO_ABANDON.to_owned()),
+        (None, Some(run)) if intent.abandon && moving.is_none() => warnings.push(dropped(run)),
         (None, _) => {}
         (Some(_), _) if plan.is_empty() => {}
         (Some(ending), _) => {
-            let other = run.filter(|run| run.intended.end.is_none() && !requests(run).is_empty());
-            first.extend(moving.map(|moving| moving.after(ending)).or_else(|| other.map(dropped)));
+            let requested_run = run.filter(|run| run.intended.end.is_none() && !requests(run).is_empty());
+            warnings.extend(moving.map(|moving| moving.after(ending)).or_else(|| requested_run.map(dropped)));
             let is_down = ending == Ending::Release && observed.members == Members::NotRunning;
-            first.extend(is_down.then(|| "no member runs, and `release` starts none".to_owned()));
+            warnings.extend(is_down.then(|| "no member runs, and `release` starts none".to_owned()));
             let keeps_data = plan.needs().data_loss.is_empty();
             let gap = served::gap(desired, observed).filter(|_| keeps_data);
-            first.extend(gap.map(|gap| gap.of("the next start would serve")));
+            warnings.extend(gap.map(|gap| gap.of("the next start would serve")));
         }
     }
-    plan.warnings.splice(..0, first);
+    plan.warnings.splice(..0, warnings);
 }
 
 const NOTHING_TO_ABANDON: &str = "`--abandon` has nothing to give up: no unfinished run is recorded here. It lifts no \
@@ -98,15 +98,15 @@ fn requests(run: &Run) -> Vec<String> {
 }
 
 fn dropped(run: &Run) -> String {
-    let (done, all) = (run.steps.done, run.steps.all);
+    let (done, total) = (run.steps.done, run.steps.all);
     match requests(run).join("; ") {
         requests if requests.is_empty() => format!(
-            "`--abandon` undoes none of the {done} of {all} steps that the unfinished run has done: this plan follows \
+            "`--abandon` undoes none of the {done} of {total} steps that the unfinished run has done: this plan follows \
              the stack file"
         ),
         requests => {
             format!(
-                "this gives up the unfinished run after {done} of its {all} steps; it was asked to {requests}"
+                "this gives up the unfinished run after {done} of its {total} steps; it was asked to {requests}"
             )
         }
     }

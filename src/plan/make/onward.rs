@@ -21,8 +21,8 @@ use crate::{
 pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
     let Given { desired, observed, .. } = given;
     let Some(last) = desired.onward.last().filter(|_| plan.is_applicable()) else { return };
-    let is_plain = plan.complete && plan.voters.before == plan.voters.after && plan.counts().recreate == 0;
-    let Some(mut state) = state.filter(|state| is_plain && state.sick.is_empty()) else {
+    let keeps_members = plan.complete && plan.voters.before == plan.voters.after && plan.counts().recreate == 0;
+    let Some(mut state) = state.filter(|state| keeps_members && state.sick.is_empty()) else {
         let reason = format!(
             "an upgrade over several minor versions to {last} needs healthy members, and a plan that does not change them"
         );
@@ -35,9 +35,9 @@ pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Sn
         let wanted = settled_later(desired, *version, &observed.live);
         let inputs = Inputs::of(Given { desired: &wanted, ..given }, &Comparison::default(), snapshot);
         let (old, upgrade) = (before.objects(), Upgrade::later(given, *version, &mut plan.warnings));
-        let changed: Vec<&Object> = wanted.objects().into_iter().filter(|one| !old.contains(one)).collect();
-        let applied = changed.iter().map(|one| apply(&inputs, &as_between_moves(&inputs, one), Vec::new()));
-        let keys = Vec::from_iter(changed.iter().map(|one| one.key.to_string())).join(", ");
+        let changed: Vec<&Object> = wanted.objects().into_iter().filter(|object| !old.contains(object)).collect();
+        let applied = changed.iter().map(|object| apply(&inputs, &as_between_moves(&inputs, object), Vec::new()));
+        let keys = Vec::from_iter(changed.iter().map(|object| object.key.to_string())).join(", ");
         let actions =
             [Action::RecordVersion { version: version.to_string() }].into_iter().chain(applied).collect();
         let mut steps = Vec::from_iter((snapshot != Snapshot::Skipped).then(Step::snapshot));
@@ -46,7 +46,7 @@ pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Sn
                 .requires([Precondition::VotersHealthy]),
         );
         match procedures::moves(state.clone(), &inputs) {
-            Ok(moves) => steps.extend(moves.into_iter().map(|one| one.step)),
+            Ok(moves) => steps.extend(moves.into_iter().map(|member_move| member_move.step)),
             Err(reason) => plan.blocked.push(reason),
         }
         for action in steps.iter_mut().flat_map(|step| &mut step.actions) {

@@ -31,21 +31,21 @@ use crate::{
 
 pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, .. } = request;
-    narrow(&mut request, scope);
+    narrow_to_scope(&mut request, scope);
     let recorded = recorded_cluster(desired, &observed.live).ok().flatten();
     let given = Given { bootstrapped: true, recorded, removals: &[], ..request.given() };
-    let mut found = compare(&request, given, scope);
-    let inputs = Inputs::of(given, &found, snapshot);
+    let mut comparison = compare(&request, given, scope);
+    let inputs = Inputs::of(given, &comparison, snapshot);
     let mut plan = empty(desired, observed, given.roster);
     if let Some(ordinal) = scope.recreate {
         plan.steps.push(recreate(&inputs, ordinal));
     } else if scope.is_about_members() {
-        members(&mut plan, given, scope, &inputs, &mut found);
+        plan_members(&mut plan, given, scope, &inputs, &mut comparison);
     } else {
         plan.steps = order::of_a_repair(&inputs, &budget::Schedule::default(), &[]);
     }
     if scope.is_about_members() {
-        unless_scaled(given, &mut plan.steps);
+        require_expected_replicas(given, &mut plan.steps);
     }
     bindings::add_to_repair(&mut plan, desired, &observed.live);
     let journal = observed.live.journal.found();
@@ -54,14 +54,14 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     }
     // Certificates may be renewed in the middle of another repair, which stays unfinished.
     plan.complete &= given.intended.repairs.keys().all(|repair| scope.has(*repair));
-    let Comparison { changes, blocked, unread, .. } = found;
+    let Comparison { changes, blocked, unread, .. } = comparison;
     let inventory = journal.map(|journal| journal.inventory.clone()).unwrap_or_default();
     Plan { changes, blocked, unread, inventory, intended: given.intended.clone(), ..plan }
         .sealed(desired, observed)
 }
 
 /// Keeps of an unfinished repair only what it has begun and what is still true.
-fn narrow(request: &mut Request<'_>, scope: &Scope) {
+fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     let Request { desired, observed, intent, roster, intended, .. } = request;
     let begun = intent.unfinished_run(&observed.live).map(|run| run.intended.repairs.clone());
     intended.repairs = begun.unwrap_or_default();
@@ -79,7 +79,7 @@ fn narrow(request: &mut Request<'_>, scope: &Scope) {
     // Of the repairs outside the scope, one that has removed a member must be finished later, and so must a
     // resize: the journal has its size already, so nothing else would prove that it is needed.
     let is_stopped =
-        |repair| observed.live.journal.found().is_some_and(|one| one.guard.breakers.contains_key(&repair));
+        |repair| observed.live.journal.found().is_some_and(|journal| journal.guard.breakers.contains_key(&repair));
     let is_owed = |repair: Repair| match repair {
         Repair::Sizes => !is_stopped(repair),
         _ => repair.replaces() && !intended.replace.is_empty(),
@@ -106,19 +106,19 @@ fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison
     if scope.has(Repair::Sizes) {
         keys.extend(desired.following_the_size());
     }
-    let mut found = compare::only(given, &keys);
-    found.blocked.extend(request.obstacles(&keys));
-    let changes = std::mem::take(&mut found.changes).into_iter();
+    let mut comparison = compare::only(given, &keys);
+    comparison.blocked.extend(request.obstacles(&keys));
+    let changes = std::mem::take(&mut comparison.changes).into_iter();
     let (kept, applied): (Vec<Change>, Vec<Change>) =
         changes.partition(|change| of_members.contains(&change.key));
-    found.blocked.extend(kept.iter().filter_map(removed_by_others));
+    comparison.blocked.extend(kept.iter().filter_map(removed_by_others));
     // An object that was deleted stays deleted.
-    found.changes = applied.into_iter().filter(|change| change.verb != Verb::Create).collect();
-    found.template = Default::default();
+    comparison.changes = applied.into_iter().filter(|change| change.verb != Verb::Create).collect();
+    comparison.template = Default::default();
     // The authority may be due as well, but it stays as it is.
     let reason = |(key, leaf): (&ObjectKey, _)| (key.clone(), IssueReason::Expiring(days_left(leaf, now)));
-    found.issues = leaves.into_iter().map(reason).collect();
-    found
+    comparison.issues = leaves.into_iter().map(reason).collect();
+    comparison
 }
 
 /// A value that someone has changed is a conflict. Any other value that differs comes from admission.
@@ -134,8 +134,8 @@ fn removed_by_others(change: &Change) -> Option<Blocked> {
     Some(Blocked::because(Code::ChangedByOthers, reason, "`apply` puts it back"))
 }
 
-fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>, found: &mut Comparison) {
-    let state = match member_state::state(given, found, inputs.snapshot) {
+fn plan_members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>, comparison: &mut Comparison) {
+    let state = match member_state::state(given, comparison, inputs.snapshot) {
         MemberState::Known(mut state) => {
             if scope.has(Repair::Sizes) {
                 state
@@ -145,20 +145,20 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
             let remit = Remit { changes_size: scope.any(Repair::scales), unplaced: unplaced(given) };
             MemberState::Known(Box::new(state.within(remit)))
         }
-        other => other,
+        not_known => not_known,
     };
-    let (members, findings) = membership::membership(given, &state, inputs, found);
-    findings.add_to(found);
-    let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut found.warnings);
+    let (members, findings) = membership::membership(given, &state, inputs, comparison);
+    findings.add_to(comparison);
+    let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut comparison.warnings);
     let Moves { moves, voters, can_lose, complete, .. } = members;
     let complete = complete && unplaced(given).is_empty();
     // A member without a volume has its new pod already.
     if !given.desired.names.data_in_pods {
-        found.blocked.extend(failed);
+        comparison.blocked.extend(failed);
     }
     // A member that is down does not count for the budget, whether or not etcd lists it.
     let budget =
-        if scope.has(Repair::Sizes) { budget::schedule(given, &moves, found) } else { Default::default() };
+        if scope.has(Repair::Sizes) { budget::schedule(given, &moves, comparison) } else { Default::default() };
     let mut steps = order::of_a_repair(inputs, &budget, &moves);
     let compacts = steps.iter().position(|step| step.actions.contains(&Action::Compact));
     if inputs.snapshot.is_owed()
@@ -167,7 +167,7 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
         steps.insert(index, Step::snapshot());
     }
     for step in &mut steps {
-        only_while_down(given, step);
+        require_still_down(given, step);
         mark_claim_of_learner(inputs, scope, step);
     }
     (plan.steps, plan.checks, plan.voters, plan.can_lose, plan.complete) =
@@ -189,18 +189,18 @@ fn unused_claims(given: Given<'_>) -> BTreeSet<usize> {
 /// Members without volumes that are to join again, but whose new pods do not run yet. Such a learner would
 /// keep every other from joining.
 fn unplaced(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
-    let has_pods = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
+    let replica_count = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
     let waits = |known: &Known<'_>| {
         let is_out =
-            |old: &Replaced| known.listed.is_none_or(|one| old.is_still(one.id, !one.name.is_empty()));
+            |old: &Replaced| known.listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()));
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
         desired.names.data_in_pods && !runs && intended.replace.get(&known.name).is_some_and(is_out)
     };
-    given.ordinals(|known| known.ordinal < has_pods && waits(known))
+    given.ordinals(|known| known.ordinal < replica_count && waits(known))
 }
 
 /// A snapshot takes a while, and the member may have come back by then.
-fn only_while_down(given: Given<'_>, step: &mut Step) {
+fn require_still_down(given: Given<'_>, step: &mut Step) {
     let replaced = step.actions.iter().filter_map(|action| match action {
         Action::RemoveMember { name, .. } if given.intended.replace.contains_key(name) => {
             given.desired.names.ordinal_named(name)
@@ -231,7 +231,7 @@ fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
 
 /// Whoever scales the StatefulSet comes first: each step only holds for the replicas that it expects to
 /// find, or sets itself.
-fn unless_scaled(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step]) {
+fn require_expected_replicas(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step]) {
     let key = desired.names.stateful_set();
     let Some(mut expected) = observed.live.object(&key).map(replicas) else { return };
     for step in steps {
@@ -246,7 +246,7 @@ fn unless_scaled(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step])
         }
         one_of.dedup();
         // The replicas are checked last, because the other preconditions may take a while.
-        step.before.retain(|one| !matches!(one, Precondition::Replicas { .. }));
+        step.before.retain(|precondition| !matches!(precondition, Precondition::Replicas { .. }));
         step.before.push(Precondition::Replicas { one_of });
     }
 }

@@ -61,37 +61,37 @@ impl<'a> Request<'a> {
 
     /// Compares the objects.
     pub fn compare(&self, given: Given<'_>) -> Comparison {
-        let mut found = compare::compare(given);
-        found.warnings.extend(self.warning.clone());
-        found.blocked.extend(self.unresolved.iter().cloned());
-        found.blocked.extend(fit::locked_out(given));
-        found.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
-        found
+        let mut comparison = compare::compare(given);
+        comparison.warnings.extend(self.warning.clone());
+        comparison.blocked.extend(self.unresolved.iter().cloned());
+        comparison.blocked.extend(fit::locked_out(given));
+        comparison.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
+        comparison
     }
 
     /// What blocks a plan that only depends on these objects, apart from their comparison.
     pub fn obstacles(&self, keys: &[ObjectKey]) -> Vec<Blocked> {
-        let in_them: Vec<Foreign> =
-            self.foreign.iter().filter(|one| keys.contains(&one.key)).cloned().collect();
+        let in_objects: Vec<Foreign> =
+            self.foreign.iter().filter(|field| keys.contains(&field.key)).cloned().collect();
         let copied = inventory::foreign(self.desired, &self.observed.live);
-        self.unresolved.iter().cloned().chain(copied).chain(foreign::dangerous(&in_them)).collect()
+        self.unresolved.iter().cloned().chain(copied).chain(foreign::dangerous(&in_objects)).collect()
     }
 
     /// Reports foreign fields in this stack's objects, and objects of other stacks.
-    pub fn foreign_fields(&self, found: &mut Comparison) -> Vec<Foreign> {
+    pub fn foreign_fields(&self, comparison: &mut Comparison) -> Vec<Foreign> {
         let Request { desired, observed: Observed { live, .. }, intended, .. } = self;
         let mut foreign = self.foreign.clone();
         // An object that belongs to others, or is adopted, is reported as a whole.
-        foreign.retain(|one| !adopt::is_of_others(desired, live, &intended.adopt, &one.key));
-        foreign.iter_mut().for_each(|one| one.lost = found.recreated.contains_key(&one.key));
+        foreign.retain(|field| !adopt::is_of_others(desired, live, &intended.adopt, &field.key));
+        foreign.iter_mut().for_each(|field| field.lost = comparison.recreated.contains_key(&field.key));
         // A restore starts a cluster of its own here, and records only this namespace from then on.
         let starts_here = restore::pending(desired, live, intended).is_some();
-        found.blocked.extend(inventory::foreign(desired, live).filter(|_| !starts_here));
-        found.warnings.extend(inventory::ignored(desired, live));
+        comparison.blocked.extend(inventory::foreign(desired, live).filter(|_| !starts_here));
+        comparison.warnings.extend(inventory::ignored(desired, live));
         let help = "install the Prometheus operator, and apply again to create it";
         let unknown = |kind| format!("Kubernetes does not know the kind {kind}: {help}");
-        found.warnings.extend(live.unknown_kinds.iter().map(unknown));
-        found.blocked.extend(foreign::dangerous(&foreign));
+        comparison.warnings.extend(live.unknown_kinds.iter().map(unknown));
+        comparison.blocked.extend(foreign::dangerous(&foreign));
         foreign
     }
 }

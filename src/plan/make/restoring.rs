@@ -36,29 +36,29 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let Request { desired, observed, intended, intent, .. } = request;
     let recorded = restore::cluster_id(&observed.live, restored);
     let given = Given { recorded, restore: Some(restored), ..request.given() };
-    let mut found = request.compare(given);
-    found.blocked.extend(new_defaults::needed_for_restore(desired));
-    let foreign = request.foreign_fields(&mut found);
-    let inputs = Inputs::of(given, &found, snapshot);
+    let mut comparison = request.compare(given);
+    comparison.blocked.extend(new_defaults::needed_for_restore(desired));
+    let foreign = request.foreign_fields(&mut comparison);
+    let inputs = Inputs::of(given, &comparison, snapshot);
     let delivery = Delivery::of(given, intent);
-    found.warnings.extend(delivery.unverified(given));
-    found.warnings.extend(keys::of_a_whole_restore(given, intent));
-    found.warnings.extend(move_in::warnings(given));
-    arriving_users::check(given, &mut found.warnings, &mut found.blocked);
-    let recreate = found.recreated.contains_key(&desired.names.stateful_set());
+    comparison.warnings.extend(delivery.unverified(given));
+    comparison.warnings.extend(keys::of_a_whole_restore(given, intent));
+    comparison.warnings.extend(move_in::warnings(given));
+    arriving_users::check(given, &mut comparison.warnings, &mut comparison.blocked);
+    let recreate = comparison.recreated.contains_key(&desired.names.stateful_set());
     let state = state(given, restored, delivery, snapshot, recreate);
     let state =
         state.and_then(|state| restore::lacks_room(given, intent).map_or(Ok(state), |why| Err(vec![why])));
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
-    let (mut members, findings) = members(given, intent, &state, &inputs, &found);
+    let (mut members, findings) = members(given, intent, &state, &inputs, &comparison);
     if given.roster.has_quorum() {
         members.to_return = if matches!(restored.source, Source::Folder(_)) { 0..ORDINALS } else { 0..1 };
     }
-    findings.add_to(&mut found);
-    let budget = budget::schedule(given, &members.moves, &mut found);
+    findings.add_to(&mut comparison);
+    let budget = budget::schedule(given, &members.moves, &mut comparison);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
     let access = access::deferred_to_next_plan(desired, &observed.live);
-    let mut plan = Parts { given, inputs, found, foreign, access, members, around }.into_plan();
+    let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::onward::add(&mut plan, given, None, snapshot);
     plan.saved = restore::already_saved(given).cloned();
     // An authority is replaced by the next plan.
@@ -72,13 +72,13 @@ fn members(
     intent: &Intent,
     state: &MemberState,
     inputs: &Inputs<'_>,
-    found: &Comparison,
+    comparison: &Comparison,
 ) -> (Moves, MemberFindings) {
     // Whoever is told to give up on the last members must know why these cannot be asked.
     let gives_up = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
-    let draft = DraftMoves::new(given, state, inputs, found, gives_up);
-    let has_new_authority = lost_authority::creates_client_authority(given.desired, &found.issues)
-        || lost_authority::locks_clients_out(given.intended, &found.issues);
+    let draft = DraftMoves::new(given, state, inputs, comparison, gives_up);
+    let has_new_authority = lost_authority::creates_client_authority(given.desired, &comparison.issues)
+        || lost_authority::locks_clients_out(given.intended, &comparison.issues);
     let saves = state.known().is_some_and(|state| {
         let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)

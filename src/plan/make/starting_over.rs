@@ -97,7 +97,7 @@ const WHAT_IS_LOST: &str = "only keys come back, at most 256 MiB of them: no lea
                             file. The snapshot has those too, and can also be restored into a stack with volumes";
 
 /// The objects that are deleted and created again. Without its Service, no client finds the new cluster empty.
-fn gone(desired: &Desired) -> [ObjectKey; 3] {
+fn recreated_objects(desired: &Desired) -> [ObjectKey; 3] {
     [desired.names.client_service(), desired.names.stateful_set(), desired.names.bootstrap()]
 }
 
@@ -105,7 +105,7 @@ fn gone(desired: &Desired) -> [ObjectKey; 3] {
 fn emptied(desired: &Desired, observed: &Observed) -> Observed {
     let mut emptied = Observed { members: Members::NotRunning, handshakes: [].into(), ..observed.clone() };
     let live = &mut emptied.live;
-    for key in gone(desired) {
+    for key in recreated_objects(desired) {
         emptied.proposals.remove(&key);
         live.objects.insert(key, Lookup::Absent);
     }
@@ -164,10 +164,10 @@ fn first_steps(
     saved: Option<i64>,
 ) -> Vec<Step> {
     let (live, names) = (&observed.live, &desired.names);
-    let members = |ordinals: &[usize]| ordinals.iter().map(|one| names.member(*one)).collect::<Vec<_>>();
+    let members = |ordinals: &[usize]| ordinals.iter().map(|ordinal| names.member(*ordinal)).collect::<Vec<_>>();
     let delete =
         |key: &ObjectKey| Some(Action::Delete { key: key.clone(), uid: live.object(key)?.uid()?.to_owned() });
-    let [service, set, bootstrap] = gone(desired);
+    let [service, set, bootstrap] = recreated_objects(desired);
     let mut steps = Vec::new();
     // A learner refuses to send a snapshot.
     let can_send = |known: &Known<'_>| {
@@ -181,7 +181,7 @@ fn first_steps(
     }
     let pods = Vec::from_iter(given.ordinals(|known| known.pod.is_some()));
     if !pods.is_empty() {
-        let stop = match live.object(&set).and_then(|found| found.uid()) {
+        let stop = match live.object(&set).and_then(|object| object.uid()) {
             Some(uid) => Action::StopMembers {
                 object: with_replicas(&settled(desired, live, &desired.stateful_set), 0),
                 expects: Expects::Uid(uid.to_owned()),
