@@ -1,4 +1,10 @@
-//! Checks in the live cluster what must hold when a step begins.
+//! Checks a step's preconditions in the live cluster: does the step still fit what is there now?
+//!
+//! A plan may be minutes old when a step begins, and people and controllers act meanwhile. Most checks read once
+//! and halt the run if the answer is no. Those about the health of members wait for a while first.
+//!
+//! For example, a step that adds `orders-3` as a learner requires `ClaimAbsent { ordinal: 3 }`. If the PVC
+//! `data-orders-3` has appeared since the plan, the run halts, because a joining member needs an empty volume.
 
 use futures::future::join_all;
 
@@ -14,7 +20,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Returns once the precondition holds.
+    /// Returns once the precondition holds, and halts the run if it does not. `Precondition` says what each variant
+    /// requires.
     pub(super) async fn precondition(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         match precondition {
             Precondition::NeverFounded => self.require_never_bootstrapped().await,
@@ -56,6 +63,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Fails if etcd lists a learner at another peer URL, because etcd allows only one learner at a time.
     async fn no_other_learner(&mut self, peer_url: &str) -> Result<(), Halt> {
         let mut members = self.list().await?.members.into_iter();
         let Some(learner) = members.find(|member| member.role == Role::Learner && !member.is_at(peer_url)) else {
@@ -67,7 +75,11 @@ impl<W: World> Run<'_, W> {
         )))
     }
 
-    /// A pod without any trouble is starting on its volume, which may be back.
+    /// Fails if a member that was down may be coming back, so that a guard does not repair a member that has
+    /// recovered.
+    ///
+    /// The member is back if it answers. If its data is on a claim, a pod without any trouble counts too: that pod
+    /// is starting, and its volume may be available again.
     async fn still_down(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
         if self.world.status(ordinal).await.is_ok() {
@@ -79,6 +91,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
+    /// Fails if a recovery must not stop the members after all: the cluster seems to serve again, or the members
+    /// keep their data in their pods and a voter has writes that the saved snapshot lacks.
     async fn still_without_quorum(&mut self) -> Result<(), Halt> {
         let stopped = |why: &str, next: &str| {
             Err(Halt::Stopped {
@@ -92,7 +106,7 @@ impl<W: World> Run<'_, W> {
                 &format!("{} drops the recovery", Command::abandon()),
             );
         }
-        // Volumes are read again after the stop, but what is in a pod goes with it.
+        // Volumes are read again after the members have stopped, but data in a pod is lost with the pod.
         let saved = self.journal.run.as_ref().and_then(|run| Some(run.snapshot.as_ref()?.revision));
         let voters = join_all((0..ORDINALS).map(|via| self.world.status(via))).await.into_iter().flatten();
         let newest = voters.filter(|status| status.role == Role::Voter).map(|status| status.revision).max();
@@ -109,15 +123,18 @@ impl<W: World> Run<'_, W> {
         self.look(&self.names.stateful_set()).await
     }
 
+    /// Fails if the journal or the StatefulSet records a cluster ID. Another bootstrap would create a second, empty
+    /// cluster in place of the recorded one.
     async fn require_never_bootstrapped(&mut self) -> Result<(), Halt> {
         let annotation =
             self.stateful_set().await?.and_then(|object| object.annotation(CLUSTER_ID).map(str::to_owned));
-        // The StatefulSet still names a dormant cluster.
+        // After a restore, the StatefulSet still has the ID of the dormant cluster, which does not count.
         let annotation = annotation.filter(|id| !id.parse().is_ok_and(|id| self.journal.is_dormant(id)));
         let Some(id) = self.journal.cluster_id.map(|id| id.to_string()).or(annotation) else { return Ok(()) };
         Err(Halt::because(format!("cluster {id} is recorded, so it can never be bootstrapped again")))
     }
 
+    /// Fails unless the StatefulSet has one of these numbers of replicas. An absent StatefulSet has zero.
     async fn replicas(&mut self, one_of: &[usize]) -> Result<(), Halt> {
         let live = self.stateful_set().await?;
         match live.map_or(Some(0), |live| live.replicas()) {
@@ -141,6 +158,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Fails if the claim at this ordinal still has `uid`, and so still holds the data of the removed member.
     async fn require_other_claim(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
         match self.claim(ordinal).await? {
             Some(claim) if claim.uid == uid => Err(Halt::because(format!(
@@ -151,6 +169,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Fails unless the claim at each of these ordinals is known to hold its member's data.
     async fn recorded_claims(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
             if let Some(doubt) = self.doubt_about_claim(*ordinal).await? {
@@ -163,7 +182,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if a claim would now be deleted together with its StatefulSet or pod.
+    /// Fails if one of these claims has an owner or is being deleted, because it would then vanish together with
+    /// its StatefulSet or pod. An absent claim passes.
     async fn claims_stay(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
             let Some(Claim { name, owners, terminating, .. }) = self.claim(*ordinal).await? else { continue };
@@ -180,9 +200,11 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Why a claim is not accepted as the one with the member's data. One that was
-    /// recreated around the same volume is accepted: if the volume is empty after all,
-    /// the member cannot start, because the bootstrap list does not let it in.
+    /// Why the claim at this ordinal may not hold the member's data; `None` if it is trusted to.
+    ///
+    /// A claim that was recreated, but is annotated with the cluster ID, is trusted: it was probably recreated
+    /// around the same volume. If the volume is empty after all, the member cannot start, because the bootstrap
+    /// list does not let it in.
     pub(super) async fn doubt_about_claim(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
         let claim = self.claim(ordinal).await?;
         let recorded = self.journal.members.get(&self.names.member(ordinal));

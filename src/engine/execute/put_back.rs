@@ -1,7 +1,13 @@
-//! Writes old keys again while clients write too.
+//! Puts old keys back into a cluster that serves. Which keys may be written without overwriting what a client has
+//! done since the plan?
 //!
-//! A key that has changed since the plan is dropped, whoever changed it: an earlier attempt, or a client,
-//! which may have deleted it again. Comparing revisions alone would not show that, so a watch does.
+//! A key that has changed since the plan is left alone, whoever changed it: an earlier attempt, or a client.
+//! Comparing revisions alone would miss a key that was created and deleted again, so a watch lists the changed keys
+//! first.
+//!
+//! For example, a plan at revision 900 puts back the missing keys `/a`, `/b` and `/c`. A client creates `/b` at
+//! revision 901, and creates and deletes `/c` at 902 and 903. The run writes only `/a`, and reports the other two
+//! keys.
 
 use super::{
     Halt, Run, World,
@@ -17,23 +23,28 @@ use crate::{
     },
 };
 
-/// How many keys and bytes a request has at most. etcd allows 128 operations, and other clients wait for it.
+/// The most keys in one request. etcd allows 128 operations in a transaction.
 const MAX_KEYS: usize = 100;
+/// The most bytes in one request, because other clients wait while etcd applies it.
 const MAX_BYTES: u64 = 1 << 20;
-/// After how many keys the progress is reported, and how many of those that were left are named.
+/// The progress is reported in steps of this many keys.
 const PROGRESS_STEP: usize = 10_000;
+/// How many of the keys that were left alone are named in the final note.
 const MAX_NAMED: usize = 3;
 
-/// How far it has got.
+/// How far the writing has got, over all attempts of this run.
 struct Tally {
-    /// In reverse order.
+    /// The writes that are still to be sent, in reverse order, so that each batch is taken from the end.
     left: Vec<KeyWrite>,
+    /// How many writes etcd has confirmed.
     written: usize,
+    /// The keys that were left alone, because they have changed since the plan.
     changed: Vec<Key>,
 }
 
 impl<W: World> Run<'_, W> {
-    /// From then on, the run is that of a new stack which gets the keys of a snapshot.
+    /// Deletes the cluster from the journal, once its members and their data are gone. The recorded run stops being
+    /// a restore: from then on it creates a new cluster, and puts the keys of the snapshot back into that cluster.
     pub(super) async fn forget_cluster(&mut self) -> Result<(), Halt> {
         let SnapshotFile { sha256, path } = self.to_restore()?;
         let origin = Origin::Snapshot { sha256, path };
@@ -45,8 +56,11 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
+    /// Writes the planned keys that have not changed since the plan, and records in the journal that the keys are
+    /// back. `max_request` is the size of the largest request that the members accept.
     pub(super) async fn put_keys_back(&mut self, planned: &PutBack, max_request: u64) -> Result<(), Halt> {
-        // The plan of a recovery cannot name the snapshot that it has yet to save.
+        // The plan of a recovery cannot name the snapshot that it has yet to save. `forget_cluster` has put that
+        // snapshot into the journal since.
         let lacks_snapshot = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
         let recorded = self.journal.run.as_ref().and_then(|run| run.intended.put_back.clone());
         let keys = &recorded.filter(|_| lacks_snapshot).unwrap_or_else(|| planned.clone());
@@ -69,7 +83,11 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Writes until the outcome of a request is not known. Then the watch has to show it.
+    /// One attempt: drops the writes whose keys have changed since the plan, and sends the rest in batches.
+    ///
+    /// The attempt ends early if etcd refuses a request for now, or if its outcome is unknown. The watch of the
+    /// next attempt then shows which keys that request has written. An attempt that completed a batch counts as
+    /// progress.
     async fn write_unchanged(
         &mut self,
         keys: &PutBack,
@@ -105,6 +123,8 @@ impl<W: World> Run<'_, W> {
         Ok(Probe::Done(()))
     }
 
+    /// The member to send requests to: a healthy follower if there is one, because the leader has the most to do.
+    /// Otherwise the leader, or any voter that answers.
     async fn follower(&mut self) -> Result<usize, Halt> {
         match self.senders().await?.first() {
             Some(via) => Ok(*via),
@@ -113,7 +133,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// How many of the last writes fit into one request: at least one.
+/// How many writes from the end of `left` fit into one request. The answer is at least one, even if that write is
+/// too large, so that the caller never sends empty requests for ever.
 fn count_that_fits(left: &[KeyWrite], max_request: u64) -> usize {
     let mut size = REQUEST;
     let fits = |write: &&KeyWrite| {
@@ -124,6 +145,7 @@ fn count_that_fits(left: &[KeyWrite], max_request: u64) -> usize {
 }
 
 impl Tally {
+    /// The final note: how many keys were written, and which were left alone.
     fn describe(&mut self, keys: &PutBack) -> String {
         let written = format!("wrote {}", count(self.written, "key"));
         if self.changed.is_empty() {

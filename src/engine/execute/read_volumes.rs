@@ -1,4 +1,12 @@
-//! Looks for a database on the volumes of members that cannot be asked, and saves the newest.
+//! Which data does a recovery continue with? Looks for a database on the volumes of members that cannot be asked,
+//! and saves the newest as a snapshot.
+//!
+//! A *survivor* is a voter that still answered, although the quorum was lost. An earlier step has saved its
+//! snapshot.
+//!
+//! For example, a survivor's snapshot has revision 500. The volume of `orders-1` has revision 480, and is passed
+//! over. That of `orders-2` has 520, and is saved. The recovery continues with 520, unless a backup has more, say
+//! 600: then the run halts and points to that backup.
 
 use std::collections::BTreeMap;
 
@@ -13,18 +21,23 @@ use crate::{
     },
 };
 
-/// What is on a volume.
+/// What was found on a member's volume.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OnVolume {
     /// No database that can be read, for this reason.
     Nothing(String),
-    /// One with this revision, which is not newer than what there is already.
+    /// A database with this revision, which is not newer than the best data so far. It was not saved.
     Older(i64),
-    /// A newer one, which was saved.
+    /// A database that is newer than the best data so far. It was saved as this snapshot.
     Saved(Snapshot),
 }
 
 impl<W: World> Run<'_, W> {
+    /// Reads each volume, and records its revision and the best snapshot in the journal. Then fails if there is no
+    /// usable data, or if `newest`, the cluster's newest existing snapshot, has more.
+    ///
+    /// `pods` has the pod that reads each volume, by the name of its member. With `after_survivors`, a volume must
+    /// be newer than the snapshot that the run has already saved.
     pub(super) async fn read_volumes(
         &mut self,
         pods: &BTreeMap<String, Object>,
@@ -59,6 +72,8 @@ impl<W: World> Run<'_, W> {
         self.require_newest_data(best.map(|best| best.revision), newest)
     }
 
+    /// Fails if no usable database was found (`best` is `None`), or if an existing snapshot has a higher revision
+    /// than `best`: continuing would lose the writes in between.
     fn require_newest_data(&mut self, best: Option<i64>, newest: Option<&NewestSnapshot>) -> Result<(), Halt> {
         let snapshot = newest.map_or("no snapshot of this cluster was found".to_owned(), |newest| {
             format!("the newest snapshot has revision {}", newest.revision)
@@ -80,7 +95,8 @@ impl<W: World> Run<'_, W> {
         Err(Halt::Stopped { reason, details: help.into_iter().collect() })
     }
 
-    /// The volume may have the newest data, so a run does not go on without it.
+    /// Adds to a halt which volume could not be read, and what to do. That volume may have the newest data, so the
+    /// run does not go on without it.
     fn explain_unread_volume(&self, name: &str, halt: Halt) -> Halt {
         let Halt::Stopped { reason, .. } = halt else { return halt };
         let claim =

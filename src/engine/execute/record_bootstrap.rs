@@ -1,4 +1,10 @@
-//! The bootstrap, recorded in the journal before and after.
+//! Records a bootstrap in the journal, so that an interrupted run never bootstraps a second cluster over the first.
+//!
+//! Three facts are recorded, in this order: that the bootstrap has begun, the uid of the first member's claim, and
+//! the cluster ID. Until the ID is recorded, the claim may or may not hold data, so it must stay the same claim.
+//!
+//! For example, a run records the uid of `data-orders-0` and is killed. Someone deletes that claim, and the
+//! StatefulSet creates an empty one. The new claim has another uid, so the bootstrap does not continue on it.
 
 use super::{Failure, Halt, Run, World};
 use crate::{
@@ -9,7 +15,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// From now on, the first member's volume may hold the cluster's data.
+    /// Records that the bootstrap begins, unless an earlier run has done so. From now on, the first member's volume
+    /// may hold the cluster's data.
     pub(super) async fn begin_bootstrap(&mut self) -> Result<(), Halt> {
         let started_at = self.world.now();
         self.journal.founding.get_or_insert(BootstrapRecord { started_at, claim_uid: None, snapshot: None });
@@ -18,10 +25,10 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Records the first member's claim as soon as it exists. From then on it must stay
-    /// the same: a recreated claim has an empty volume.
+    /// Records the uid of the first member's claim as soon as the claim exists. From then on, fails if the claim
+    /// was deleted or recreated: a recreated claim has an empty volume.
     pub(super) async fn record_bootstrap_claim(&mut self) -> Result<(), Halt> {
-        // A pod without a claim has nothing that a later one could miss.
+        // Without a claim, there is no volume whose data a later pod could miss.
         if self.names.data_in_pods {
             return Ok(());
         }
@@ -47,20 +54,21 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Clears the NOSPACE alarm that came with a snapshot. If the database is still full, a write
-    /// raises it again now, before a member is added that could not be promoted.
+    /// Clears the NOSPACE alarm that came with a snapshot, and writes an entry. If the database is still full, that
+    /// write raises the alarm again now, before a member is added that could not be promoted.
     async fn clear_inherited_alarm(&mut self) -> Result<(), Halt> {
         let via = self.via().await?;
         self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
         match self.world.change(via, &Change::WriteEntry).await {
             Err(lost @ Failure::LockLost(_)) => Err(lost.into()),
-            // It is refused if the database is full.
+            // etcd refuses the write if the database is full, which is no reason to halt here.
             _ => Ok(()),
         }
     }
 
-    /// Ends the bootstrap for good. Waits until the first member leads, because a resumed
-    /// run may find it in its first election.
+    /// Records the cluster ID, which ends the bootstrap for good, and a move with it. Fails if the journal already
+    /// has another ID. Waits first until the first member leads, because a resumed run may find that member in its
+    /// first election.
     pub(super) async fn record_cluster(&mut self) -> Result<(), Halt> {
         self.wait(&Wait::Founded { ordinal: 0 }).await?;
         self.record_bootstrap_claim().await?;

@@ -1,4 +1,5 @@
-//! Records what a step created, by the uid that the server assigned.
+//! Keeps the journal's inventory current: the objects that runs have created, and may therefore delete. Each object
+//! is recorded with the uid that the API server assigned.
 
 use super::{Halt, Run, World};
 use crate::{
@@ -8,8 +9,9 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Records the objects that a step created or recreated, before waiting for anything:
-    /// by the next run, the stack file may no longer name them.
+    /// Records the objects that a step created or recreated, before the step waits for anything: by the next run,
+    /// the stack file may no longer name them. Except for the namespace, only objects with this stack's label
+    /// count.
     pub(super) async fn record_created_objects(&mut self, step: &Step) -> Result<(), Halt> {
         let mut has_changed = false;
         let created: Vec<&ObjectKey> =
@@ -27,8 +29,9 @@ impl<W: World> Run<'_, W> {
         if has_changed { self.write_journal().await } else { Ok(()) }
     }
 
-    /// Records that an object is about to be recreated after this run deleted it: the
-    /// journal only has its old uid, which would not identify the new one.
+    /// Records that an action is about to create an object that the inventory lacks, as it does after this run has
+    /// deleted the object. If the run is killed before the new uid is recorded, the next run still knows of the
+    /// object.
     pub(super) async fn announce(&mut self, action: &Action) -> Result<(), Halt> {
         match self.created_object(action) {
             Some(key) if !self.journal.inventory.has(key) => {
@@ -39,7 +42,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The object that an action creates if it does not exist, or adopts. Claims are not among them.
+    /// The object that an action adopts, or creates if it does not exist; `None` for other actions, and for objects
+    /// that the inventory does not list, such as claims.
     fn created_object<'a>(&self, action: &'a Action) -> Option<&'a ObjectKey> {
         match action {
             Action::CreateNamespace { object }

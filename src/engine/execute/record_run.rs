@@ -1,5 +1,11 @@
-//! What a run records in the journal: its start, members, each completed
-//! step, and its end.
+//! What a run records in the journal: its start, its members, each completed step, and its end.
+//!
+//! A run can be killed at any moment, so the journal must tell the next run what was approved and what was saved. A
+//! run *resumes* the last one if that is unfinished and has the same approved digest.
+//!
+//! For example, a run with five steps saves `a.db` and is killed in step 3. The run that resumes it plans only
+//! three steps, but keeps the snapshot and the approved actions of all five. A run with another digest inherits
+//! neither.
 
 use super::{Failure, Halt, Options, Run, World, record_served::News, until::SECOND};
 use crate::{
@@ -15,10 +21,12 @@ use crate::{
     },
 };
 
-/// How many earlier runs of people the journal keeps, and how many of the guard.
+/// How many earlier runs of people the journal keeps. It keeps as many runs of the guard again.
 const KEPT: usize = 30;
 
 impl<W: World> Run<'_, W> {
+    /// Reads the journal, brings it up to date with what has happened since the last run, and records this run as
+    /// the current one. Also deletes the helper pods that an interrupted run has left.
     pub(super) async fn begin(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
         self.is_repair = !plan.intended.repairs.is_empty();
@@ -33,8 +41,8 @@ impl<W: World> Run<'_, W> {
             self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
             self.journal.place = place;
         }
-        // If the journal was deleted, the ID comes from wherever else it is recorded. An
-        // adoption records it itself, after its snapshot.
+        // If the journal was deleted, the cluster ID comes from wherever else the plan found it recorded. An
+        // adoption records the ID itself, after its snapshot.
         let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
         let adopts = actions.any(|action| matches!(action, crate::plan::Action::AdoptCluster { .. }));
         if !adopts {
@@ -75,9 +83,11 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Records the end of the run, unless it leaves work for the next one, which must
-    /// know what was requested. `has_restarted` says whether it restarted members, and so has seen
-    /// them healthy.
+    /// Records the end of the run. If the plan was not `complete`, the run stays unfinished, because the next run
+    /// must know what was requested.
+    ///
+    /// `has_restarted` is `true` if the run restarted members. It has then seen them healthy, so the version that
+    /// an upgrade began with is no longer needed.
     pub(super) async fn finish(&mut self, complete: bool, has_restarted: bool) -> Result<(), Halt> {
         if !complete {
             return Ok(());
@@ -85,6 +95,7 @@ impl<W: World> Run<'_, W> {
         if has_restarted {
             self.journal.from_version = None;
         }
+        // If a stack is destroyed before the copy of a move has served, no member may ever start on that copy.
         let is_destroyed =
             self.journal.run.as_ref().is_some_and(|run| run.intended.end == Some(Ending::Destroy));
         if is_destroyed && self.journal.moving.is_some() && self.served().await?.is_nothing() {
@@ -97,7 +108,10 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Records a member, if its own status and the member list agree on its ID.
+    /// Records a member with its ID and the uid of its claim, and annotates the claim with the cluster ID and the
+    /// folder. Fails unless the member's own status and the member list agree on its ID.
+    ///
+    /// `claim` is the metadata to apply to the claim; `None` if the member keeps its data in its pod.
     pub(super) async fn record_member(
         &mut self,
         ordinal: usize,
@@ -119,7 +133,8 @@ impl<W: World> Run<'_, W> {
         let Some(live_claim) = self.claim(ordinal).await? else {
             return Err(Halt::because(format!("the PVC of {name} is gone")));
         };
-        // Once any member is recorded, 0 may have been replaced, or restored by a backup tool.
+        // The first member must still have the claim of the bootstrap, but only while no member is recorded. Later,
+        // it may have been replaced, or restored by a backup tool.
         let none_recorded = self.journal.members.is_empty();
         let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
         if ordinal == 0 && none_recorded && bootstrapped_on.is_some_and(|uid| *uid != live_claim.uid) {
@@ -141,7 +156,8 @@ impl<W: World> Run<'_, W> {
         self.apply(&claim, &Expects::Uid(live_claim.uid), &[Fill::ClusterId], &take).await
     }
 
-    /// Writes the journal, and then what the first member's PVC keeps of it.
+    /// Writes the journal, and then the part of it that the first member's PVC keeps. Does nothing once this run
+    /// has deleted the journal and the lock.
     pub(super) async fn write_journal(&mut self) -> Result<(), Halt> {
         if !self.world.has_records() {
             return Ok(());
@@ -150,9 +166,10 @@ impl<W: World> Run<'_, W> {
         self.record_on_volume(News::Journal).await
     }
 
-    /// Repeats the write if its outcome is unknown.
+    /// Writes only the journal. Repeats the write up to five times while its outcome is unknown.
     async fn store_journal(&mut self) -> Result<(), Halt> {
-        // Not a wait of the run: what was done is recorded even if the run is asked to stop at once.
+        // This loop does not use `until`, which ends if the run is asked to stop at once. What was done must be
+        // recorded even then.
         for _ in 0..5 {
             match self.world.write_journal(&self.journal).await {
                 Err(Failure::Unknown(_)) => self.world.sleep(SECOND).await,
@@ -163,7 +180,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// This tool's own annotations on a claim that a backup tool has copied, and therefore owns.
+/// The cluster ID and folder annotations of a claim that other field managers own, as conflicts to force. A backup
+/// tool that has restored the claim has copied these annotations, and therefore owns them.
 fn copied_marks(claim: &Object) -> Vec<Conflict> {
     let marks = [CLUSTER_ID, FOLDER].map(|name| Path::of(&["metadata", "annotations", name]));
     let owners = field::owners(&claim.body);
@@ -185,17 +203,22 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
     world.write_journal(&journal).await
 }
 
-/// The version that a run starts from. While a member is unhealthy, the others may be ahead of it,
-/// so what an earlier run has recorded still counts.
+/// The etcd version that a run starts from: the oldest that a member reports, or else the one in the journal;
+/// `None` if neither is known.
+///
+/// While a member is unhealthy, the members that report a version may be ahead of it, so the version that an
+/// earlier run has recorded comes first.
 fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
     let all_healthy = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
     let earlier = if all_healthy { None } else { journal.from_version.as_ref() };
     earlier.or_else(|| etcd?.oldest_version.as_ref()).or(journal.version.as_ref()).cloned()
 }
 
-/// Makes this the current run. If it resumes one with the same approval, it keeps what
-/// was approved, and the snapshot, so that the planner knows about it. When a stack is
-/// destroyed, the planner has already chosen the snapshot.
+/// Makes `run` the journal's current run, and moves the last run to the history.
+///
+/// If `run` resumes the last run, it inherits what was approved, and the saved snapshot, so that the planner knows
+/// about that snapshot. A run that destroys the stack does not inherit the snapshot: the planner has already chosen
+/// one.
 fn make_current(journal: &mut Journal, mut run: journal::Run) {
     run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
     if let Some(last) = journal.run.take() {
@@ -209,10 +232,12 @@ fn make_current(journal: &mut Journal, mut run: journal::Run) {
             run.removed.clone_from(&last.removed);
             run.not_ours.clone_from(&last.not_ours);
         }
-        // A run without any steps is not worth keeping, unless it is the last one of a person.
+        // A run without any steps is not worth keeping, unless it is a person's run that a repair now follows: the
+        // history must have the last run of a person.
         if last.steps.all > 0 || run.is_repair() && !last.is_repair() {
             journal.history.insert(0, past(last));
         }
+        // Repairs and runs of people are counted apart, so that many repairs do not push out what people did.
         let mut seen = [0; 2];
         journal.history.retain(|run| {
             let of_its_kind = &mut seen[usize::from(run.repairs.is_empty())];
@@ -223,6 +248,7 @@ fn make_current(journal: &mut Journal, mut run: journal::Run) {
     journal.run = Some(run);
 }
 
+/// The part of a run that the history keeps.
 fn past(run: journal::Run) -> PastRun {
     let journal::Run {
         digest,

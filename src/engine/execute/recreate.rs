@@ -1,7 +1,8 @@
 //! Deletes a StatefulSet so that it can be recreated, and grows volumes.
 //!
-//! Its pods are kept. It is only deleted if it has the planned number of replicas: the
-//! new one gets the same number, and with fewer, a pod would be stopped.
+//! The StatefulSet is *orphaned*: its pods keep running, and the new StatefulSet adopts them. It is only deleted if
+//! it has the planned number of replicas, because the new StatefulSet gets that number. If the plan was made for 3
+//! replicas and someone has scaled to 5 since, the new StatefulSet would stop two pods, so the run halts instead.
 
 use super::{Halt, Run, World, until::SOON};
 use crate::{
@@ -15,7 +16,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Deletes the StatefulSet with this uid and waits until it is gone.
+    /// Deletes the StatefulSet with this uid but keeps its pods, and waits until it is gone. Fails if it was
+    /// recreated or scaled since the plan was made.
     pub(super) async fn orphan(&mut self, key: &ObjectKey, uid: &str, replicas: usize) -> Result<(), Halt> {
         self.protect_pods(replicas).await?;
         self.repeated(SOON, async |run| {
@@ -39,7 +41,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if others have set more fields since the plan, which would be lost unseen.
+    /// Fails if other field managers have set fields in the object that the plan did not show. Recreating the
+    /// object would drop those fields without anyone having seen them.
     pub(super) async fn require_same_managers(
         &mut self,
         key: &ObjectKey,
@@ -55,7 +58,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Requests a larger volume, unless that is already done.
+    /// Requests a larger volume for the claim with this uid, unless it already requests that size. Fails if the
+    /// claim is gone, is being deleted, or was recreated.
     pub(super) async fn grow(&mut self, ordinal: usize, uid: &str, size: Quantity) -> Result<(), Halt> {
         let key = self.names.claim(ordinal);
         self.repeated(SOON, async |run| {
@@ -74,7 +78,7 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Fails unless the cluster is sealed.
+    /// Fails unless the bootstrap list is sealed, so that no member can start without data.
     pub(super) async fn is_sealed(&mut self) -> Result<(), Halt> {
         let key = self.names.bootstrap();
         let live = self.look(&key).await?;
@@ -84,7 +88,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Fails unless etcd lists exactly this many of the stack's members, from ordinal 0.
+    /// Fails unless etcd lists exactly the ordinals `0..members` of this stack. Members that do not belong to the
+    /// stack are ignored.
     pub(super) async fn first_listed(&mut self, members: usize) -> Result<(), Halt> {
         let membership = self.list().await?;
         let is_wrong =
@@ -126,7 +131,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The first pod that the StatefulSet has not adopted.
+    /// What the new StatefulSet still has to do before it owns all its pods, with the ordinal concerned; `None`
+    /// once it owns them.
     pub(super) async fn not_adopted(&mut self, replicas: usize) -> Result<super::awaited::Missing, Halt> {
         let key = self.names.stateful_set();
         let Some(live) = self.look(&key).await? else {
@@ -148,7 +154,8 @@ impl<W: World> Run<'_, W> {
         Ok(None)
     }
 
-    /// What is still missing before a volume has grown.
+    /// What still has to happen before the volume has this size, as words that follow "waiting for"; `None` once it
+    /// has grown.
     pub(super) async fn not_grown(&mut self, ordinal: usize, size: Quantity) -> Result<Option<String>, Halt> {
         let name = self.names.claim(ordinal).name;
         let Some(claim) = self.claim(ordinal).await? else {

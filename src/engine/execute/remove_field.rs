@@ -1,4 +1,7 @@
-//! Removes a foreign field that the stack does not set.
+//! Removes a foreign field: one that other field managers have set, and that the stack does not set.
+//!
+//! The plan names the managers that lose the field. If a further manager has set the field since, the run halts,
+//! because nobody has approved taking it from that manager.
 
 use std::collections::BTreeSet;
 
@@ -10,17 +13,17 @@ use crate::value::{
 
 /// What has happened to a field since the plan was made.
 enum Found {
-    /// It is gone, or none of the managers sets it any more.
+    /// The field is gone, or none of the planned managers sets it any more.
     Gone,
-    /// It still exists, at this JSON pointer.
+    /// The field still exists, at this JSON pointer.
     At(String),
-    /// This other manager sets it too.
+    /// This manager, which the plan does not name, sets the field or a part of it too.
     OfOthers(String),
 }
 
 impl<W: World> Run<'_, W> {
-    /// Removes a field that these managers set. Does nothing if none of
-    /// them sets it any more.
+    /// Removes a field that these managers set. Does nothing if none of them sets it any more. Fails if the object
+    /// is gone or was recreated, or if a further manager sets the field.
     pub(super) async fn remove_field(
         &mut self,
         key: &ObjectKey,
@@ -49,6 +52,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
+/// Looks for `field`, as a plan shows it, among the fields that `managers` own in the live object.
 fn find(live: &Object, field: &str, managers: &BTreeSet<String>) -> Found {
     let owners = field::owners(&live.body);
     let named = |owner: &&Owner| managers.contains(&owner.manager);

@@ -1,4 +1,8 @@
-//! Removes a member: first from etcd, then from the journal.
+//! Removes a member, first from etcd and then from the journal, and clears alarms.
+//!
+//! Only the member that the plan names is removed. If the plan was made for member `a2` at the peer URL of
+//! `orders-2`, and etcd now lists `b7` there, someone has replaced the member, and the run halts. If etcd lists
+//! nobody there, the removal is done, and only the alarms of `a2` are left to clear.
 
 use super::{
     Failure, Halt, Run, World,
@@ -11,9 +15,11 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Removes a member from etcd, and clears its alarms once its peer URL is no
-    /// longer listed. Always asks a member that stays, because a removed one may not
-    /// know about it yet.
+    /// Removes a member from etcd, and clears its alarms once its peer URL is no longer listed. Always asks a
+    /// member that stays, because a removed member may not know of its removal yet.
+    ///
+    /// `planned` is the member's ID in the plan; `None` if etcd did not list the peer URL then. `hand_over` has the
+    /// ordinals that may take over the leadership, the best first.
     pub(super) async fn remove_member(
         &mut self,
         name: &str,
@@ -28,6 +34,7 @@ impl<W: World> Run<'_, W> {
             let Some(member) = membership.at(peer_url) else { return Ok(Probe::Done(membership)) };
             require_planned_member(name, member, planned)?;
             let id = member.id;
+            // A member without a name has never started, so it has no data.
             if !member.name.is_empty() {
                 run.remember_data(ordinal).await?;
             }
@@ -38,7 +45,7 @@ impl<W: World> Run<'_, W> {
             run.say(format!("etcd to remove {name}: {reason}"));
             refusals += 1;
             run.ask_another(&membership, ordinal, refusals);
-            // The time counts from the first refusal.
+            // The time until the deadline counts from the first refusal.
             Ok(if refusals == 1 { Probe::Progress(reason) } else { Probe::NotYet(reason) })
         });
         let membership = removed
@@ -50,8 +57,9 @@ impl<W: World> Run<'_, W> {
         self.lower_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await
     }
 
-    /// Records that a claim will have data of a former member. Otherwise one that was restored
-    /// later, or never recorded, would pass for unused.
+    /// Records that the claim at this ordinal holds the data of a member that is about to be removed. Only a
+    /// cluster that began with a snapshot needs this: there, the claim would otherwise pass for unused if it is
+    /// restored later, or was never recorded.
     async fn remember_data(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
         if self.journal.is_restored()
             && let Some(ordinal) = ordinal
@@ -63,7 +71,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Requests the removal. Returns the reason if the list must be read again.
+    /// Requests the removal once, through the voter that answered last. Returns `None` if etcd accepted it, and the
+    /// reason if etcd refuses for now or the outcome is unknown.
     async fn remove_now(&mut self, id: Id) -> Result<Option<String>, Halt> {
         let Some(via) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
         Ok(or_later(self.world.change(via, &Change::Remove(id)).await)?.err())
@@ -83,8 +92,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Clears alarms, which etcd never does by itself: those of a member that was removed
-    /// with its data, or those whose cause is gone.
+    /// Clears the alarms that `is_to_clear` selects, which etcd never does by itself: those of a member that was
+    /// removed with its data, or those whose cause is gone. `which` describes them in messages.
     pub(super) async fn lower_alarms(
         &mut self,
         which: &str,
@@ -92,6 +101,7 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let mut is_retry = false;
         let lowered = self.until(Deadline::Refusals, SECOND, async |run| {
+            // Reading the member list finds a voter that answers, in case the last voter no longer does.
             if is_retry {
                 run.list().await?;
             }
@@ -105,6 +115,7 @@ impl<W: World> Run<'_, W> {
             .map_err(|reason| Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")))
     }
 
+    /// Clears the selected alarms in one attempt, through the voter that answered last.
     async fn lower_now(&mut self, is_to_clear: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
         let via = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
         let raised = self.world.alarms(via).await?;
@@ -121,7 +132,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Fails if there is now another member at the same peer URL than when the plan was made.
+/// Fails unless the member that etcd lists at the peer URL is the one that the plan was made for. Nobody has
+/// approved the removal of any other member.
 fn require_planned_member(name: &str, member: &Member, planned: Option<Id>) -> Result<(), Halt> {
     match planned {
         Some(id) if id == member.id => Ok(()),

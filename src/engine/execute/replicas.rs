@@ -1,12 +1,14 @@
-//! When the number of replicas may change.
+//! May the StatefulSet's number of replicas change?
 //!
-//! The StatefulSet's controller stops the highest ordinals first and starts whatever is
-//! missing, and it knows nothing about etcd. So pods are only removed once etcd does not
-//! list their members, and only added for members that etcd lists or that existed before:
-//! the first member, and those whose claims still exist.
+//! The StatefulSet's controller stops the highest ordinals first and starts whatever is missing, and it knows
+//! nothing about etcd. So pods are only removed once etcd does not list their members. They are only added for
+//! members that etcd lists or that existed before: the first member, and those whose claims still exist.
 //!
-//! Others scale too. A step that was planned for some replicas overwrites no other value, and a
-//! repair does not go on waiting once there is one.
+//! People and other controllers scale too. A step that was planned for a number of replicas does not overwrite any
+//! other number, and a repair stops waiting once it sees another number.
+//!
+//! For example, a step lowers the replicas from 5 to 4. It goes ahead if etcd no longer lists `orders-4`. It halts
+//! if etcd still lists that member, or if someone has scaled to 3 meanwhile.
 
 use std::ops::Range;
 
@@ -22,7 +24,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Checks a body against the live object, just before it is applied.
+    /// Fails if applying `body` would stop or start a pod against the rules above. `live` is the object as it was
+    /// just read; `None` if it does not exist. Objects other than a StatefulSet always pass.
     pub(super) async fn replicas_may_change(
         &mut self,
         body: &Object,
@@ -42,7 +45,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Notes that a body was applied: the earlier replicas would be someone else's from now on.
+    /// Makes the replicas that were just applied the only number that the step expects. If the earlier number
+    /// appears again, someone else has set it.
     pub(super) fn expect_replicas_of(&mut self, applied: &Object) {
         for precondition in &mut self.preconditions {
             if let (Precondition::Replicas { one_of }, Some(set)) = (precondition, replicas(applied)) {
@@ -51,7 +55,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Ends a repair if someone else has scaled: it may be waiting for a pod that will never come.
+    /// Ends a repair if someone else has scaled, because the repair may be waiting for a pod that will never come.
+    /// Does nothing in the run of a person, or if the StatefulSet cannot be read.
     pub(super) async fn fail_if_scaled(&self) -> Result<(), Halt> {
         if self.planned_replicas().is_none()
             || !self.journal.run.as_ref().is_some_and(journal::Run::is_repair)
@@ -62,6 +67,7 @@ impl<W: World> Run<'_, W> {
         live.found().map_or(Ok(()), |live| self.require_planned_replicas(live))
     }
 
+    /// The numbers of replicas that the current step allows; `None` if it has no precondition about them.
     fn planned_replicas(&self) -> Option<&[usize]> {
         self.preconditions.iter().find_map(|precondition| match precondition {
             Precondition::Replicas { one_of } => Some(one_of.as_slice()),
@@ -69,6 +75,7 @@ impl<W: World> Run<'_, W> {
         })
     }
 
+    /// Fails if the live StatefulSet has a number of replicas that the current step does not allow.
     fn require_planned_replicas(&self, live: &Object) -> Result<(), Halt> {
         match replicas(live).zip(self.planned_replicas()) {
             Some((current, planned)) if !planned.contains(&current) => Err(Halt::because(format!(
@@ -80,6 +87,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Fails if etcd still lists a member whose pod would be stopped.
     async fn check_scale_down(&mut self, wanted: usize, current: usize) -> Result<(), Halt> {
         let membership = self.list().await?;
         let listed = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_some();
@@ -94,9 +102,12 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The member list decides. Without the missing pods, there may be no quorum to
-    /// confirm it. Then the journal decides, or the list that a recorded voter has
-    /// applied: a pod whose member was removed since cannot rejoin anyway.
+    /// Fails if a pod would be started for a member that etcd does not list. The first pod of a new cluster is
+    /// exempt.
+    ///
+    /// Without the missing pods, there may be no quorum to confirm the member list. Then it is enough that the
+    /// members are recorded. Failing that, the list that a recorded voter has applied decides. That list may be
+    /// outdated, but a pod whose member was removed since cannot rejoin anyway.
     async fn check_scale_up(&mut self, current: usize, wanted: usize) -> Result<(), Halt> {
         if (current, wanted) == (0, 1) && self.journal.cluster_id.is_none() {
             return Ok(());
@@ -111,7 +122,7 @@ impl<W: World> Run<'_, W> {
         };
         let unlisted = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_none();
         for ordinal in (current..wanted).filter(unlisted) {
-            // A pod that has outlived its StatefulSet is only adopted.
+            // A pod that has outlived its StatefulSet is only adopted, not started.
             if current > 0 || self.pod(ordinal).await?.is_none_or(|pod| pod.terminating) {
                 return Err(Halt::because(format!(
                     "`{}` would have {}, but etcd does not list {}",
@@ -124,7 +135,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// The list of the first recorded voter that answers.
+    /// The member list as the first recorded voter of this cluster that answers has applied it, without
+    /// confirmation by a quorum; `None` if no such voter answers.
     async fn applied_list(&mut self) -> Option<Membership> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         for ordinal in recorded.collect::<Vec<_>>() {
@@ -137,8 +149,10 @@ impl<W: World> Run<'_, W> {
         None
     }
 
-    /// One that has lost its claim since waits without data: the step's preconditions say which claims
-    /// are needed.
+    /// Whether each of these ordinals is known to have been a member, by its claim or by the journal.
+    ///
+    /// A member that has lost its claim since counts too, because its pod only waits without data. The step's
+    /// preconditions say which claims are needed. A claim that may hold other data makes the answer `false`.
     async fn are_recorded(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
         for ordinal in ordinals.clone() {
             // If the journal was deleted, a higher ordinal's claim shows that there was such a member.
@@ -154,6 +168,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
+/// The replicas of a StatefulSet; `None` for any other object, or if they are not set.
 fn replicas(object: &Object) -> Option<usize> {
     let set = Some(object).filter(|object| object.key.kind == Kind::StatefulSet)?;
     set.replicas()

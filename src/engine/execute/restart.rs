@@ -1,5 +1,9 @@
-//! Deletes a pod so that it is recreated from the current template, or reads the current
-//! bootstrap list.
+//! Deletes a pod so that it is recreated from the current template, or reads the current bootstrap list. Is the
+//! restart still needed, and will the member's data survive it?
+//!
+//! Pods are known by uid, so that a resumed run restarts no pod twice. For example, a plan restarts `orders-1`,
+//! whose pod has the uid `u1`. If the pod has another uid by then, it has restarted already. If it is still `u1`
+//! but its PVC is being deleted, the run halts: only that pod still keeps the data from being deleted.
 
 use serde_json::Value;
 
@@ -21,13 +25,16 @@ const DEAD: [&str; 4] = ["CrashLoopBackOff", "Error", "Completed", "OOMKilled"];
 pub(super) struct Template {
     /// Whether the controller has observed the latest change.
     pub settled: bool,
-    /// The revision that it creates pods from.
+    /// The revision that the controller creates pods from; `None` if it reports none.
     pub revision: Option<String>,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Restarts one pod, unless that is already done. It must have the planned uid, and
-    /// must not be from the current template.
+    /// Restarts one member's pod, unless that is done or no longer needed: the pod does not have the planned uid,
+    /// is terminating, or has already got the template or the larger volume that it was to restart for.
+    ///
+    /// Before the pod is deleted, the leadership goes to a member of `hand_over`, and the health of the cluster and
+    /// the safety of the data are checked again.
     pub(super) async fn restart(
         &mut self,
         ordinal: usize,
@@ -36,6 +43,7 @@ impl<W: World> Run<'_, W> {
         why: RestartReason,
         hand_over: &[usize],
     ) -> Result<(), Halt> {
+        // A pod that has this revision needs no restart. With `None`, revisions are not compared.
         let template = match why {
             RestartReason::Outdated | RestartReason::NextVersion => self.settled_template().await?.revision,
             // The new pod must get the new template. The restart may also have been requested, so
@@ -50,7 +58,8 @@ impl<W: World> Run<'_, W> {
             | RestartReason::NoVolume
             | RestartReason::Refusing => None,
         };
-        // A pod that an earlier step created has loaded the old authorities too, or has the old version.
+        // A pod that an earlier step created has loaded the old authorities too, or has the old version. So the
+        // current pod restarts, whichever uid the plan has.
         if matches!(why, RestartReason::Authority | RestartReason::NextVersion)
             && let Some(pod) = self.pod(ordinal).await?
         {
@@ -68,7 +77,8 @@ impl<W: World> Run<'_, W> {
         if !hand_over.is_empty() {
             self.stop_leading(ordinal, name, &pod, hand_over).await?;
         }
-        // The step's precondition was checked for all members, before the first one restarted.
+        // The health is checked again just before the deletion, because a member may have restarted since the
+        // step's preconditions were checked.
         let is_for_member = |precondition: &&Precondition| matches!(precondition, Precondition::MayRestart { ordinal: checked, .. } if *checked == ordinal);
         let usual = Precondition::MayRestart { ordinal, full: false, unreachable: false };
         let needs_health_check = !matches!(why, RestartReason::Refusing | RestartReason::Unreachable);
@@ -84,9 +94,9 @@ impl<W: World> Run<'_, W> {
         self.delete(&self.names.pod(ordinal), &pod_uid).await
     }
 
-    /// Restarts all pods from an older template, and returns once all of them are gone,
-    /// because until then one may still serve. Leadership is not transferred, since no
-    /// member would be left to take it.
+    /// Restarts, all at once, the pods at these ordinals that are from an older template. Returns once all of them
+    /// are gone, because until then an old pod may still serve. Leadership is not transferred, since no member
+    /// would be left to take it.
     pub(super) async fn restart_together(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         let template = self.settled_template().await?.revision;
         let is_old = |pod: &Pod| template.is_none() || pod.revision != template;
@@ -107,8 +117,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if the claim is being deleted: only the pod still keeps it, and without the
-    /// pod its data is lost.
+    /// Fails if deleting the pod could lose the member's data: the data is in the pod, or the claim is gone, was
+    /// replaced by an unknown claim, or is being deleted. Only the pod still keeps a claim that is being deleted.
     async fn require_data_survives(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
         let holds_data = if self.names.data_in_pods {
@@ -132,9 +142,9 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Transfers leadership if the member itself says that it leads: without a quorum,
-    /// there is no one else to ask. If it is Ready but does not answer, it is asked again
-    /// for a while.
+    /// Transfers the leadership to a member of `to`, if this member says that it leads. The member itself is asked,
+    /// because without a quorum there is no one else to ask. If its pod is Ready but it does not answer, it is
+    /// asked up to five times, and then the run goes on without a transfer.
     pub(super) async fn stop_leading(
         &mut self,
         ordinal: usize,
@@ -167,11 +177,12 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
+    /// What a run reports that it waits for while the template is not settled.
     pub(super) fn controller_to_see(&self) -> String {
         format!("the controller to observe the latest version of `{}`", self.names.stateful_set())
     }
 
-    /// The current template.
+    /// The template as the StatefulSet reports it now, settled or not. Fails if the StatefulSet is gone.
     pub(super) async fn template(&mut self) -> Result<Template, Halt> {
         let key = self.names.stateful_set();
         let Some(live) = self.look(&key).await? else {
@@ -185,9 +196,9 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Deletes the pod of a member that we wait for, if it does not run and is from an
-    /// older template. With an image that cannot be pulled, or a node that does not
-    /// exist, it would never start, and nothing else recreates it.
+    /// Deletes the pod of a member that the run waits for, if the pod does not run and is from an older template.
+    /// With an image that cannot be pulled, or a node that does not exist, the pod would never start, and nothing
+    /// else recreates it.
     pub(super) async fn delete_outdated_pod(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         let is_pending = pod.phase == "Pending" && !pod.terminating;
@@ -197,7 +208,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Whether a pod is known to have the current template. One with an older template is deleted.
+    /// Returns `true` if the pod is known to have the current template. Returns `false` if it has an older
+    /// template, and deletes it then, or if the controller has yet to observe the latest change.
     pub(super) async fn is_current_or_delete(&mut self, ordinal: usize, pod: &Pod) -> Result<bool, Halt> {
         let Template { settled, revision } = self.template().await?;
         let is_outdated = revision.is_some() && pod.revision != revision;
@@ -208,24 +220,23 @@ impl<W: World> Run<'_, W> {
         Ok(settled && !is_outdated)
     }
 
-    /// Deletes the pod of a member that has never started and whose process has ended: it
-    /// read an earlier bootstrap list. Once started, a member has data and no longer
-    /// reads the list. A pod that another tool created without a volume is deleted even if it runs.
+    /// Deletes the pod of a member that has never started and whose process has ended, because that process read an
+    /// earlier bootstrap list. A member that has started has data, and no longer reads the list. A pod that another
+    /// tool created without a volume is deleted even if it runs.
     pub(super) async fn start_again(
         &mut self,
         ordinal: usize,
         name: &str,
         peer_url: &str,
     ) -> Result<(), Halt> {
-        // Without a quorum, it is unknown whether it ever started. The
-        // kubelet retries anyway.
+        // Without a quorum, it is unknown whether the member has ever started. The kubelet retries anyway.
         let Ok(membership) = self.try_list(None).await? else { return Ok(()) };
         if !membership.at(peer_url).is_some_and(|member| member.name.is_empty()) {
             return Ok(());
         }
         match self.pod(ordinal).await? {
-            // The kubelet's first retry comes at once, so this status may be older than a process that has
-            // begun to join. What that has acknowledged would go with the pod.
+            // The kubelet's first retry comes at once, so this status may be older than a process that has begun to
+            // join. The entries that such a process has acknowledged would be lost with the pod.
             Some(pod) if self.names.data_in_pods && pod.restarts == 0 => Ok(()),
             Some(pod) if has_ended(&pod) || self.lacks_its_volume(&pod) => {
                 self.say(format!("{name} to start again, now that it may join"));
@@ -236,6 +247,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Whether the pod mounts no claim although members keep their data on claims, and is not yet being deleted.
     fn lacks_its_volume(&self, pod: &Pod) -> bool {
         pod.mounts_no_claim && !pod.terminating && !self.names.data_in_pods
     }

@@ -1,8 +1,15 @@
-//! Brings a snapshot into the cluster, stops all members, and restores it into a new folder on the
-//! first one's volume.
+//! Brings a snapshot into the cluster, stops all members, and restores the snapshot into a new folder on the first
+//! member's volume.
 //!
-//! The snapshot is complete in its folder, and recorded in the journal, before any member looks
-//! there. Members look there once the bootstrap ConfigMap names the folder, which is one write.
+//! Two helper pods do the work. The *holder* gets and verifies the snapshot while the members still serve, which is
+//! called *staging*. The *restorer* writes the new folder once they have stopped.
+//!
+//! The snapshot is complete in its folder, and recorded in the journal, before any member looks there. Members look
+//! there once the bootstrap ConfigMap names the folder, which is one write.
+//!
+//! For example, the members use `data`, and a run restores into `data-7`. If the run is killed before that write,
+//! the ConfigMap still names `data`, and the next run finds `data-7` in the journal and need not restore again.
+//! After the write, `follow_folder` makes `data-7` the journal's folder, and the cluster in `data` dormant.
 
 use super::{Halt, Run, World, until::SOON};
 use crate::{
@@ -25,7 +32,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Lowers the replicas to zero, although etcd lists the members.
+    /// Stops all members: applies the StatefulSet with zero replicas, although etcd lists the members. Disarms the
+    /// pods' stop hooks first, which could take members out of the cluster.
     pub(super) async fn stop_members(
         &mut self,
         object: &Object,
@@ -35,8 +43,9 @@ impl<W: World> Run<'_, W> {
         for ordinal in 0..ORDINALS {
             self.disarm_stop_hook(ordinal).await?;
         }
-        // The leader would wait seven seconds for a member to take over that is stopping too. The kubelet
-        // goes by the first grace period that it is given, so this comes first.
+        // The leader would wait seven seconds to hand over to a member that is stopping too, so a restore deletes
+        // the pods with a short grace period. The kubelet goes by the first grace period that it is given, so this
+        // comes before the scaling.
         if self.journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some()) {
             self.expected(object, expects).await?;
             drop(self.world.hurry_members().await);
@@ -50,8 +59,8 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Deletes the pods that an interrupted run has left, and that this one does not need. Those of a
-    /// restore would keep the first member's volume.
+    /// Deletes the helper pods that an interrupted run has left and that this run does not need, and waits until
+    /// they are gone. The pods of an abandoned restore would keep the first member's volume in use.
     pub(super) async fn end_former_pods(&mut self, plan: &Plan) -> Result<(), Halt> {
         let mut leftovers = Vec::new();
         if self.journal.unfinished().is_some() {
@@ -68,7 +77,7 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Deletes a pod if it has this stack's labels, and returns its uid.
+    /// Deletes a helper pod, and returns its uid; `None` if the pod does not exist, or lacks this stack's labels.
     async fn delete_job(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
         let pod = self.look(key).await?.filter(|pod| is_job_of(self.names, pod));
         let Some(uid) = pod.as_ref().and_then(Object::uid) else { return Ok(None) };
@@ -76,7 +85,8 @@ impl<W: World> Run<'_, W> {
         Ok(Some(uid.to_owned()))
     }
 
-    /// Brings the snapshot into a pod, unless it is there.
+    /// Brings the snapshot into the holder while the members still run, so that a snapshot that cannot be read
+    /// costs no downtime. Does nothing if an earlier run has already restored the snapshot.
     pub(super) async fn stage_snapshot(&mut self, file: &SnapshotFile, pod: &Object) -> Result<(), Halt> {
         if self.restored(&file.sha256).await?.is_some() {
             return Ok(());
@@ -95,11 +105,13 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Whether this helper pod exists but still waits to start, for example for a node or an image.
     async fn cannot_start(&self, pod: &ObjectKey) -> bool {
         matches!(self.world.object(pod).await.found().map(progress), Some(Progress::Waits(_)))
     }
 
-    /// Fails if the pod has lost the snapshot since then.
+    /// Fails if the holder has lost the snapshot since it was staged, so that no member is stopped in vain. The
+    /// holder is not checked if the journal has a restored folder that no member has used yet.
     pub(super) async fn still_staged(&mut self, key: &ObjectKey) -> Result<(), Halt> {
         if self.journal.set_aside.values().any(|dormant| dormant.is_new) {
             return Ok(());
@@ -118,7 +130,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// The snapshot that the run was asked for, or else the one that it has saved.
+    /// The snapshot to restore: the one that the run was asked for, or else the one that the run has saved, as in a
+    /// recovery. Fails if there is neither.
     pub(super) fn to_restore(&self) -> Result<SnapshotFile, Halt> {
         let run = self.journal.run.as_ref();
         match (
@@ -132,7 +145,9 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Restores the snapshot, unless that is done.
+    /// Restores a snapshot into a new folder and records that folder, unless an earlier run has done so. With
+    /// `None`, `to_restore` says which snapshot. The restorer reads from the holder, if the holder still has the
+    /// snapshot.
     pub(super) async fn restore(
         &mut self,
         snapshot: Option<&SnapshotFile>,
@@ -150,7 +165,8 @@ impl<W: World> Run<'_, W> {
                 pod = from_holder(pod, &held);
             }
             let restored = self.deliver(pod, &file, Task::Restore).await;
-            // The two volumes may not fit on one node. The next run then sends the snapshot again.
+            // The holder's volume and the first member's may not fit on one node. Without the holder, the next run
+            // sends the snapshot again.
             if matches!(restored, Err(Halt::Stopped { .. })) && self.cannot_start(&restorer(self.names)).await
             {
                 self.delete_job(&holder(self.names)).await?;
@@ -158,18 +174,20 @@ impl<W: World> Run<'_, W> {
             let uid = restored?;
             self.record_restored(restored_folder(&uid), &file.sha256).await?;
         }
-        // Neither writes to the restored folder any more, so the first member need not wait for them.
+        // Neither pod writes to the restored folder any more, so the first member need not wait until they are
+        // gone.
         for key in [restorer(self.names), holder(self.names)] {
             self.delete_job(&key).await?;
         }
-        // That took a while, and members may have been started since.
+        // The restore took a while, and someone may have started members meanwhile.
         for precondition in self.preconditions.clone() {
             self.precondition(&precondition).await?;
         }
         Ok(())
     }
 
-    /// The folder with this snapshot that no member has used yet, on the volume that is there.
+    /// The folder into which this snapshot was restored, if no member has used that folder yet. `None` if there is
+    /// no such folder, or if the first member's claim is no longer the claim that it was restored to.
     pub(super) async fn restored(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
         let Some(claim) = self.claim(0).await? else { return Ok(None) };
         let has_snapshot = |(_, dormant): &(&String, &DormantCluster)| {
@@ -182,6 +200,7 @@ impl<W: World> Run<'_, W> {
         Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(folder, _)| folder.clone()))
     }
 
+    /// Creates the first member's claim, unless it exists.
     pub(super) async fn claim_exists(&mut self, claim: &Object) -> Result<(), Halt> {
         self.repeated(SOON, async |run| {
             if run.claim(0).await?.is_some() {
@@ -192,14 +211,16 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
+    /// Records a restored folder as a dormant cluster that no member has used yet, in place of any earlier such
+    /// folder.
     async fn record_restored(&mut self, folder: String, sha256: &str) -> Result<(), Halt> {
         let claim = self.claim(0).await?;
         let claim_uid = claim.as_ref().map(|claim| claim.uid.clone());
         let founding =
             BootstrapRecord { started_at: self.world.now(), claim_uid, snapshot: Some(sha256.to_owned()) };
         let restored = DormantCluster { is_new: true, founding: Some(founding), ..DormantCluster::default() };
-        // The folder that it replaces must be known to return to it. A stack that was destroyed has
-        // no bootstrap list, but may have its claims.
+        // The journal must also have the folder that is replaced, or no run could return to it. A stack that was
+        // destroyed has no bootstrap list, but its claims may still name that folder.
         let live = self.look(&self.names.bootstrap()).await?;
         let in_use = live.as_ref().and_then(data_folder).or_else(|| claim.as_ref()?.folder.as_deref());
         let was_used = self.journal.cluster_id.is_some() || self.journal.founding.is_some();
@@ -210,13 +231,15 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// The folder that members are to use: a new one with a snapshot, or the one that they use.
+    /// The folder that members are to use: a restored folder that no member has used yet, or else the folder that
+    /// the `live` bootstrap ConfigMap names. `None` if there is neither.
     pub(super) fn folder(&self, live: Option<&Object>) -> Option<String> {
         let new = self.journal.set_aside.iter().find(|(_, dormant)| dormant.is_new).map(|(folder, _)| folder.clone());
         new.or_else(|| live.and_then(data_folder).map(str::to_owned))
     }
 
-    /// Makes the journal be about the cluster whose data members use.
+    /// Makes the journal describe the cluster in the folder that the bootstrap ConfigMap names. If that cluster was
+    /// dormant, it swaps places with the current cluster. The caller writes the journal.
     pub(super) async fn follow_folder(&mut self) -> Result<(), Halt> {
         let key = self.names.bootstrap();
         let Some(folder) = self.look(&key).await?.and_then(|live| data_folder(&live).map(str::to_owned))

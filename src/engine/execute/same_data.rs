@@ -1,8 +1,10 @@
-//! Whether members hold the same data.
+//! Do all voters hold the same data, so that a snapshot of one is a snapshot of all?
 //!
-//! They do unless someone has rolled back a volume, which etcd does not report.
-//! A snapshot covers one member, so data that only another one has would be
-//! lost with the claims.
+//! They do unless someone has rolled back a volume, which etcd does not report. A snapshot covers one member, so
+//! data that only another member has would be lost with the claims.
+//!
+//! For example, voters at revisions 100, 100 and 102 each hash their data up to revision 100. If two hashes differ,
+//! the run halts. Hashes are only compared between voters that have compacted up to the same revision.
 
 use futures::future::join_all;
 
@@ -10,6 +12,7 @@ use super::{Halt, Run, World};
 use crate::value::member::DataHash;
 
 impl<W: World> Run<'_, W> {
+    /// Fails if two voters are proven to hold different data. Voters that cannot be compared pass.
     pub(super) async fn same_data(&mut self) -> Result<(), Halt> {
         let membership = self.list().await?;
         let voters = self.voters(&membership);
@@ -18,7 +21,8 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         };
         self.say("members to compare their data".to_owned());
-        // A member that returns no hash is not asked for a snapshot either, or says why.
+        // A member that returns no hash is left out. Either it is not asked for a snapshot, or that request says
+        // what is wrong with it.
         let hashes =
             join_all(voters.iter().map(async |voter| self.world.hash(*voter, revision).await.ok())).await;
         let known: Vec<(usize, DataHash)> =

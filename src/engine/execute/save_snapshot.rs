@@ -1,4 +1,8 @@
-//! Saves a snapshot before data is deleted.
+//! Saves a snapshot before data is deleted, or for a recovery, and records it in the journal.
+//!
+//! With a quorum, any healthy voter can send the snapshot. Without a quorum, the *survivors*, the voters that still
+//! answer, may differ, so each is saved. If `orders-0` has applied 700 entries and `orders-2` has applied 701, both
+//! files are kept, and the journal records the snapshot of `orders-2`.
 
 use super::{
     Halt, Run, World,
@@ -14,8 +18,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Saves a snapshot and records it in the journal. The planner decides whether an
-    /// earlier one is enough: if it plans a snapshot, a new one is saved.
+    /// Saves a snapshot and records it in the journal. The planner decides whether an earlier snapshot is enough,
+    /// so this always saves a new one.
     pub(super) async fn snapshot(&mut self) -> Result<(), Halt> {
         let saved = self.save().await?;
         (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
@@ -25,8 +29,8 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Saves what each of the last members has, and keeps the newest. They are not restarted
-    /// before that: without a quorum, they would not answer again.
+    /// Saves a snapshot of each survivor, and records that of the survivor that has applied the most entries.
+    /// Survivors are not restarted before this: without a quorum, they would not answer again.
     pub(super) async fn save_survivors(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         let mut by_survivor = Vec::new();
         for ordinal in ordinals {
@@ -47,6 +51,8 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
+    /// Asks each healthy voter in turn until one has sent a snapshot that a quorum confirms. Tries again for a
+    /// while if all of them fail for reasons that may pass.
     async fn save(&mut self) -> Result<Snapshot, Halt> {
         let saved = self.until(Deadline::Refusals, SECOND, async |run| {
             let mut reason = "no voter is healthy".to_owned();
@@ -67,7 +73,8 @@ impl<W: World> Run<'_, W> {
         saved.await?.map_err(|reason| Halt::because(format!("no snapshot could be saved: {reason}")))
     }
 
-    /// The healthy voters, in the order in which they are asked.
+    /// The ordinals of the healthy voters, in the order in which they are asked for a snapshot: the leader last.
+    /// Empty if the alarms cannot be read, because they say whose data is corrupt.
     pub(super) async fn senders(&mut self) -> Result<Vec<usize>, Halt> {
         let membership = self.list().await?;
         let Some(via) = self.answered else { return Ok(Vec::new()) };

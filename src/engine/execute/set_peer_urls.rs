@@ -9,7 +9,8 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Sets the peer URLs of one member, unless etcd already lists exactly these.
     pub(super) async fn set_peer_urls(&mut self, name: &str, peer_urls: &[String]) -> Result<(), Halt> {
-        // First, because no later run would notice that it is missing. etcd lists this URL already.
+        // The journal is written before etcd is changed, because no later run would notice that this write is
+        // missing. That is safe, since etcd already lists this URL among the member's.
         if let ([only], Some(recorded)) = (peer_urls, self.journal.members.get_mut(name)) {
             recorded.peer_url.clone_from(only);
             self.write_journal().await?;
@@ -31,8 +32,9 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// The member that answers in this pod, until a cluster is recorded: another tool may have listed it at
-    /// any address.
+    /// The ID of the member that answers in the pod with this name. Before an adoption, another tool may have
+    /// listed the member at any address, so its peer URL does not identify it. `None` once a cluster is recorded,
+    /// or if the member does not answer.
     async fn member_id_in_pod(&self, name: &str) -> Option<Id> {
         if self.journal.cluster_id.is_some() {
             return None;
@@ -40,8 +42,8 @@ impl<W: World> Run<'_, W> {
         Some(self.world.status(self.names.ordinal_named(name)?).await.ok()?.member_id)
     }
 
-    /// Fails unless every pod of a listed member was started with TLS between members, or
-    /// every one without.
+    /// Fails unless the pod of every listed member was started with TLS between members (`tls` is `true`), or every
+    /// such pod without. A member without a pod passes.
     pub(super) async fn peers_speak(&mut self, tls: bool) -> Result<(), Halt> {
         for member in self.list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };

@@ -1,10 +1,16 @@
-//! A step that restarts several members that serve nothing. Some may come back by themselves meanwhile,
-//! as members do that run out of memory again and again. Those then wait for the others.
+//! In which order does a step restart several members that serve nothing?
+//!
+//! Some of them may come back by themselves meanwhile, as members do that run out of memory again and again. A
+//! member that has come back counts towards the quorum, so its restart waits for the others.
+//!
+//! For example, a step restarts `orders-1` and `orders-2`, which were both down. `orders-1` serves again when the
+//! step begins. So `orders-2` restarts first, and `orders-1` only once `orders-2` is back.
 
 use super::{Halt, Run, World};
 use crate::plan::{Precondition, Step};
 
-/// Whether this is such a step. It has a precondition, an action and a wait for each member, in the same order.
+/// Whether the step restarts several members in an order that the run chooses. Such a step has a `MayRestart`
+/// precondition, an action and a wait for each member, at the same index.
 pub(super) fn are_in(step: &Step) -> bool {
     let restarts = step.actions.len();
     restarts > 1
@@ -13,9 +19,11 @@ pub(super) fn are_in(step: &Step) -> bool {
 }
 
 impl<W: World> Run<'_, W> {
-    /// The index of the first restart that is left and whose precondition holds. If there is none, the
-    /// restarted members come back first. `awaited` has those that did: a second wait would be for their
-    /// new pods to go.
+    /// The index of the next restart: the first that is left and whose precondition holds now.
+    ///
+    /// If there is none, waits until the restarted members are back, and then for the precondition of the first
+    /// restart that is left. `awaited` collects the indices whose waits are over, so that none is repeated: a
+    /// second wait would be for the member's new pod to go.
     pub(super) async fn next_restart(
         &mut self,
         step: &Step,
@@ -24,7 +32,8 @@ impl<W: World> Run<'_, W> {
         let left: Vec<usize> = (0..step.actions.len()).filter(|index| !self.acted.contains(index)).collect();
         for index in &left {
             let precondition = &step.before[*index];
-            // A member that was just told to stop may still answer as if it were healthy.
+            // A member that was just told to stop may still answer as if it were healthy. So after the first
+            // restart, a member that has come back is passed over here, whatever the others answer.
             if (self.acted.is_empty() || !self.is_back(precondition).await)
                 && self.holds_now(precondition).await?
             {
@@ -41,6 +50,8 @@ impl<W: World> Run<'_, W> {
         Ok(left[0])
     }
 
+    /// Whether the member of this precondition has a Ready pod. Always `false` for a member that restarts because
+    /// it is unreachable.
     async fn is_back(&self, precondition: &Precondition) -> bool {
         let Precondition::MayRestart { ordinal, unreachable: false, .. } = precondition else { return false };
         self.world.pod(*ordinal).await.found().is_some_and(|pod| pod.ready)

@@ -1,5 +1,5 @@
-//! The one way in which a run waits: it looks again and again, holds the lock meanwhile, and stops
-//! at once if it is asked to.
+//! The one way in which a run waits: it *probes* the live state again and again, holds the lock meanwhile, and
+//! stops at once if it is asked to.
 
 use std::time::Duration;
 
@@ -20,10 +20,11 @@ pub(super) const SOON: Duration = Duration::from_millis(300);
 /// connection to every peer after each start. (`server/etcdserver/server.go`,
 /// `isConnectedFullySince`)
 const HEALTH_INTERVAL: Duration = Duration::from_secs(60);
-/// How often a write is retried after the object has changed.
+/// How often `repeated` retries a call, for example after the object has changed.
 const RETRIES: u32 = 8;
 
-/// After how many looks a wait checks whether it is in vain, which takes a request for each member.
+/// After every so many probes, a wait checks whether the quorum was lost with the pods. That check takes a request
+/// for each member, so it is not made each time.
 const PROBES_PER_LOSS_CHECK: u32 = 10;
 
 /// When a wait ends without success.
@@ -35,24 +36,25 @@ pub(super) enum Deadline {
     Refusals,
     /// After this long.
     After(Duration),
-    /// After this many further looks.
+    /// After this many further probes.
     Retries(u32),
 }
 
-/// What one look has found. `Why` explains a wait that has not ended.
+/// What one probe has found. `Why` explains a wait that has not ended.
 pub(super) enum Probe<T, Why> {
     /// The wait is over.
     Done(T),
-    /// Look again after a pause.
+    /// Probe again after a pause.
     NotYet(Why),
-    /// The same, and the time until the deadline counts from now.
+    /// Probe again after a pause. The wait has made progress, so the time until the deadline counts from now.
     Progress(Why),
-    /// Something was changed: look again at once.
+    /// The probe has changed something: probe again at once, without checking the deadline.
     Again,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Probes until that is done. Past the deadline, returns why the last probe was not.
+    /// Probes until the answer is `Probe::Done`, and returns its value. Past the deadline, the inner `Err` has the
+    /// reason of the last probe, for the caller to report. The outer `Err` halts the run.
     pub(super) async fn until<T, Why>(
         &mut self,
         deadline: Deadline,
@@ -87,7 +89,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Reports what is missing until nothing is, for as long as a step may take.
+    /// Probes every second and reports what is missing, until nothing is. Halts the run after the time that a step
+    /// may take.
     pub(super) async fn until_nothing_lacks<T>(
         &mut self,
         probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, String>, Halt>,
@@ -95,7 +98,7 @@ impl<W: World> Run<'_, W> {
         self.until_nothing_lacks_every(SECOND, probe).await
     }
 
-    /// The same with another pause.
+    /// Like `until_nothing_lacks`, with this pause between probes.
     pub(super) async fn until_nothing_lacks_every<T>(
         &mut self,
         pause: Duration,
@@ -111,7 +114,11 @@ impl<W: World> Run<'_, W> {
         outcome.await?.map_err(|missing| waited(self.options.step_timeout, &missing))
     }
 
-    /// Repeats a call until its outcome is known, reading the live state each time.
+    /// Repeats a call while its failure may pass: the object has changed, the outcome is unknown, or it is refused
+    /// for now. Halts the run on any other failure, and after `RETRIES` retries.
+    ///
+    /// An attempt may have succeeded unseen, so `call` must be safe to repeat, usually by reading the live state
+    /// first.
     pub(super) async fn repeated<T>(
         &mut self,
         pause: Duration,
@@ -126,8 +133,8 @@ impl<W: World> Run<'_, W> {
         Ok(known.await??)
     }
 
-    /// Sleeps between two checks. Ends the run if it was asked to stop immediately, and a repair if someone
-    /// has scaled meanwhile.
+    /// Renews the lock and sleeps between two probes. Ends the run if it was asked to stop immediately, and ends a
+    /// repair if someone has scaled meanwhile.
     pub(super) async fn pause(&mut self, time: Duration) -> Result<(), Halt> {
         self.fail_if_aborted()?;
         self.world.hold_lock().await?;
@@ -141,7 +148,7 @@ impl<W: World> Run<'_, W> {
         HEALTH_INTERVAL.min(self.options.step_timeout)
     }
 
-    /// Whether this much time has passed.
+    /// Whether at least `time` has passed since `began`.
     pub(super) fn passed(&self, began: Timestamp, time: Duration) -> bool {
         self.world.now().duration_since(began)
             >= SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX)
@@ -153,7 +160,8 @@ pub(super) fn waited(time: Duration, missing: &str) -> Halt {
     Halt::because(format!("waited {} s for {missing}", time.as_secs()))
 }
 
-/// The answer, or the reason if asking again may help. Any other failure ends the run.
+/// Sorts an answer: the inner `Err` has the reason if asking again may help, because the call was refused for now
+/// or its outcome is unknown. Any other failure ends the run.
 pub(super) fn or_later<T>(answer: Result<T, Failure>) -> Result<Result<T, String>, Halt> {
     match answer {
         Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Err(reason)),

@@ -7,7 +7,12 @@ use super::{
 use crate::plan::Wait;
 
 impl<W: World> Run<'_, W> {
-    /// Returns once it holds. Fails when the step's time is over.
+    /// Returns once the condition of `wait` holds, and reports meanwhile what is missing. Halts the run, with a
+    /// diagnosis of the member concerned, when the time for a step is over.
+    ///
+    /// Depending on what it waits for, each probe also records the claim of a bootstrap, deletes an outdated pod
+    /// that would never start, gives up on a joining member that has lost its data, or nudges a member that is not
+    /// Ready.
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
         let mut since = self.world.now();
         let holds = self.until(Deadline::Step, HALF_A_SECOND, async |run| {

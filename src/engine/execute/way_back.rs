@@ -1,4 +1,5 @@
-//! What a run does so that there is always a way back.
+//! Keeps a way back to the data: checks that a snapshot can be read before data is deleted, records which data a
+//! person has chosen, and lets the streamer start before clients write.
 
 use std::time::Duration;
 
@@ -11,9 +12,12 @@ use crate::{
     value::{object::Kind, streamer::is_rolled_out},
 };
 
+/// How long the clients of a new cluster are kept waiting for the streamer.
 const STREAMER_PATIENCE: Duration = Duration::from_secs(30);
 
 impl<W: World> Run<'_, W> {
+    /// Reads the snapshot that is to be restored to its end, and fails if that is not possible. This comes before
+    /// data is deleted, after which the snapshot may be the only copy.
     pub(super) async fn read_back(&mut self) -> Result<(), Halt> {
         let file = self.to_restore()?;
         self.say("the snapshot to be read back".to_owned());
@@ -35,7 +39,11 @@ impl<W: World> Run<'_, W> {
         Err(Halt::Stopped { reason: format!("the snapshot cannot be read back: {why}"), details })
     }
 
-    /// Without the record, later advice only asks a question more. That is no reason to stop a restore.
+    /// Records beside the backups that a person has chosen the cluster's current data, and where that data came
+    /// from, so that later advice does not offer the data that was given up.
+    ///
+    /// A failure is only noted, unless the lock was lost. Without the record, later advice merely asks one more
+    /// question, which is no reason to stop a restore.
     pub(super) async fn record_choice(&mut self) -> Result<(), Halt> {
         let source = self.journal.run.as_ref().and_then(|run| {
             let saved = run
@@ -53,6 +61,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
+    /// Waits until the streamer is Ready, so that the first writes of clients have a backup. After
+    /// `STREAMER_PATIENCE`, the run goes on with a note.
     pub(super) async fn streamer_started(&mut self) -> Result<(), Halt> {
         let key = self.names.streamer(Kind::Deployment);
         self.say(format!("{} to be Ready", key.name));

@@ -32,10 +32,11 @@ use crate::{
     },
 };
 
-/// What a run reads and changes. Members are named by ordinal.
+/// What a run reads and changes. Members are named by ordinal, and `via` is the ordinal of the member that a
+/// request is sent to.
 #[expect(async_fn_in_trait, reason = "one task runs all of it; nothing needs to be Send")]
 pub trait World {
-    /// The time.
+    /// The current time.
     fn now(&self) -> Timestamp;
     /// Waits for this long.
     async fn sleep(&self, time: Duration);
@@ -93,8 +94,8 @@ pub trait World {
     /// Deletes the object with this uid, gracefully. Does nothing if it is gone or was
     /// recreated. The object may continue to exist for a while.
     async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Failure>;
-    /// Deletes the pods of all members, which are killed unless they stop within seconds. Only saves
-    /// time, so it may do nothing.
+    /// Deletes the pods of all members, which are killed unless they stop within seconds. This only saves time, so
+    /// an implementation may do nothing.
     async fn hurry_members(&self) -> Result<(), Failure> {
         Ok(())
     }
@@ -170,7 +171,7 @@ pub trait World {
     async fn vitals(&self, _ordinal: usize) -> Result<Vitals, Failure> {
         Ok(Vitals::default())
     }
-    /// The members that one has just logged as unreachable, each with the error.
+    /// The peers that this member has just logged as unreachable, each with the error.
     async fn unreached(&self, _ordinal: usize) -> BTreeMap<Id, String> {
         BTreeMap::new()
     }
@@ -184,8 +185,8 @@ pub trait World {
     async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure>;
     /// The hash of a member's data up to a revision.
     async fn hash(&self, via: usize, revision: i64) -> Result<DataHash, Failure>;
-    /// Changes something in etcd through one voter. [`Failure::Unknown`] if it may be done
-    /// already: the next read decides.
+    /// Changes something in etcd through one voter. Returns [`Failure::Unknown`] if the change may have been made
+    /// all the same: the next read decides.
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure>;
     /// Changes a user or role, or enables or disables auth, through one voter. Does nothing
     /// if that is already done. A new password is read from its Secret, which must still have
@@ -200,42 +201,44 @@ pub trait World {
     async fn keys_to_write(&self, _via: usize, _keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
         Err(Failure::Refused("keys cannot be read".to_owned()))
     }
-    /// Which keys with their prefix have been written or deleted since that revision.
+    /// The keys under the prefix that have been written or deleted since the revision of the plan.
     async fn changed_keys(&self, _via: usize, _keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
         Err(Failure::Refused("keys cannot be watched".to_owned()))
     }
-    /// Sends writes in one request through one voter, and says of each whether it happened.
+    /// Sends writes in one request through one voter. Returns `true` for each write that happened, and `false` for
+    /// each whose key had changed.
     async fn write_keys(&self, _via: usize, _writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
         Err(Failure::Refused("keys cannot be written".to_owned()))
     }
-    /// Sends the snapshot in this file to the pod that waits for it, unless the file has changed.
-    /// [`Failure::Refused`] if it broke off: it is not sent again.
+    /// Sends the snapshot in this file to the pod that waits for it, unless the file has changed. Returns
+    /// [`Failure::Refused`] if the transfer broke off, so that the snapshot is not sent again.
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure>;
-    /// Tells a pod that keeps a snapshot that the members have stopped. Does nothing if it knows.
+    /// Tells a pod that keeps a snapshot that the members have stopped. Does nothing if the pod was told before.
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
         Err(Failure::Refused(format!("`{pod}` cannot be reached")))
     }
-    /// What the source of a move says.
+    /// Reads the state of the source of a move.
     async fn read_source(&self) -> Result<SourceReading, Failure> {
         no_source()
     }
-    /// Where it is, as a quorum confirms it.
+    /// How far the source has got in its history, as a quorum of the source confirms it.
     async fn source_position(&self, _cluster_id: Id) -> Result<Position, Failure> {
         no_source()
     }
-    /// Its endpoints at which a member still answers.
+    /// The endpoints of the source at which a member still answers.
     async fn source_running(&self) -> Result<Vec<String>, Failure> {
         no_source()
     }
-    /// Proves a snapshot of it in a drill. Returns this pod with the disk for the next one.
+    /// Proves a snapshot of the source in a drill. Returns `pod` with enough disk for the next snapshot.
     async fn try_source(&self, _cluster_id: Id, _pod: &Object) -> Result<Object, Failure> {
         no_source()
     }
-    /// Saves a snapshot of it, and returns the hash on which its members agree.
+    /// Saves a snapshot of the source, and returns it with the hash on which the members of the source agree.
     async fn save_source(&self, _cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
         no_source()
     }
-    /// The same, while the snapshot also goes to this pod, which waits for one. `true` if the pod has it then.
+    /// Like `save_source`, but also sends the snapshot to this pod, which waits for one. The flag is `true` if the
+    /// pod has received the snapshot, and `false` if it still has to be sent.
     async fn save_and_send_source(
         &self,
         cluster_id: Id,
@@ -243,11 +246,13 @@ pub trait World {
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
         Ok((self.save_source(cluster_id).await?, false))
     }
-    /// Raises its fence, or lifts it.
+    /// Raises the fence on the source if `is_raised` is `true`, and lifts it otherwise.
     async fn fence_source(&self, _fence: Fence, _is_raised: bool) -> Result<(), Failure> {
         no_source()
     }
-    /// Fails unless the person has done this. Returns where a fenced source was seen meanwhile.
+    /// Asks the person to agree to the fence, or to stop the source, and fails unless they do. Returns the
+    /// positions at which the fenced source was seen meanwhile. If those show that the source has changed, they are
+    /// returned whatever the answer.
     async fn ask_person(&self, _question: Question, _fence: Fence) -> Result<Vec<Position>, Failure> {
         no_source()
     }
@@ -259,22 +264,24 @@ pub trait World {
     fn fetching(&self, _pod: &Object, _file: &SnapshotFile) -> Option<Object> {
         None
     }
-    /// How far such a pod has got; `None` if it does not say.
+    /// How far a pod from `fetching` has got with its transfer; `None` if the pod does not say.
     async fn transfer_in(&self, _pod: &ObjectKey) -> Option<Transfer> {
         None
     }
     /// Saves a snapshot of one voter's database, and verifies it.
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure>;
-    /// Runs a pod that reads a copy of the database on a volume. If its revision is above this one, it
-    /// is saved as a snapshot of this cluster.
+    /// Runs a pod that reads a copy of the database on a volume. If the revision of the database is higher than
+    /// `above`, the database is saved as a snapshot of this cluster.
     async fn read_volume(&self, pod: &Object, _cluster: Id, _above: i64) -> Result<OnVolume, Failure> {
         Err(Failure::Refused(format!("`{}` cannot be run", pod.key)))
     }
-    /// Reads all of a snapshot where a restore would. A world that keeps snapshots as they were verified need not.
+    /// Reads a snapshot to its end, on the machine or in the pod where a restore would read it. An implementation
+    /// whose snapshots cannot change after they were verified may do nothing.
     async fn read_back(&self, _file: &SnapshotFile) -> Result<(), Failure> {
         Ok(())
     }
     /// Records beside the backups, if there are any, that a person has chosen the data which this voter has.
+    /// `source` says where that data came from, if that is known.
     async fn record_choice(&self, _via: usize, _source: Option<String>) -> Result<(), Failure> {
         Ok(())
     }
