@@ -150,7 +150,7 @@ impl From<Failure> for Halt {
     fn from(failure: Failure) -> Self {
         match failure {
             Failure::LockLost(reason) => Halt::LockLost(reason),
-            other => Halt::because(other.to_string()),
+            failure => Halt::because(failure.to_string()),
         }
     }
 }
@@ -198,7 +198,7 @@ pub async fn execute<W: World>(
 
 /// The same with steps that are numbered on from this many.
 pub(crate) async fn execute_after<W: World>(
-    before: usize,
+    steps_before: usize,
     plan: &Plan,
     names: &Names,
     world: &W,
@@ -207,9 +207,9 @@ pub(crate) async fn execute_after<W: World>(
     events: &mut dyn FnMut(Event),
 ) -> Report {
     let mut run = Run::new(world, names, options, stop, events);
-    run.number = before;
+    run.number = steps_before;
     let (began, mut done) = (world.now(), 0);
-    let ended = run.whole(plan, &mut done).await;
+    let ended = run.run_all_steps(plan, &mut done).await;
     if ended.is_err() {
         run.report_outage(plan, done).await;
         run.report_unfinished_move().await;
@@ -219,14 +219,14 @@ pub(crate) async fn execute_after<W: World>(
     let outcome = match ended {
         Ok(()) => Outcome::Completed,
         Err(Halt::Interrupted) => Outcome::Interrupted,
-        Err(Halt::BrokenOff) => run.aborted(before + done + 1, plan.steps.get(done)),
+        Err(Halt::BrokenOff) => run.aborted(steps_before + done + 1, plan.steps.get(done)),
         Err(Halt::LockLost(reason)) => Outcome::LockLost(reason),
         Err(Halt::Stopped { reason, mut details }) => {
             details.extend(run.killed_for_memory(began).await);
-            Outcome::Stopped { number: before + done + 1, title, reason, details }
+            Outcome::Stopped { number: steps_before + done + 1, title, reason, details }
         }
     };
-    Report { outcome, done: before + done, left }
+    Report { outcome, done: steps_before + done, left }
 }
 
 /// Does one action of a plan whose run has ended early, and records nothing.
@@ -271,8 +271,8 @@ impl<'a, W: World> Run<'a, W> {
         }
     }
 
-    async fn whole(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
-        let before = self.number;
+    async fn run_all_steps(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
+        let steps_before = self.number;
         self.begin(plan).await?;
         if chosen_after(plan, self.names) == Some(0) {
             self.record_choice().await?;
@@ -282,13 +282,13 @@ impl<'a, W: World> Run<'a, W> {
                 return Err(Halt::Interrupted);
             }
             let began = self.world.now();
-            self.number = before + index + 1;
+            self.number = steps_before + index + 1;
             self.preconditions.clone_from(&step.before);
             self.acted.clear();
             self.said.clear();
             (self.events)(Event::StepStart {
                 number: self.number,
-                of: before + plan.steps.len(),
+                of: steps_before + plan.steps.len(),
                 title: step.title.clone(),
             });
             self.step(step, &stops(self.names, &plan.steps[index..])).await?;
@@ -307,17 +307,17 @@ impl<'a, W: World> Run<'a, W> {
     }
 
     async fn step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
-        let are_several = several_restarts::are_in(step);
-        if !are_several {
+        let restarts_several = several_restarts::are_in(step);
+        if !restarts_several {
             self.may_begin(&step.before, stops).await?;
         }
         self.has_begun = true;
         let mut awaited = Vec::new();
         for planned in 0..step.actions.len() {
-            let index = if are_several { self.next_restart(step, &mut awaited).await? } else { planned };
+            let index = if restarts_several { self.next_restart(step, &mut awaited).await? } else { planned };
             let action = &step.actions[index];
             // A member that was down when the step began may be serving again.
-            if are_several && self.may_stop(stops.get(index..=index).unwrap_or_default()).await? {
+            if restarts_several && self.may_stop(stops.get(index..=index).unwrap_or_default()).await? {
                 self.precondition(&step.before[index]).await?;
             }
             self.fail_if_aborted()?;
@@ -368,18 +368,18 @@ impl<'a, W: World> Run<'a, W> {
 
     /// What was done of the step that was interrupted, and what was not.
     fn aborted(&self, number: usize, step: Option<&Step>) -> Outcome {
-        let words = |are_done: bool| {
+        let describe_actions = |are_done: bool| {
             let actions = step.into_iter().flat_map(|step| &step.actions).enumerate();
             actions
                 .filter(|(index, _)| self.acted.contains(index) == are_done)
-                .map(|(_, one)| describe(one))
+                .map(|(_, action)| describe(action))
                 .collect()
         };
         Outcome::BrokenOff {
             number,
             title: step.map(|step| step.title.clone()).unwrap_or_default(),
-            acted: words(true),
-            not_acted: words(false),
+            acted: describe_actions(true),
+            not_acted: describe_actions(false),
             waiting_for: Some(self.said.clone()).filter(|said| !said.is_empty()),
         }
     }

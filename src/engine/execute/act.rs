@@ -199,7 +199,7 @@ impl<W: World> Run<'_, W> {
             run.replicas_may_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
             let version =
-                if exact(object.key.kind) { live.as_ref().and_then(Object::resource_version) } else { None };
+                if needs_same_version(object.key.kind) { live.as_ref().and_then(Object::resource_version) } else { None };
             Ok(run.world.apply(&body, uid, version, take).await)
         })
         .await?;
@@ -255,6 +255,6 @@ impl<W: World> Run<'_, W> {
 
 /// Kinds that must not have changed between the read and the write: an outdated run must
 /// not reopen a bootstrap window, or reset replicas that were raised.
-fn exact(kind: Kind) -> bool {
+fn needs_same_version(kind: Kind) -> bool {
     matches!(kind, Kind::ConfigMap | Kind::StatefulSet)
 }

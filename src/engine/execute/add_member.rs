@@ -108,25 +108,25 @@ impl<W: World> Run<'_, W> {
         let caught_up = self.until(Deadline::After(STALL), SECOND, async |run| {
             let learner = run.answer(ordinal).await?;
             let leader = run.answer(run.leader(membership, &learner)?).await?;
-            let (applied, all) = (learner.raft_applied_index, leader.raft_index);
-            if applied >= all.saturating_sub(LAG) {
+            let (applied, leader_index) = (learner.raft_applied_index, leader.raft_index);
+            if applied >= leader_index.saturating_sub(LAG) {
                 return Ok(Probe::Done(()));
             }
-            run.say(format!("{name} to catch up: entry {applied} of {all}"));
+            run.say(format!("{name} to catch up: entry {applied} of {leader_index}"));
             let has_grown = applied > best;
             best = best.max(applied);
-            Ok(if has_grown { Probe::Progress(all) } else { Probe::NotYet(all) })
+            Ok(if has_grown { Probe::Progress(leader_index) } else { Probe::NotYet(leader_index) })
         });
-        let Err(all) = caught_up.await? else { return Ok(()) };
-        let reason = format!("{name} has made no progress for {} s: entry {best} of {all}", STALL.as_secs());
+        let Err(leader_index) = caught_up.await? else { return Ok(()) };
+        let reason = format!("{name} has made no progress for {} s: entry {best} of {leader_index}", STALL.as_secs());
         Err(self.gave_up(ordinal, reason).await)
     }
 
     /// The leader that a member follows, or else the voter that answered last.
-    fn leader(&self, membership: &Membership, of: &Status) -> Result<usize, Halt> {
-        let leader = membership.members.iter().find(|member| member.id == of.leader);
-        let found = leader.and_then(|member| self.names.ordinal(member));
-        found.or(self.answered).ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
+    fn leader(&self, membership: &Membership, status: &Status) -> Result<usize, Halt> {
+        let leader = membership.members.iter().find(|member| member.id == status.leader);
+        let ordinal = leader.and_then(|member| self.names.ordinal(member));
+        ordinal.or(self.answered).ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
     }
 
     /// Writes one entry and checks that the learner applies it, because its own status

@@ -31,12 +31,12 @@ impl<W: World> Run<'_, W> {
 }
 
 fn as_planned(object: &Object, live: &Object, from: &[Predecessor]) -> Result<(), Halt> {
-    let now = takeover::predecessors(&live.body, &object.body);
-    match now.iter().find(|one| !from.iter().any(|planned| planned.covers(one))) {
+    let live_managers = takeover::predecessors(&live.body, &object.body);
+    match live_managers.iter().find(|manager| !from.iter().any(|planned| planned.covers(manager))) {
         None => Ok(()),
-        Some(other) => Err(Halt::because(format!(
+        Some(unplanned) => Err(Halt::because(format!(
             "`{}` was changed by {} after the plan was made: plan again",
-            object.key, other.manager
+            object.key, unplanned.manager
         ))),
     }
 }

@@ -11,11 +11,11 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Records the cluster, from which on it is this stack's.
     pub(super) async fn adopt_cluster(&mut self, cluster_id: Id) -> Result<(), Halt> {
-        let serves = self.list().await?.cluster_id;
+        let live_id = self.list().await?.cluster_id;
         let recorded = self.journal.cluster_id.unwrap_or(cluster_id);
-        if serves != cluster_id || recorded != cluster_id {
+        if live_id != cluster_id || recorded != cluster_id {
             return Err(Halt::because(format!(
-                "the members belong to cluster {serves}, but the plan was made for cluster {cluster_id}"
+                "the members belong to cluster {live_id}, but the plan was made for cluster {cluster_id}"
             )));
         }
         self.journal.cluster_id = Some(cluster_id);
@@ -48,11 +48,11 @@ impl<W: World> Run<'_, W> {
         if self.claim(ordinal).await?.is_none() {
             self.world.create(claim).await?;
         }
-        if let Some(found) = self.pod(ordinal).await? {
-            if !found.terminating {
+        if let Some(live_pod) = self.pod(ordinal).await? {
+            if !live_pod.terminating {
                 return Ok(());
             }
-            self.gone(&pod.key, &found.uid).await?;
+            self.gone(&pod.key, &live_pod.uid).await?;
         }
         // Otherwise it would count as one from an older template.
         let mut pod = pod.clone();

@@ -95,13 +95,13 @@ impl<W: World> Run<'_, W> {
     /// The member that answered last, then those in the journal, then all others.
     pub(super) fn asking_order(&self) -> Vec<usize> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
-        let mut all: Vec<usize> = Vec::new();
+        let mut ordinals: Vec<usize> = Vec::new();
         for ordinal in self.answered.into_iter().chain(recorded).chain(0..ORDINALS) {
-            if !all.contains(&ordinal) {
-                all.push(ordinal);
+            if !ordinals.contains(&ordinal) {
+                ordinals.push(ordinal);
             }
         }
-        all
+        ordinals
     }
 
     /// One member's list. A learner is not asked for it.
@@ -110,12 +110,12 @@ impl<W: World> Run<'_, W> {
             match self.world.status(ordinal).await {
                 Ok(status) if status.role == Role::Voter => {}
                 Ok(_) => return Ok(Err(format!("{} is a learner", self.names.member(ordinal)))),
-                Err(failure) => return reason(failure),
+                Err(failure) => return reason_or_halt(failure),
             }
         }
         let membership = match self.world.members(ordinal).await {
             Ok(membership) => membership,
-            Err(failure) => return reason(failure),
+            Err(failure) => return reason_or_halt(failure),
         };
         Ok(match self.journal.cluster_id {
             Some(id) if id != membership.cluster_id => Err(format!(
@@ -144,9 +144,9 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Why a member did not answer; ends the run if it must not continue.
-fn reason<T>(failure: Failure) -> Result<Result<T, String>, Halt> {
+fn reason_or_halt<T>(failure: Failure) -> Result<Result<T, String>, Halt> {
     match failure {
         Failure::LockLost(_) | Failure::Stale(_) => Err(failure.into()),
-        other => Ok(Err(other.to_string())),
+        failure => Ok(Err(failure.to_string())),
     }
 }

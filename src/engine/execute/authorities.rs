@@ -11,8 +11,8 @@ const SELDOM: Duration = Duration::from_secs(5);
 impl<W: World> Run<'_, W> {
     /// Fails unless every member has loaded this authority.
     pub(super) async fn accepts(&mut self, side: Side, authority: &str) -> Result<(), Halt> {
-        let has_loaded = |said: &Handshake| {
-            said.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == authority))
+        let has_loaded = |handshake: &Handshake| {
+            handshake.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == authority))
         };
         match self.first_that_lacks(side, has_loaded).await? {
             Some(ordinal) => {
@@ -25,7 +25,7 @@ impl<W: World> Run<'_, W> {
 
     /// The first member that does not present a certificate that this authority signed.
     pub(super) async fn not_presented(&mut self, side: Side, authority: &str) -> Result<Missing, Halt> {
-        let presents = |said: &Handshake| said.issuer.as_deref().is_none_or(|issuer| issuer == authority);
+        let presents = |handshake: &Handshake| handshake.issuer.as_deref().is_none_or(|issuer| issuer == authority);
         let Some(ordinal) = self.first_that_lacks(side, presents).await? else { return Ok(None) };
         self.pause(SELDOM).await?;
         let name = self.names.member(ordinal);
@@ -44,7 +44,7 @@ impl<W: World> Run<'_, W> {
             if self.pod(ordinal).await?.is_some_and(|pod| pod.plain.contains(&side)) {
                 continue;
             }
-            if !self.world.handshake(ordinal, side).await.is_some_and(|said| holds(&said)) {
+            if !self.world.handshake(ordinal, side).await.is_some_and(|handshake| holds(&handshake)) {
                 return Ok(Some(ordinal));
             }
         }

@@ -146,7 +146,7 @@ impl<W: World> Run<'_, W> {
         pod_uid: &str,
     ) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
-        let old = self.replaced.get(pod_uid).map_or(pod_uid, String::as_str).to_owned();
+        let old_uid = self.replaced.get(pod_uid).map_or(pod_uid, String::as_str).to_owned();
         let template = self.template().await?;
         if !template.settled {
             return Ok(Some(self.controller_to_see()));
@@ -155,7 +155,7 @@ impl<W: World> Run<'_, W> {
         let pod = match self.pod(ordinal).await? {
             None => return Ok(Some(format!("{name} to be recreated"))),
             Some(pod) if self.left_alone.contains(&pod.uid) => pod,
-            Some(pod) if pod.uid == old || pod.terminating => return Ok(Some(leaving(&pod))),
+            Some(pod) if pod.uid == old_uid || pod.terminating => return Ok(Some(leaving(&pod))),
             Some(pod) => pod,
         };
         if template.is_some() && pod.revision.is_some() && pod.revision != template {
@@ -168,12 +168,12 @@ impl<W: World> Run<'_, W> {
             Ok(membership) => membership,
             Err(reason) => return Ok(Some(format!("a voter to answer: {reason}"))),
         };
-        let lacks = self.why_not_caught_up(ordinal, peer_url, &membership).await?;
-        let lacks = lacks.or_else(|| (!pod.ready).then(|| format!("{name} to be Ready")));
-        if lacks.is_none() {
+        let missing = self.why_not_caught_up(ordinal, peer_url, &membership).await?;
+        let missing = missing.or_else(|| (!pod.ready).then(|| format!("{name} to be Ready")));
+        if missing.is_none() {
             self.replaced.insert(pod_uid.to_owned(), pod.uid);
         }
-        Ok(lacks)
+        Ok(missing)
     }
 
     /// What a restarted member still lacks. If its ID is not the listed one,
@@ -188,10 +188,10 @@ impl<W: World> Run<'_, W> {
         let Some(member) = membership.at(peer_url) else {
             return Err(Halt::because(format!("etcd no longer lists {name}")));
         };
-        let Some(Ok(other)) = self.ask_again().await else {
+        let Some(Ok(voter_status)) = self.status_of_last_voter().await else {
             return Ok(Some("a voter to answer".to_owned()));
         };
-        let Ok(status) = self.applying(ordinal, other.raft_index).await else {
+        let Ok(status) = self.applying(ordinal, voter_status.raft_index).await else {
             return Ok(Some(format!("{name} to answer")));
         };
         if status.member_id != member.id {
@@ -200,16 +200,16 @@ impl<W: World> Run<'_, W> {
                 status.member_id, member.id
             )));
         }
-        let (has, all) = (status.raft_applied_index, other.raft_index);
-        if membership.lags(&status, all) {
-            return Ok(Some(format!("{name} to catch up: entry {has} of {all}")));
+        let (applied, due) = (status.raft_applied_index, voter_status.raft_index);
+        if membership.lags(&status, due) {
+            return Ok(Some(format!("{name} to catch up: entry {applied} of {due}")));
         }
-        let complaint = complaint(&status, membership, member.id, other.leader, all);
+        let complaint = complaint(&status, membership, member.id, voter_status.leader, due);
         Ok(complaint.map(|complaint| format!("{name} to be healthy: it {complaint}")))
     }
 
     /// The status of the voter that returned the list.
-    async fn ask_again(&mut self) -> Option<Result<Status, Failure>> {
+    async fn status_of_last_voter(&mut self) -> Option<Result<Status, Failure>> {
         Some(self.world.status(self.answered?).await)
     }
 
@@ -219,7 +219,7 @@ impl<W: World> Run<'_, W> {
         let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
         let mut leader = None;
         // A learner is never Ready, and an unlisted member does not serve.
-        for ordinal in ordinals.iter().filter(|one| listed.as_ref().is_none_or(|list| list.contains(one))) {
+        for ordinal in ordinals.iter().filter(|ordinal| listed.as_ref().is_none_or(|list| list.contains(ordinal))) {
             let name = self.names.member(*ordinal);
             let missing = |what: &str| Ok(Some((*ordinal, format!("{name} {what}"))));
             let Ok(status) = self.world.status(*ordinal).await else { return missing("to answer") };

@@ -20,9 +20,9 @@ impl<W: World> Run<'_, W> {
         // A generated password may not have existed when the plan was made.
         let mut generated = None;
         if let (None, Some(name)) = (password, change.password_secret()) {
-            let found = self.look(&ObjectKey::new(Kind::Secret, &self.names.namespace, name)).await?;
-            generated = found.and_then(|it| {
-                Some(SecretVersion { uid: it.uid()?.to_owned(), version: it.resource_version()?.to_owned() })
+            let secret = self.look(&ObjectKey::new(Kind::Secret, &self.names.namespace, name)).await?;
+            generated = secret.and_then(|secret| {
+                Some(SecretVersion { uid: secret.uid()?.to_owned(), version: secret.resource_version()?.to_owned() })
             });
         }
         let password = password.or(generated.as_ref());

@@ -14,17 +14,17 @@ impl<W: World> Run<'_, W> {
     /// once it is gone. An object that was recreated since is kept.
     pub(super) async fn delete_if_ours(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
-            let Some(found) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
-            if let Some(why) = stays_because(&found, &run.names.stack) {
+            let Some(object) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
+            if let Some(why) = stays_because(&object, &run.names.stack) {
                 return Err(Halt::because(format!("`{key}` cannot be deleted, because {why}")));
             }
-            if key.kind == Kind::StatefulSet && takes_claims_along(&found) {
+            if key.kind == Kind::StatefulSet && takes_claims_along(&object) {
                 return Err(Halt::because(format!(
                     "deleting `{key}` would now delete its PVCs and their \
                                                   data"
                 )));
             }
-            Ok(run.world.delete_as_read(&found).await)
+            Ok(run.world.delete_as_read(&object).await)
         })
         .await?;
         // The lock is in the namespace: held until now, so that no other run takes it, and
@@ -40,19 +40,19 @@ impl<W: World> Run<'_, W> {
     /// Waits until a deleted object is gone, which finalizers can delay.
     pub(super) async fn gone(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.until_nothing_lacks(async |run| {
-            let Some(found) = run.still_there(key, uid).await? else { return Ok(Probe::Done(())) };
-            Ok(Probe::NotYet(format!("`{key}` to be deleted{}", finalizers(&found))))
+            let Some(object) = run.still_there(key, uid).await? else { return Ok(Probe::Done(())) };
+            Ok(Probe::NotYet(format!("`{key}` to be deleted{}", finalizers(&object))))
         })
         .await
     }
 
     pub(super) async fn still_there(&mut self, key: &ObjectKey, uid: &str) -> Result<Option<Object>, Halt> {
-        Ok(self.look(key).await?.filter(|found| found.uid() == Some(uid)))
+        Ok(self.look(key).await?.filter(|object| object.uid() == Some(uid)))
     }
 
     /// Fails if another manager has set a field, because someone may rely on the object.
     pub(super) async fn require_no_other_manager(&mut self, key: &ObjectKey) -> Result<(), Halt> {
-        let others = self.look(key).await?.map(|found| set_by_others(&found)).unwrap_or_default();
+        let others = self.look(key).await?.map(|object| set_by_others(&object)).unwrap_or_default();
         match others.as_slice() {
             [] => Ok(()),
             others => Err(Halt::because(format!(
@@ -63,8 +63,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-fn finalizers(found: &Object) -> String {
-    let all = found.body.pointer("/metadata/finalizers").and_then(|all| all.as_array());
-    let all: Vec<&str> = all.into_iter().flatten().filter_map(|one| one.as_str()).collect();
-    if all.is_empty() { String::new() } else { format!("; remaining finalizers: {}", all.join(", ")) }
+fn finalizers(object: &Object) -> String {
+    let list = object.body.pointer("/metadata/finalizers").and_then(|list| list.as_array());
+    let names: Vec<&str> = list.into_iter().flatten().filter_map(|name| name.as_str()).collect();
+    if names.is_empty() { String::new() } else { format!("; remaining finalizers: {}", names.join(", ")) }
 }

@@ -48,16 +48,16 @@ impl<W: World> Run<'_, W> {
         task: Task,
     ) -> Result<String, Halt> {
         let waiting = self.waiting_pod.take();
-        let (mut left, mut has_all) = (self.look(&pod.key).await?, false);
-        if let Some(found) = &left {
-            match waiting.as_ref().filter(|waiting| found.uid() == Some(&waiting.uid)) {
+        let (mut leftover, mut has_all) = (self.look(&pod.key).await?, false);
+        if let Some(live_pod) = &leftover {
+            match waiting.as_ref().filter(|waiting| live_pod.uid() == Some(&waiting.uid)) {
                 Some(WaitingPod { has_snapshot: true, .. }) => has_all = true,
-                Some(_) if progress(found) == Progress::Receives => left = None,
-                _ => has_all = is_of_use(found, &pod, SNAPSHOT_LABEL),
+                Some(_) if progress(live_pod) == Progress::Receives => leftover = None,
+                _ => has_all = is_of_use(live_pod, &pod, SNAPSHOT_LABEL),
             }
         }
-        if !has_all && let Some(left) = left {
-            self.end_pod(&pod.key, left.uid().unwrap_or_default()).await?;
+        if !has_all && let Some(leftover) = leftover {
+            self.end_pod(&pod.key, leftover.uid().unwrap_or_default()).await?;
         }
         let receives = pod.body["spec"].get("initContainers").is_some();
         let pod = if receives { self.world.with_room(pod, file).await } else { pod };
@@ -70,20 +70,20 @@ impl<W: World> Run<'_, W> {
 
     /// Starts the pod ahead of its snapshot, so that its node, its image and its volume are there by then.
     pub(super) async fn start_receiver(&mut self, pod: &Object) -> Result<(), Halt> {
-        if let Some(left) = self.look(&pod.key).await? {
-            self.end_pod(&pod.key, left.uid().unwrap_or_default()).await?;
+        if let Some(leftover) = self.look(&pod.key).await? {
+            self.end_pod(&pod.key, leftover.uid().unwrap_or_default()).await?;
         }
         let started = self.until_nothing_lacks_every(HALF_A_SECOND, async |run| {
-            let Some(found) = run.look(&pod.key).await? else {
+            let Some(live_pod) = run.look(&pod.key).await? else {
                 drop(or_later(run.world.create(pod).await)?);
                 return Ok(Probe::NotYet(format!("{} to start", pod.key.name)));
             };
-            match Task::Restore.next(&pod.key.name, progress(&found), true) {
+            match Task::Restore.next(&pod.key.name, progress(&live_pod), true) {
                 Next::AwaitStart(why) => Ok(Probe::NotYet(format!("{} to start{why}", pod.key.name))),
                 Next::Evicted(why) | Next::Failed(why) => {
                     Err(Halt::because(format!("{}: {why}", pod.key.name)))
                 }
-                _ => Ok(Probe::Done(found.uid().map(str::to_owned))),
+                _ => Ok(Probe::Done(live_pod.uid().map(str::to_owned))),
             }
         });
         self.waiting_pod = started.await?.map(|uid| WaitingPod { uid, has_snapshot: false });
@@ -93,17 +93,17 @@ impl<W: World> Run<'_, W> {
     /// Does the next thing for the shipment.
     async fn advance(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
         let (key, name) = (shipment.pod.key.clone(), shipment.pod.key.name.clone());
-        let Some(found) = self.look(&key).await? else { return self.create_for(shipment).await };
-        let uid = shipment.uid.insert(found.uid().unwrap_or_default().to_owned()).clone();
+        let Some(live_pod) = self.look(&key).await? else { return self.create_for(shipment).await };
+        let uid = shipment.uid.insert(live_pod.uid().unwrap_or_default().to_owned()).clone();
         let number = self.number;
         if let Some(transfer) =
-            finished_transfers(&found).next().filter(|done| done.bytes != shipment.fetched)
+            finished_transfers(&live_pod).next().filter(|done| done.bytes != shipment.fetched)
         {
             (shipment.fetched, shipment.has_all) = (transfer.bytes, true);
             (self.events)(Event::StepTransfer { number, transfer });
         }
         let working = shipment.task.awaited(&name);
-        Ok(match shipment.task.next(&name, progress(&found), !shipment.has_all) {
+        Ok(match shipment.task.next(&name, progress(&live_pod), !shipment.has_all) {
             Next::Finish => Probe::Done(uid),
             Next::MarkStopped => match or_later(self.world.mark_stopped(&key).await)? {
                 Ok(()) => Probe::NotYet(working),

@@ -44,8 +44,8 @@ impl<W: World> Run<'_, W> {
         match &pod.trouble {
             Some(trouble) if is_unbound(trouble) => {
                 let mut events = self.world.events(ordinal).await.into_iter();
-                let of_claim = events.find(|event| event.claim.is_some());
-                of_claim.map_or_else(|| trouble.describe(), |event| event.to_string())
+                let claim_event = events.find(|event| event.claim.is_some());
+                claim_event.map_or_else(|| trouble.describe(), |event| event.to_string())
             }
             Some(trouble) => trouble.describe(),
             None if pod.phase == "Pending" => {
@@ -99,7 +99,7 @@ impl<W: World> Run<'_, W> {
                 .iter()
                 .map(|hold| format!("{hold}; to remove that: {}", hold.command(&self.names.namespace))),
         );
-        let pods = join_all((0..ORDINALS).map(|other| self.world.pod(other))).await;
+        let pods = join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
         let pods: Vec<&Pod> = pods.iter().filter_map(Lookup::found).collect();
         let cause = causes::shown(&name, &evidence, &pods, &self.names.peer_url(ordinal));
         details.extend(cause.iter().map(|cause| format!("cause: {cause}")));

@@ -22,12 +22,12 @@ impl<W: World> Run<'_, W> {
                 Ok(status) => status,
                 Err(failure) => return Ok(Err(failure)),
             };
-            let now = status.downgrade.as_deref().map(minor_of);
-            if now == to {
+            let current_target = status.downgrade.as_deref().map(minor_of);
+            if current_target == to {
                 return Ok(Ok(()));
             }
             // One that is under way must end before another can begin.
-            let next = if now.is_some() { None } else { to.map(str::to_owned) };
+            let next = if current_target.is_some() { None } else { to.map(str::to_owned) };
             let is_last = next.as_deref() == to;
             let changed = run.world.change(via, &Change::Downgrade(next)).await;
             Ok(changed.and_then(|()| {
@@ -47,9 +47,9 @@ impl<W: World> Run<'_, W> {
         }
         self.repeated(SECOND, async |run| {
             let via = run.via().await?;
-            let is_none = |failure: &Failure| failure.to_string().contains("no inflight downgrade");
+            let has_no_downgrade = |failure: &Failure| failure.to_string().contains("no inflight downgrade");
             let cancelled = run.world.change(via, &Change::Downgrade(None)).await;
-            Ok(cancelled.or_else(|failure| if is_none(&failure) { Ok(()) } else { Err(failure) }))
+            Ok(cancelled.or_else(|failure| if has_no_downgrade(&failure) { Ok(()) } else { Err(failure) }))
         })
         .await
     }

@@ -20,8 +20,8 @@ impl<W: World> Run<'_, W> {
     /// Releases an object. If it was recreated since, it is left alone.
     pub(super) async fn release(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
-            let Some(found) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
-            Ok(run.world.release(&found).await)
+            let Some(object) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
+            Ok(run.world.release(&object).await)
         })
         .await?;
         self.journal.inventory.forget(key);
@@ -34,9 +34,9 @@ impl<W: World> Run<'_, W> {
         self.world.give_up_records();
         for key in [self.names.journal(), self.names.lease()] {
             self.repeated(SECOND, async |run| {
-                let found = run.look(&key).await?;
-                match found.filter(|found| found.label(STACK_LABEL) == Some(&run.names.stack)) {
-                    Some(found) => Ok(run.world.delete_as_read(&found).await),
+                let object = run.look(&key).await?;
+                match object.filter(|object| object.label(STACK_LABEL) == Some(&run.names.stack)) {
+                    Some(object) => Ok(run.world.delete_as_read(&object).await),
                     None => Ok(Ok(())),
                 }
             })
@@ -49,11 +49,11 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn require_no_foreign_objects(&mut self) -> Result<(), Halt> {
         let key = self.names.namespace_key();
         let what = format!("the contents of `{key}`");
-        let found = self.patiently(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
-        let unread = found
+        let neighbours = self.patiently(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
+        let unread = neighbours
             .describe_unread()
             .map(|kinds| format!("it is unclear what else is in it: {kinds} cannot be listed"));
-        match found.describe().map(|others| format!("it holds {others}")).or(unread) {
+        match neighbours.describe().map(|others| format!("it holds {others}")).or(unread) {
             None => Ok(()),
             Some(why) => Err(Halt::because(format!("`{key}` cannot be deleted, because {why}"))),
         }

@@ -52,27 +52,27 @@ impl<W: World> Run<'_, W> {
             return self.objection_to_restart(precondition, *ordinal).await;
         }
         let membership = self.list().await?;
-        Ok(self.against(precondition, &membership).await)
+        Ok(self.objection_from_voters(precondition, &membership).await)
     }
 
     /// Asks every voter.
-    async fn against(&mut self, precondition: &Precondition, membership: &Membership) -> Option<Objection> {
+    async fn objection_from_voters(&mut self, precondition: &Precondition, membership: &Membership) -> Option<Objection> {
         let alarms = self.raised().await;
         let unread = alarms.as_ref().err().map(|reason| format!("alarms cannot be read: {reason}"));
         let health = self.health(membership, alarms.unwrap_or_default()).await;
         let target = health.target(precondition);
-        let concerns = target.is_some() || *precondition == Precondition::VotersHealthy;
+        let needs_alarms = target.is_some() || *precondition == Precondition::VotersHealthy;
         let alarm = health.forbidding(precondition).first().map(|alarm| alarm.describe());
-        let alarm = if concerns { alarm.or(unread) } else { alarm };
-        let few = health.too_few(precondition);
-        let reason = few.as_ref().map(ToString::to_string).or_else(|| alarm.clone())?;
-        let whom = match few {
+        let alarm = if needs_alarms { alarm.or(unread) } else { alarm };
+        let too_few = health.too_few(precondition);
+        let reason = too_few.as_ref().map(ToString::to_string).or_else(|| alarm.clone())?;
+        let whom = match too_few {
             Some(TooFew { needs, voters, .. }) if needs < voters => format!("{needs} of {voters} voters"),
             _ => "every voter".to_owned(),
         };
         let mut others = health.voters.iter().filter(|voter| Some(*voter) != target);
-        let of_others = others.find_map(Voter::complains).or_else(|| alarm.clone());
-        let wanted = format!("{whom} to be healthy: {}", of_others.unwrap_or_else(|| reason.clone()));
+        let other_complaint = others.find_map(Voter::complains).or_else(|| alarm.clone());
+        let wanted = format!("{whom} to be healthy: {}", other_complaint.unwrap_or_else(|| reason.clone()));
         let details = health.complaints().into_iter().chain(alarm.filter(|alarm| *alarm != reason)).collect();
         Some(Objection { wanted, reason, details })
     }
@@ -84,7 +84,7 @@ impl<W: World> Run<'_, W> {
     ) -> Result<Option<Objection>, Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(None) };
         match self.try_list(None).await? {
-            Ok(membership) => Ok(self.against(precondition, &membership).await),
+            Ok(membership) => Ok(self.objection_from_voters(precondition, &membership).await),
             Err(unlisted) => {
                 let answers = self.world.status(ordinal).await.is_ok();
                 Ok(self.objection_without_list(&pod, answers, unlisted).await)
@@ -141,7 +141,7 @@ impl<W: World> Run<'_, W> {
     /// Each voter's status, and the entry that it must have applied by now. Voters that
     /// had not are asked again, so none is called slow because of a write a moment ago.
     pub(super) async fn reading(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
-        let own = |ordinal: usize, status: Status| match Mixup::of(
+        let reject_mixup = |ordinal: usize, status: Status| match Mixup::of(
             &self.names.member(ordinal),
             &status,
             &self.journal,
@@ -150,18 +150,18 @@ impl<W: World> Run<'_, W> {
             None => Ok(status),
         };
         let ask = async |ordinal: usize| {
-            (ordinal, self.world.status(ordinal).await.and_then(|status| own(ordinal, status)))
+            (ordinal, self.world.status(ordinal).await.and_then(|status| reject_mixup(ordinal, status)))
         };
-        let first = join_all(self.voters(membership).into_iter().map(ask)).await;
-        let due = committed(first.iter().filter_map(|(_, status)| status.as_ref().ok()));
-        let again = first.into_iter().map(async |(ordinal, status)| match status {
+        let first_answers = join_all(self.voters(membership).into_iter().map(ask)).await;
+        let due = committed(first_answers.iter().filter_map(|(_, status)| status.as_ref().ok()));
+        let final_answers = first_answers.into_iter().map(async |(ordinal, status)| match status {
             Ok(status) if status.raft_applied_index < due => (ordinal, self.applying(ordinal, due).await),
-            known => (ordinal, known),
+            answer => (ordinal, answer),
         });
         let named = |(ordinal, status): (usize, Result<Status, Failure>)| {
             (self.names.member(ordinal), status.map_err(|failure| failure.to_string()))
         };
-        let statuses = join_all(again).await.into_iter().map(named).collect();
+        let statuses = join_all(final_answers).await.into_iter().map(named).collect();
         EtcdReading {
             membership: membership.clone(),
             linearizable: true,

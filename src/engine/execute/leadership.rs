@@ -38,7 +38,7 @@ impl<W: World> Run<'_, W> {
         let moved = self.until(Deadline::Refusals, SOON, async |run| {
             let membership = run.list_but(going.ordinal).await?;
             let leader = match run.answered {
-                Some(stays) => run.world.status(stays).await.map(|status| status.leader),
+                Some(voter) => run.world.status(voter).await.map(|status| status.leader),
                 None => Err(Failure::NotNow("no voter answers".to_owned())),
             };
             let reason = match leader {
@@ -66,14 +66,14 @@ impl<W: World> Run<'_, W> {
 
     /// The other voters that follow this member.
     async fn followers(&self, going: &Stopping<'_>, membership: &Membership) -> Vec<usize> {
-        let others = self.voters(membership).into_iter().filter(|one| Some(*one) != going.ordinal);
+        let others = self.voters(membership).into_iter().filter(|ordinal| Some(*ordinal) != going.ordinal);
         let statuses = self.statuses(&others.collect::<Vec<_>>()).await.into_iter();
         statuses.filter(|(_, status)| status.leader == going.id).map(|(ordinal, _)| ordinal).collect()
     }
 
     /// The statuses of those that answer.
     async fn statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
-        let asked = ordinals.iter().map(async |one| Some((*one, self.world.status(*one).await.ok()?)));
+        let asked = ordinals.iter().map(async |ordinal| Some((*ordinal, self.world.status(*ordinal).await.ok()?)));
         join_all(asked).await.into_iter().flatten().collect()
     }
 
@@ -90,10 +90,10 @@ impl<W: World> Run<'_, W> {
             let statuses = run.statuses(followers).await;
             let leader = statuses.iter().find(|(_, status)| status.leader == status.member_id);
             let follows = |ordinal: &usize| {
-                let own = statuses.iter().find(|(one, _)| one == ordinal);
-                own.zip(leader).is_some_and(|((_, own), (_, leader))| own.leader == leader.member_id)
+                let follower = statuses.iter().find(|(answering, _)| answering == ordinal);
+                follower.zip(leader).is_some_and(|((_, follower), (_, leader))| follower.leader == leader.member_id)
             };
-            let Some(lost) = followers.iter().find(|one| !follows(one)) else { return Ok(Probe::Done(())) };
+            let Some(lost) = followers.iter().find(|ordinal| !follows(ordinal)) else { return Ok(Probe::Done(())) };
             run.say(format!("{} to follow the new leader", run.names.member(*lost)));
             Ok(Probe::NotYet((*lost, leader.map(|(ordinal, _)| *ordinal))))
         });
@@ -149,10 +149,10 @@ impl<W: World> Run<'_, W> {
     ) -> Option<(usize, Id)> {
         let due = self.world.status(leader).await.ok()?.raft_index;
         let alarms = self.world.alarms(self.answered?).await.ok()?;
-        let raises = |id: Id| alarms.iter().any(|one| one.member_id == id && !one.is_of_space());
+        let has_alarm = |id: Id| alarms.iter().any(|alarm| alarm.member_id == id && !alarm.is_of_space());
         for ordinal in to {
             let can_lead =
-                |member: &&Member| member.role == Role::Voter && member.id != leader_id && !raises(member.id);
+                |member: &&Member| member.role == Role::Voter && member.id != leader_id && !has_alarm(member.id);
             let Some(member) = membership.at(&self.names.peer_url(*ordinal)).filter(can_lead) else {
                 continue;
             };

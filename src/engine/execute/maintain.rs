@@ -86,7 +86,7 @@ impl<W: World> Run<'_, W> {
         match done.await {
             Ok(()) => self.record_maintained(Some(name)).await,
             Err(Halt::Stopped { reason, .. }) => Err(self.gave_up(ordinal, reason).await),
-            Err(other) => Err(other),
+            Err(halt) => Err(halt),
         }
     }
 }

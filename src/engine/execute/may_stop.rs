@@ -59,17 +59,17 @@ impl<W: World> Run<'_, W> {
         let keys = [self.names.server_secret(), self.names.peer_secret(), self.names.operator_secret()];
         let secrets =
             join_all(keys.iter().filter(|_| returning.is_some()).map(|key| self.world.secret(key))).await;
-        let held = |index: usize| Some((&keys[index], secrets.get(index)?.found()?));
+        let secret_at = |index: usize| Some((&keys[index], secrets.get(index)?.found()?));
         let uses_tls = returning.is_some_and(|(_, pod, _)| !pod.plain.contains(&Side::Client));
         let misfit =
-            held(0).zip(held(2)).and_then(|(server, operator)| certificates::misfit(server, operator, true));
-        let mounted = keys[..2].iter().zip(&secrets).filter(|(_, held)| !matches!(held, Lookup::Failed(_)));
+            secret_at(0).zip(secret_at(2)).and_then(|(server, operator)| certificates::misfit(server, operator, true));
+        let mounted = keys[..2].iter().zip(&secrets).filter(|(_, secret)| !matches!(secret, Lookup::Failed(_)));
         let mut evidence = Evidence {
             reading: reading.as_ref(),
             pod: None,
             claim: None,
             admission: admission.as_ref(),
-            mounted: mounted.map(|(key, held)| (key.clone(), held.found())).collect(),
+            mounted: mounted.map(|(key, secret)| (key.clone(), secret.found())).collect(),
             misfit: misfit.filter(|misfit| misfit.is_certain && uses_tls),
             trusted_finalizers: &self.names.trusted_finalizers,
             now: self.world.now(),

@@ -50,7 +50,7 @@ impl<W: World> Run<'_, W> {
 
     async fn record_move(&mut self, fence: Fence, phase: Phase, copied: Option<Copied>) -> Result<(), Halt> {
         if copied.is_none() {
-            self.journal.set_aside.retain(|_, one| !one.is_new);
+            self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
         }
         self.journal.moving = Some(Moving { fence, phase, copied });
         self.write_journal().await
@@ -154,25 +154,25 @@ impl<W: World> Run<'_, W> {
     /// Has the source stopped, and records that. `false` as soon as it differs from the copy.
     async fn has_stopped_as_copied(&mut self) -> Result<bool, Halt> {
         let Moving { fence, phase, copied } = self.recorded_move()?;
-        let Some(copied) = copied.filter(|it| it.position.is_fenced) else { return Ok(false) };
-        let before = match phase {
+        let Some(copied) = copied.filter(|copied| copied.position.is_fenced) else { return Ok(false) };
+        let position_before = match phase {
             // An earlier run may have had it stopped.
             Phase::Stopping => or_later(self.world.source_position(fence.cluster_id).await)?.ok(),
             _ => Some(self.position(fence).await?),
         };
-        if before.is_some_and(|it| it != copied.position) || self.restored(&copied.sha256).await?.is_none() {
+        if position_before.is_some_and(|position| position != copied.position) || self.restored(&copied.sha256).await?.is_none() {
             return Ok(false);
         }
         self.record_move(fence, Phase::Stopping, Some(copied.clone())).await?;
-        let seen = self.moving(async |world| world.ask_person(Question::StopSource, fence).await).await??;
-        if seen.iter().any(|it| *it != copied.position) {
+        let seen_positions = self.moving(async |world| world.ask_person(Question::StopSource, fence).await).await??;
+        if seen_positions.iter().any(|position| *position != copied.position) {
             return Ok(false);
         }
         let is_same = self.until_nothing_lacks_every(SOON, async |run| {
             let running = run.world.source_running().await?;
             Ok(if running.is_empty() {
                 Probe::Done(true)
-            } else if run.world.source_position(fence.cluster_id).await.is_ok_and(|it| it != copied.position)
+            } else if run.world.source_position(fence.cluster_id).await.is_ok_and(|position| position != copied.position)
             {
                 Probe::Done(false)
             } else {
@@ -237,7 +237,7 @@ impl<W: World> Run<'_, W> {
         let Some(mut moving) = Unfinished::recorded(&self.journal, &served) else { return };
         let fence = moving.moving.fence.alarm();
         if moving.stage == Stage::MayServe
-            && self.world.alarms(0).await.is_ok_and(|all| !all.contains(&fence))
+            && self.world.alarms(0).await.is_ok_and(|alarms| !alarms.contains(&fence))
         {
             moving.stage = Stage::Serves;
         }

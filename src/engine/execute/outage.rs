@@ -23,9 +23,9 @@ impl<W: World> Run<'_, W> {
             _ => Vec::new(),
         };
         let is_passing = !returning.is_empty() && instead_of.is_none();
-        let of_image = if step.is_some() && !is_passing { self.without_image().await } else { None };
-        let lacks_image = of_image.is_some();
-        for text in returning.into_iter().chain(of_image) {
+        let image_advice = if step.is_some() && !is_passing { self.without_image().await } else { None };
+        let lacks_image = image_advice.is_some();
+        for text in returning.into_iter().chain(image_advice) {
             self.note(text);
         }
         match outage(&plan.steps, done, acted, instead_of.is_some()) {
@@ -43,13 +43,13 @@ impl<W: World> Run<'_, W> {
 
     /// A sentence for each member that this step has taken away, and that needs no further run.
     async fn returning(&self, step: &Step) -> Vec<String> {
-        let mut all = Vec::new();
+        let mut notes = Vec::new();
         for (index, action) in step.actions.iter().enumerate() {
             let restarted = match action {
                 Action::Restart { ordinal, .. } => std::slice::from_ref(ordinal),
                 Action::RestartTogether { ordinals } => ordinals.as_slice(),
                 Action::Defragment { ordinal, name, .. } if self.world.status(*ordinal).await.is_err() => {
-                    all.push(format!(
+                    notes.push(format!(
                         "{name} may still be defragmenting, and serves nothing until it is done"
                     ));
                     continue;
@@ -59,11 +59,11 @@ impl<W: World> Run<'_, W> {
             for ordinal in restarted {
                 if self.is_restarting(*ordinal, self.acted.contains(&index)).await {
                     let name = self.names.member(*ordinal);
-                    all.push(format!("{name} is restarting: Kubernetes starts it again by itself"));
+                    notes.push(format!("{name} is restarting: Kubernetes starts it again by itself"));
                 }
             }
         }
-        all
+        notes
     }
 
     /// Whether a pod is on its way back, and nothing is known to stop it.
@@ -79,13 +79,13 @@ impl<W: World> Run<'_, W> {
 
     /// What to do, if a pod cannot get its image.
     async fn without_image(&self) -> Option<String> {
-        let lacks = |trouble: &Trouble| {
+        let lacks_image = |trouble: &Trouble| {
             trouble.is_of_image()
                 || ["ErrImageNeverPull", "InvalidImageName"].contains(&trouble.reason.as_str())
         };
         let pods = futures::future::join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
         let pod =
-            pods.iter().filter_map(Lookup::found).find(|pod| pod.trouble.as_ref().is_some_and(lacks))?;
+            pods.iter().filter_map(Lookup::found).find(|pod| pod.trouble.as_ref().is_some_and(lacks_image))?;
         Some(format!(
             "{} cannot get its image. If the stack file or a shared file names the wrong one, correct or revert \
              that file before you apply again",
