@@ -1,4 +1,5 @@
-//! A PVC in place of a bucket. It belongs to the user, so a plan only checks it.
+//! Checks `backup.claim`, a PVC that takes backups in place of a bucket. The PVC belongs to the user, so a plan
+//! never creates or changes it.
 
 use super::backup_test::is_due;
 use crate::{
@@ -7,7 +8,11 @@ use crate::{
     world::observed::Live,
 };
 
-/// A missing claim only blocks the plan that names it first, so that repairs and restores go on.
+/// Blocks a plan whose `backup.claim` is the PVC of a member, and reports a claim that does not exist.
+///
+/// A missing claim only blocks a new plan that sets up or changes `[backup]`. Other plans get a warning, so that
+/// repairs and restores go on. If the claim exists, such a new plan warns that the backups are lost with the
+/// namespace.
 pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
     let Some(name) = desired.stack.backup_claim() else { return };
     let (namespace, is_resumed) =

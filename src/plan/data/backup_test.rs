@@ -1,4 +1,7 @@
-//! When a run tests the backup, and for how long a failure counts.
+//! When does a run test the backup, and for how long does a failed test count?
+//!
+//! For example, an `apply` changes the bucket, and its test fails at 10:00. `status` reports that failure, and the
+//! next `apply` tests again. Once the CronJob has saved a backup at 11:00, `status` no longer reports it.
 
 use jiff::Timestamp;
 use serde_json::json;
@@ -14,7 +17,9 @@ use crate::{
     world::observed::{FailedTest, Live},
 };
 
-/// Whether a plan sets the backup up or changes it, or nothing has shown yet that it works.
+/// Whether the backup is to be tested after this plan: `[backup]` differs from that of the last run, or the last
+/// test has failed. A run that did not finish, or that ended the stack, counts as having had no `[backup]`. A plan
+/// that ends the stack tests nothing.
 pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let last_run = last_run.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
@@ -39,6 +44,7 @@ pub fn failure<'a>(
     live.failed_backup_test.as_ref().filter(|failed| last_worked < Some(failed.at))
 }
 
+/// Says when and why the test failed, and how to repeat it.
 pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
     let again = Command::apply(Intent::default());
     format!(

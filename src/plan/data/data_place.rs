@@ -1,8 +1,14 @@
-//! Where the members keep their data, which never changes once there is any.
+//! Does the stack file still point to the place where the members keep their data?
 //!
-//! With a stack file that points somewhere else, the data would look lost or deleted, and any
-//! further advice would do harm. So this is the only reason given. Without a journal, `compare` and
-//! `destroy` fall back on the StatefulSet and the bootstrap list.
+//! That place never changes once there is any data. With a stack file that points somewhere else, the data would
+//! look lost or deleted, and any further advice would do harm. So the plan gives no reason that is based on the
+//! data. Without a journal, `compare` and `destroy` fall back on the StatefulSet and the bootstrap list.
+//!
+//! An *own folder* is the value of `cluster.data_folder`. Below it, each member has a folder with the name of its
+//! pod.
+//!
+//! For example, the journal records that the members keep their data on volumes, and someone changes `storage.kind`
+//! so that they would keep it in their pods. The plan is blocked, and says to set the key back to `"volume"`.
 
 use super::folders::has_unrecorded_cluster;
 use crate::{
@@ -12,7 +18,12 @@ use crate::{
     world::observed::Live,
 };
 
-/// Why the stack file no longer points to the data that the journal records.
+/// Refuses a stack file that no longer points to the members' data, and names the key to set back. `None` if the
+/// place is unchanged, or if nothing shows where the data is.
+///
+/// If the journal records no data with its place, only the own folder is compared. It is taken from the
+/// StatefulSet, or else from the journal of a founding that was interrupted, or else from a claim that is marked
+/// with a cluster ID.
 pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     let journal = live.journal.found().filter(|journal| journal.has_data());
     let Some(recorded) = journal.and_then(|journal| journal.place.as_ref()) else {
@@ -53,11 +64,13 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     Some(cannot_change(key, &place, old))
 }
 
-/// `path` is where members look for their data on their volumes.
+/// The own folder in `path`, which is where members look for their data on their volumes. `None` if the path is the
+/// same for every member.
 fn own_folder(path: &str) -> Option<&str> {
     path.split_once("/$(POD_NAME)/").map(|(own, _)| own)
 }
 
+/// Refuses a stack file whose `cluster.data_folder` differs from `actual`, the own folder that the members use.
 fn other_own_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> {
     (actual != desired.names.own_folder.as_deref()).then(|| match actual {
         Some(own) => {
@@ -67,7 +80,8 @@ fn other_own_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> 
     })
 }
 
-/// `old` is the value that the key had, if it had one.
+/// The refusal of a change to `key`. `place` says where the data is, and `old` is the value that the key had;
+/// `None` if it was not set.
 fn cannot_change(key: &str, place: &str, old: Option<String>) -> Blocked {
     let undo = old.map_or_else(|| format!("remove `{key}`"), |old| format!("set `{key}` back to {old}"));
     Blocked::because(

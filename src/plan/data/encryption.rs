@@ -1,12 +1,14 @@
-//! What to know before backups are encrypted, or no longer are.
+//! The warning for a plan that turns the encryption of backups on or off, or changes its keys.
 
 use crate::{desired::applied_stack, plan::model::given::Given, value::recipient::VARIABLE};
 
-/// Warns if the public keys differ from those of the last apply.
+/// Warns if `backup.encrypt_to` differs from that of the last run, because a backup cannot be restored without its
+/// private key. `None` if the keys are unchanged, if there is no `[backup]`, or if the last run's stack file is
+/// unknown.
 pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<String> {
     let wanted = &desired.stack.backup.as_ref()?.encrypt_to;
     let before = match observed.live.journal.found().and_then(|journal| journal.run.as_ref()) {
-        // A recording does not have the file.
+        // A recording does not have the stack file of the last run.
         Some(run) => applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default(),
         None => Vec::new(),
     };

@@ -1,5 +1,13 @@
-//! Keys that are put back while the cluster serves: those with a prefix, or all of them in a cluster whose
-//! members have no volumes to restore a snapshot onto.
+//! Which keys does a plan put back while the cluster serves, and can it do that safely?
+//!
+//! To *put back* keys is to write their old values with ordinary requests. That is done for the keys with a prefix,
+//! or for all keys of a cluster whose members have no volumes to restore a snapshot onto. The *origin* is the
+//! snapshot or revision with the old values. They are compared with the cluster at the revision `planned_at`, and a
+//! key that changes after that revision is left alone.
+//!
+//! For example, `/app/a` was deleted at revision 110, `/app/b` was changed at 115, and the cluster is at 120.
+//! `--restore @100 --prefix /app/` creates `/app/a` again, and leaves `/app/b` alone. With `--overwrite`, it also
+//! resets `/app/b`, and needs `--allow-rollback`.
 
 use crate::{
     desired::{Desired, Names},
@@ -24,7 +32,7 @@ use crate::{
     },
 };
 
-/// What a database needs for a key besides its bytes.
+/// How many bytes a database needs for each key, besides the key and its value.
 const IN_DATABASE: u64 = 64;
 
 /// Whether `--restore` with a snapshot or a point means keys, and not the members' data.
@@ -32,13 +40,14 @@ pub fn means_keys(names: &Names, prefix: Option<&Key>) -> bool {
     prefix.is_some() || names.data_in_pods
 }
 
-/// Whether keys are to be put back.
+/// Whether the flags that were typed now ask for keys to be put back. An unfinished run does not count.
 pub fn is_asked(desired: &Desired, intent: &Intent) -> bool {
     intent.restore.as_ref().and_then(Restore::origin).is_some()
         && means_keys(&desired.names, intent.prefix.as_ref())
 }
 
-/// The keys that are put back, as they were requested now or by an unfinished run, and whether that is done.
+/// The keys to put back, as they were requested now or by an unfinished run, and `true` if that run has already put
+/// them back. If the request of the unfinished run is typed again, it keeps that run's `planned_at`.
 fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option<PutBack>, bool) {
     let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
     let (begun, is_done) =
@@ -58,6 +67,9 @@ fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option
     }
 }
 
+/// The request that the typed flags make. Without `--planned-at`, keys are compared with the highest revision that
+/// a member reports. Without a prefix, all keys are overwritten. `None` if `--restore` names no snapshot or
+/// revision.
 fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<PutBack> {
     let cluster_id = recorded_cluster(desired, &observed.live).ok().flatten();
     let current_revision = match &observed.members {
@@ -75,7 +87,9 @@ fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<P
     })
 }
 
-/// What has to be compared for a plan, and whether that is only to show what a whole restore changes.
+/// The keys that have to be compared with the cluster before a plan can be made. The flag is `true` if the
+/// comparison only shows what a whole restore changes, and no key is put back. `None` if there is nothing to
+/// compare, or if the recorded cluster has no quorum.
 pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<(PutBack, bool)> {
     let (asked, is_shown) = match requested(desired, observed, intent) {
         _ if intent.end.is_some() => return None,
@@ -86,7 +100,7 @@ pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Op
     (has_quorum || asked.cluster_id.is_none()).then_some((asked, is_shown))
 }
 
-/// Adds the keys to the other operations, and refuses flags that do not go together.
+/// Records in `intended` which keys are put back, and refuses flags that do not go together.
 pub fn resolve(
     desired: &Desired,
     observed: &Observed,
@@ -119,7 +133,10 @@ pub struct Planned {
     pub warnings: Vec<String>,
 }
 
-/// `saves` says whether a snapshot is still owed.
+/// Plans the step that puts the keys back, or says why that cannot be done. There is no step if no key has to be
+/// written. A step that resets or deletes keys needs `--allow-rollback`.
+///
+/// `saves` says whether a snapshot is still owed. It is then saved first, unless this run creates the cluster.
 pub fn plan(given: Given<'_>, saves: bool) -> Planned {
     let Given { observed, intended, .. } = given;
     let Some(asked) = intended.put_back.as_ref().filter(|_| !intended.keys_are_back) else {
@@ -144,6 +161,7 @@ pub fn plan(given: Given<'_>, saves: bool) -> Planned {
     Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
 }
 
+/// The title of the step. `changes` is `None` if the keys were not compared, and the title then has no numbers.
 fn title(asked: &PutBack, changes: Option<&KeyChanges>) -> String {
     let (back, deleted) = changes.map_or((None, 0), |changes| (Some(changes.create + changes.reset), changes.delete));
     let back = back.map_or("the keys".to_owned(), |back| count(back, "key"));
@@ -158,6 +176,7 @@ fn title(asked: &PutBack, changes: Option<&KeyChanges>) -> String {
     format!("put back {back}{} from {from}{deleted}{}", asked.prefix.under(), except.unwrap_or_default())
 }
 
+/// Warnings about the keys that the plan does not write, and a warning if it writes none at all.
 fn left_alone(changes: &KeyChanges) -> Vec<String> {
     let stay = format!(
         "left alone, because they were written since: {}. `--overwrite` resets or deletes them",
@@ -170,7 +189,8 @@ fn left_alone(changes: &KeyChanges) -> Vec<String> {
     warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
 }
 
-/// What a whole restore changes, if that was asked for. It blocks nothing.
+/// Says how many keys a restore of all data brings back, resets and drops, or why they could not be compared.
+/// `None` unless the user has asked for that. A failed comparison blocks nothing.
 pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<String> {
     let why = match observed.live.keys.as_ref().filter(|_| intent.show_keys) {
         Some(Ok(KeyChanges { create, reset, delete, compared_with, .. })) => {
@@ -189,6 +209,8 @@ fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotRestore, reason, help)
 }
 
+/// Why the keys cannot be put back, whatever their size: the cluster has no quorum, is not adopted yet, or runs an
+/// etcd whose watches may hide a delete; the origin is in the future; or the keys could not be compared.
 fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let oldest = roster
@@ -233,6 +255,8 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
     }
 }
 
+/// The refusal for keys that could not be compared. If etcd has compacted a revision that is needed, the help has
+/// the command that plans again, from the snapshot of the unfinished run where that helps.
 fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked {
     let PutBack { prefix, overwrite, origin, planned_at, .. } = asked;
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
@@ -283,7 +307,9 @@ fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked
     }
 }
 
-/// The quota and the largest request. Keys are written before any member restarts with larger ones.
+/// The quota and the largest request, in bytes, that hold while the keys are written. Each is the smaller of what
+/// the members run with and what the stack file asks for, because keys are written before any member restarts with
+/// larger limits.
 fn limits_in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, u64) {
     let (etcd, set) = (&desired.stack.etcd, observed.live.object(&desired.names.stateful_set()));
     let quotas = roster.members().filter_map(Known::answer).filter_map(|status| running_quota(status, set));
@@ -291,6 +317,8 @@ fn limits_in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, 
     (quotas.fold(etcd.quota, u64::min), request.unwrap_or(u64::MAX).min(etcd.max_request))
 }
 
+/// Refuses keys that are too large: together for this tool's limit, singly for one request, or together for the
+/// database's quota. In the last two cases etcd would refuse a write when only some of the keys are back.
 fn too_large(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
     let (roster, (quota, max_request)) = (given.roster, limits_in_force(given));
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));

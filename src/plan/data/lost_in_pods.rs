@@ -1,7 +1,11 @@
-//! Members that kept their data in their pods and have lost it with them.
+//! What follows when members that keep their data in their pods lose those pods?
 //!
-//! The others have a copy, so nobody needs to ask for such a member to join again. Once a
-//! quorum has lost its data, there is no way back but the snapshot of a survivor, or an older one.
+//! While a quorum is left, the others have a copy, so nobody needs to ask for such a member to join again. Once too
+//! few voters have data to form a quorum, there is no way back but the snapshot of a survivor, or an older backup.
+//!
+//! For example, if one of three members loses its pod, the next plan replaces that member. If two lose their pods
+//! at once, the plan is blocked, and advises `--recover`, which saves the data of the third and starts a new
+//! cluster with its keys.
 
 use crate::{
     plan::{Blocked, Code, Command, Ending, Intent, data::way_back, model::given::Given},
@@ -15,22 +19,22 @@ use crate::{
     },
 };
 
-/// The members that the others can bring back, as members to replace. Members that leave anyway
-/// are not among them.
+/// The members that have lost their data and that the others can bring back, as members to replace. `wanted` is the
+/// size in the stack file: members beyond it leave anyway, and are left out.
 pub fn lost<'a>(roster: &'a Roster<'a>, wanted: usize) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
     let highest = roster.highest_listed();
     roster.members().take(wanted).filter(move |known| Some(known.ordinal) <= highest).filter_map(|known| {
         let claim_uid = known.record.map(|record| record.claim_uid.clone());
         let is_gone = match known.listed {
             Some(_) => known.has_started() && !known.has_data_in_pod(),
-            // A run that was replacing it was interrupted, or someone removed it.
+            // A run that was replacing the member was interrupted, or someone removed the member.
             None => known.record.is_some(),
         };
         is_gone.then(|| (known, Replaced { id: known.id(), started: true, claim_uid }))
     })
 }
 
-/// What to know before such a cluster exists.
+/// Warns, before a cluster without volumes is founded, how many lost pods would cost all data.
 pub fn warning(given: Given<'_>) -> Option<String> {
     let members = usize::from(given.desired.stack.members);
     let fatal = members - quorum(members) + 1;
@@ -44,7 +48,8 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     })
 }
 
-/// Why no pod may be given up yet.
+/// Refuses to give up the pods while a member that does not answer may have the newest data in its pod. `None` if
+/// there is no such member, or if a quorum of voters answers, because one of those has every acknowledged write.
 pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
     let answers =
         roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter).count();
@@ -63,7 +68,8 @@ pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
     ))
 }
 
-/// How such a cluster continues if no member answers.
+/// The advice for a cluster without volumes in which no member answers: bring back a member whose pod may still
+/// have data, or else restore a backup, or else start with an empty cluster.
 pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> String {
     let help =
         unsaved(given).and_then(|reason| reason.help).or_else(|| way_back::help(desired, &observed.live));
@@ -77,7 +83,9 @@ pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> Stri
     })
 }
 
-/// Why a cluster without a quorum will never have one again.
+/// Blocks the plan of a cluster without volumes in which too few voters have data to ever form a quorum again. The
+/// help names the best data that is left: a survivor's, or a backup that has more. `None` if the cluster has a
+/// quorum or may regain it.
 pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let roster = given.roster;
     // A learner may have all the data, but it has no vote. Nor has a member that was removed.

@@ -1,10 +1,18 @@
-//! A move: a new stack continues with the data of an etcd that runs elsewhere.
+//! Can a move begin, continue or be given up, and which of its steps are left?
+//!
+//! In a move, a new stack continues with the data of an etcd that runs elsewhere:
 //!
 //! ```text
 //! trial · fence the source · restore with its revisions · a person stops the source · found from there
 //! ```
 //!
-//! A client cannot silence etcd, so no member starts before that stop is confirmed. Until then the fence can be lifted.
+//! A client cannot silence etcd, so no member starts before that stop is confirmed. Until then the fence can be
+//! lifted. The *copy* is the source's data on the first member's volume. The journal records the *phase*: `Open`,
+//! `Fenced`, `Stopping` or `Stopped`.
+//!
+//! For example, a run is killed in the phase `Fenced`, while it copies. The next `apply` fences, copies and waits
+//! for the stop again, and `apply --abandon` lifts the fence. In the phase `Stopped`, `--abandon` is refused, and
+//! the help says how to finish or go back.
 
 use super::{
     folders,
@@ -32,19 +40,25 @@ fn moving(live: &Live) -> Option<&Moving> {
     live.journal.found()?.moving.as_ref()
 }
 
+/// The phase that the journal records; `Open` if it records no move.
 fn phase(live: &Live) -> Phase {
     moving(live).map_or(Phase::Open, |moving| moving.phase)
 }
 
+/// Whether the journal's unfinished run is a move. A move can outlive its run, so `false` does not mean that the
+/// source is unfenced.
 fn is_begun(live: &Live) -> bool {
     live.journal.found().and_then(Journal::unfinished).is_some_and(|run| run.intended.moves_in().is_some())
 }
 
+/// Whether this plan is to carry out a move: `--move-in` was typed, or the plan resumes a move that is neither
+/// abandoned nor replaced by another restore.
 fn is_wanted(live: &Live, intent: &Intent) -> bool {
     intent.restore.as_ref().map_or(is_begun(live) && !intent.abandon, |asked| *asked == Restore::Moved)
 }
 
-/// Whether a plan has to ask the source.
+/// Whether a plan has to ask the source: a move is wanted, or may have fenced it. That ends once the stack's own
+/// cluster is recorded. A plan that ends the stack does not ask either.
 pub fn is_about_source(live: &Live, intent: &Intent) -> bool {
     let is_over = live.journal.found().is_some_and(|journal| journal.cluster_id.is_some());
     !is_over && intent.end.is_none() && (is_wanted(live, intent) || phase(live) > Phase::Open)
@@ -54,6 +68,7 @@ fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotMove, reason, help)
 }
 
+/// What the source has answered, or a refusal that says how to reach it.
 fn source(live: &Live) -> Result<&SourceReading, Blocked> {
     let help = "if `etcdctl endpoint status` fails too, start the source or correct the variables: ETCDCTL_ENDPOINTS with \
                 every member, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, and ETCDCTL_USER with the role root";
@@ -65,11 +80,16 @@ fn source(live: &Live) -> Result<&SourceReading, Blocked> {
     read.as_ref().map_err(|why| cannot(format!("the source cannot be read: {why}"), help))
 }
 
+/// The command that begins or finishes a move.
 fn finish() -> Command {
     Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
 }
 
-/// What takes the place of the usual plan: why there is no move, or the step that gives the source back.
+/// What a move puts in place of the usual plan.
+///
+/// - `None`: planning goes on, because there is no move, or because the move may begin or continue.
+/// - `Some(Ok(step))`: the move is given up, and the plan's only step gives the source back.
+/// - `Some(Err(reason))`: the move can neither go on nor be given up as it was asked.
 pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Result<Step, Blocked>> {
     let live = &observed.live;
     let Some(unfinished) = Unfinished::of(desired, observed) else {
@@ -98,7 +118,8 @@ pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     })
 }
 
-/// The same while the source is not fenced: before a move, at its beginning, or once its cluster is recorded.
+/// Answers for `instead` while no fence is recorded: before a move, at its beginning, or once its cluster is
+/// recorded and the rest of its run is an ordinary plan.
 fn before_the_fence(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
     let has_data = in_use(desired, live).is_some();
     if has_data && is_begun(live) {
@@ -112,6 +133,9 @@ fn before_the_fence(desired: &Desired, live: &Live, intent: &Intent) -> Option<R
     }
 }
 
+/// Checks that a move can begin: the stack has no data and no PVCs other than those of this move, its members have
+/// volumes, the source is fit to be moved, and its data suits the stack file. `has_data` says whether the stack has
+/// or had a cluster.
 fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> {
     let is_ours = moving(live).is_some() || is_begun(live);
     if has_data || !is_ours && live.claims.found().is_some_and(|claims| !claims.is_empty()) {
@@ -129,11 +153,16 @@ fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Block
     }
 }
 
+/// Checks that members with this stack file could start on the source's data, and would have room for writes.
 fn has_room_for(desired: &Desired, Demands { bytes, contents }: Demands) -> Result<(), Blocked> {
     unusable(desired, contents).or_else(|| over_quota(desired, bytes)).map_or(Ok(()), Err)
 }
 
-/// Checks today's file and variables as the first plan did, as far as a source that may have stopped allows.
+/// Checks that a move which has reached its fence can go on. The stack file and the `ETCDCTL_` variables may have
+/// changed since the first plan, so its checks are repeated, as far as a source that may have stopped allows.
+///
+/// A source that answers again after its confirmed stop blocks the move, because the copy is never served beside
+/// it.
 fn may_continue(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> Result<(), Blocked> {
     let (phase, fence) = (unfinished.moving.phase, unfinished.moving.fence);
     if phase == Phase::Fenced {
@@ -162,8 +191,9 @@ fn may_continue(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> R
     unfinished.source.map(SourceReading::demands).or_else(recorded).map_or(Ok(()), |demands| has_room_for(desired, demands))
 }
 
-/// Says that a plan starts the copy of a move whose run is gone. The source may have served in between, and no
-/// longer answers.
+/// Warns that a plan starts the copy of a move whose run is gone. The source may have accepted writes in between,
+/// and no longer answers, so the two cannot be compared. `None` if the source answers, or if the stack already
+/// accepts writes.
 pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
     let unfinished = Unfinished::of(desired, observed).filter(|_| !is_begun(&observed.live))?;
     let is_unchecked = unfinished.moving.phase >= Phase::Stopping && unfinished.source.is_none();
@@ -176,7 +206,8 @@ pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intende
     })
 }
 
-/// What is left to do before a member may start.
+/// The parts of the move that are left before a member may start, in order. Empty if the plan is no move. Until the
+/// stop is asked for, a resumed move fences and copies again.
 pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
     match intended.moves_in().map(|_| phase(&observed.live)) {
         Some(Phase::Fenced) if is_begun(&observed.live) => {
@@ -190,6 +221,7 @@ pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
     }
 }
 
+/// The step for one part of a move. The fence counts as downtime, because the source's writes fail from then on.
 pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
     let (first, pod) = (desired.names.member(0), moving_pod(&desired.stack, &desired.names));
     let title = match part {
@@ -208,7 +240,8 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
     .costing((part == MovePart::Fence).then(|| Cost::Downtime { member: "the source".to_owned() }))
 }
 
-/// Which source it is, and what its clients need.
+/// The warnings of a move: which source it is, what its clients need, and how the stack differs from it. If the
+/// source was to stop and no longer answers, the only warning is that it cannot be compared with its copy.
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) = (phase(&observed.live), &observed.live.source)
     {

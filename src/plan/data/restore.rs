@@ -1,13 +1,20 @@
-//! The data that a cluster continues with instead of its own: a snapshot, or what its members had
-//! before the last restore.
+//! Which data does a cluster continue with instead of its own, and can it do so now?
+//!
+//! The data is a snapshot, what the members had before the last restore (`--restore previous`), what is left on the
+//! survivors (a *recovery*, `--recover`), or the source of a move.
 //!
 //! ```text
 //! snapshot   bring it in · save a snapshot · stop all members · restore into a new folder · found from there
 //! previous   save a snapshot · stop all members · name the former folder · start all members
 //! ```
 //!
-//! No data is deleted: members look into another folder on their volumes. Without a cluster, one
-//! is founded from the snapshot.
+//! No data is deleted: members look into another folder on their volumes. If there is no cluster, a new cluster is
+//! founded from the snapshot. A restore is *pending* until the members are pointed at the other folder. From then
+//! on, an ordinary plan does the rest.
+//!
+//! For example, the members use the folder `data`, and `--restore a.db` is interrupted after it has stopped them.
+//! The journal says "`a.db` instead of `data`", and `data` is still in use, so the next `apply` resumes the
+//! restore. Once the members point at the new folder, `--restore previous` leads back to `data`.
 
 use crate::{
     desired::Desired,
@@ -59,10 +66,11 @@ pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};
 pub use version::{changes_version, old_version};
 use version::{version_for_data, wrong_version};
 
-/// The revision that this cluster has on the volume of another.
+/// Marks a volume in `Intended::read` that has the data of another cluster. No real database has revision 0.
 const OF_ANOTHER_CLUSTER: Option<i64> = Some(0);
 
-/// Adds what is to be restored to the other operations, and says why it cannot be.
+/// Records in `intended` what is to be restored, and returns the reasons why it cannot be. A pending restore also
+/// drops the operations that are about the old cluster's members.
 pub fn resolve(
     desired: &Desired,
     live: &Live,
@@ -71,7 +79,7 @@ pub fn resolve(
     intended: &mut Intended,
 ) -> Vec<Blocked> {
     if intent.restore.is_some() {
-        // A volume may have been repaired since.
+        // A restore that is typed again reads the volumes again, because a volume may have been repaired since.
         intended.read.retain(|_, revision| *revision == OF_ANOTHER_CLUSTER);
     }
     let mut blocked;
@@ -90,7 +98,9 @@ pub fn resolve(
     blocked
 }
 
-/// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
+/// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be. If the restore of
+/// the unfinished run is typed again, it continues that run, and does not replace the data that the run has
+/// restored.
 fn requested(
     desired: &Desired,
     live: &Live,
@@ -123,7 +133,8 @@ fn requested(
         }
         Some(Restore::Survivors) => Source::Survivors,
         Some(Restore::Moved) => return (moved(live, begun), blocked),
-        // The run that returns was interrupted. By now, what was before may be the other data.
+        // An interrupted `--restore previous` is resumed. If it has already switched folders, "previous" now means
+        // the data that it has left, and asking again would switch back.
         Some(Restore::Previous) if returns => return (begun, blocked),
         Some(Restore::Previous) => match previous(desired, live) {
             Ok(folder) => Source::Folder(folder),
@@ -144,7 +155,8 @@ fn requested(
     (Some(restored), blocked)
 }
 
-/// What `--move-in` means: the move that has begun, or else one from the cluster that answers.
+/// What `--move-in` restores: the move that has begun, or else a move from the cluster that was fenced, or else
+/// from the cluster that answers. `None` if there is none of these.
 fn moved(live: &Live, begun: Option<Restored>) -> Option<Restored> {
     begun.filter(|begun| matches!(begun.source, Source::Cluster(_))).or_else(|| {
         let moving = live.journal.found().and_then(|journal| journal.moving.as_ref());
@@ -158,7 +170,8 @@ fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotRestore, reason, help)
 }
 
-/// Why the members, once they are stopped, could not continue with a snapshot.
+/// Why members with this stack file could not continue with a snapshot: its etcd version does not fit, or its auth
+/// would lock this tool out. Without this check, that would only show once the members are stopped.
 pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
     let runs = desired.stack.version;
     // Newer versions start anyway, and the restore then cancels the downgrade.
@@ -187,7 +200,8 @@ pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked>
     })
 }
 
-/// Why the restored cluster would refuse every write.
+/// Refuses data of this size if it leaves no room for the largest request within `etcd.quota`. The restored cluster
+/// would refuse writes.
 pub(super) fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
     let etcd = &desired.stack.etcd;
     let needs = bytes.saturating_add(etcd.max_request);
@@ -206,8 +220,8 @@ pub(super) fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
     })
 }
 
-/// Warns of the same for a cluster that is down. One member that serves reads is still a gain, and
-/// its volumes cannot grow first.
+/// Warns that the restored data leaves no room for writes. A cluster that is down gets this warning instead of the
+/// refusal of `over_quota`: one member that serves reads is still a gain, and its volumes cannot grow first.
 pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<String> {
     let bytes = match intent.restore.as_ref()? {
         Restore::Snapshot { bytes, .. } => *bytes,
@@ -222,13 +236,14 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
     ))
 }
 
-/// What is still to be restored: members use the folder that they used before.
+/// The intended restore, if the members still use the folder that it replaces. `None` if there is no restore, or if
+/// they already point at the restored data.
 pub fn pending<'a>(desired: &Desired, live: &Live, intended: &'a Intended) -> Option<&'a Restored> {
     intended.restore.as_ref().filter(|restored| restored.instead_of == in_use(desired, live))
 }
 
-/// The folder that members use; `None` if there was never a cluster. One that was destroyed
-/// may still have its claims.
+/// The folder that members use; `None` if there was never a cluster. A cluster that was destroyed still counts if
+/// its claims were kept.
 pub(super) fn in_use(desired: &Desired, live: &Live) -> Option<String> {
     let was_there = !matches!(recorded_cluster(desired, live), Ok(None));
     let is_there = live.object(&desired.names.bootstrap()).is_some();
@@ -236,7 +251,8 @@ pub(super) fn in_use(desired: &Desired, live: &Live) -> Option<String> {
         .then(|| data_folder(desired, live))
 }
 
-/// The ID that the cluster will have, if it is known.
+/// The ID that the cluster will have after the restore. It is only known for a return to an earlier folder: every
+/// other restore founds a new cluster.
 pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
     match &restored.source {
         Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
@@ -244,7 +260,8 @@ pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
     }
 }
 
-/// The folder with the data that the members had before the last restore.
+/// The folder with the data that the members had before the last restore, or why `--restore previous` cannot return
+/// to it.
 fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
     let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
     let journal = live.journal.found();
@@ -273,7 +290,8 @@ fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
     }
 }
 
-/// Why members cannot start with what they had.
+/// Why the members cannot start a dormant cluster again: one of its volumes is gone or being deleted, another minor
+/// version of etcd wrote its data, or a member's peer URL has changed. `None` if they can.
 pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
     let is_there = |uid: &String| {
         live.claims.found().into_iter().flatten().any(|claim| claim.uid == *uid && claim.phase != "Lost")
@@ -313,7 +331,11 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) 
     })
 }
 
-/// What to know before it begins. `saves` says whether the plan saves a snapshot.
+/// The warning of a restore that replaces a cluster on volumes: what becomes of the current data, and whether the
+/// restore can be undone. `None` for a move, and if there is no such data.
+///
+/// `saves` says whether the plan saves a snapshot, and `deletes_claims` whether it deletes claims that are too
+/// small.
 pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<String> {
     let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
     let (folder, journal) = (restored.instead_of.as_ref()?, live.journal.found()?);
@@ -381,14 +403,15 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
     })
 }
 
-/// Refuses a request that a restore would not carry out.
+/// Refuses a one-time operation that was typed together with a restore, and that the restore would silently drop.
 fn dropped(intent: &Intent) -> Option<Blocked> {
     let flag = OPERATIONS.iter().find(|operation| operation.waits_for_restore && operation.is_in(intent))?.flag();
     let help = format!("finish the restore first, then apply again with `{flag}`");
     Some(cannot(format!("`{flag}` cannot be combined with a restore"), help))
 }
 
-/// Why nothing can be restored now. `recreate` says whether the StatefulSet would have to be recreated.
+/// The reasons why nothing can be restored now, whatever the data is. Most of them would otherwise show only after
+/// the members have stopped. `recreate` says whether the StatefulSet would have to be recreated.
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut blocked = Vec::from_iter(if desired.names.data_in_pods {
@@ -431,15 +454,17 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     blocked
 }
 
-/// The other members would be down while the pod of this one is waited for.
+/// Refuses a restore while a member's node does not answer. No kubelet would confirm that its pod has stopped, and
+/// the other members would be down while the run waits for that.
 fn on_silent_node(roster: &Roster<'_>) -> Option<Blocked> {
     let (name, node) = roster.members().find_map(|known| Some((&known.name, known.silent_node()?)))?;
     let help = format!("bring {node} back, or delete it if it is gone for good");
     Some(cannot(format!("{name} cannot be stopped, because {node} does not answer"), help))
 }
 
-/// Members start in order, so one whose volume no node can reach holds up all after it. Without a
-/// quorum, even one member is a gain.
+/// Refuses a restore that would wait for a member whose pod has no node. Members start in order, so a member whose
+/// volume no node can reach holds up all after it. With a quorum, every member but the last is checked, and at
+/// least the first. Without a quorum only the first is, because even one running member is a gain.
 fn unplaced(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, roster, .. } = given;
     let needed = if roster.has_quorum() { usize::from(desired.stack.members).max(2) - 1 } else { 1 };
@@ -455,8 +480,9 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
     Some(cannot(format!("{name} has no node, and the restore would wait for it"), help))
 }
 
-/// Whether a claim has no data in the folder that members use, whatever else is on it: that
-/// folder was made for a snapshot, and no member of this cluster has used the claim.
+/// Whether any data on a claim is in other folders than the one in use. That holds if the current cluster began
+/// with a snapshot, and so in a new folder, and none of its members has used the claim. A member can start on such
+/// a claim as if it were empty.
 pub fn is_elsewhere(live: &Live, claim: &Claim) -> bool {
     live.journal.found().is_some_and(|journal| {
         let is_recorded = journal.members.values().any(|member| member.claim_uid == claim.uid);

@@ -24,7 +24,7 @@ use crate::{
     },
 };
 
-/// Why the folder in use may lack what clients were last served.
+/// Why the folder in use may lack writes that clients were last served.
 pub struct Gap {
     /// Which data a start would serve, and what that leaves out.
     pub what: String,
@@ -33,7 +33,7 @@ pub struct Gap {
 }
 
 impl Gap {
-    /// The same in a sentence that begins with what would start the members.
+    /// Describes the gap and the way to the newer data. `start` begins the sentence, as in "this plan starts".
     pub fn of(&self, start: &str) -> String {
         let way = match &self.way_back {
             Some(intent) => {
@@ -47,7 +47,10 @@ impl Gap {
     }
 }
 
-/// `None` if the members serve now, or would start with every write.
+/// What a start of the members on their current folder would leave out. `None` if they would start with every
+/// write, if they have a quorum now, or if they have no volumes.
+///
+/// A record on the PVC that cannot be read counts as a gap, because nothing then shows which folder is the newest.
 pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
     if desired.names.data_in_pods || Roster::of(&desired.names, observed).has_quorum() {
         return None;
@@ -86,7 +89,8 @@ pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
     })
 }
 
-/// The data in other folders that clients have or may have been served.
+/// Describes the data that clients have or may have been served from other folders than `started`. `None` if there
+/// is no such folder.
 fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<String> {
     let Served { last, since } = &record.served;
     let descriptions = record.served.other_than(started).map(|folder| {
@@ -101,7 +105,8 @@ fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<S
     Some(descriptions.reduce(|joined, next| format!("{joined}, or {next}"))? + doubt)
 }
 
-/// What the data in a folder is.
+/// Names the data in a folder as precisely as is known: by its cluster ID, or else by the snapshot that it began
+/// with.
 fn describe(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
     let (founding, cluster) = match journal.set_aside.get(folder) {
         Some(dormant) => (&dormant.founding, dormant.cluster_id),
@@ -117,7 +122,11 @@ fn describe(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
     format!("{what} in the folder `{folder}`")
 }
 
-/// Makes a plan say so, and need `--allow-rollback`, if it starts data that may lack what clients were last served.
+/// Adds a warning to a plan, and makes it need `--allow-rollback`, if it starts data that may lack what clients
+/// were last served. That data can be an older folder, the unchecked copy of a move, or a cluster that lacks some
+/// of its keys.
+///
+/// A pending restore does not start the current folder, so it only gets a warning that names the newer data.
 pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
     let live = &observed.live;
     if plan.intended.end.is_some() {
@@ -141,7 +150,8 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
     }
 }
 
-/// Whether a step starts members, or gives clients their way to members without volumes.
+/// Whether clients can reach the data after this step. With volumes, that is any step that starts members. Without
+/// volumes, it is the step that creates the client Service, because the keys are put back before that.
 fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
     let names = &desired.names;
     step.actions.iter().any(|action| match action {
@@ -155,7 +165,8 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
     })
 }
 
-/// A cluster without volumes gets its keys after its start. Says that a plan drops the run that was to bring them.
+/// Warns if a plan drops the unfinished run that was putting the keys into a new cluster. A cluster without volumes
+/// only gets its keys after its start, so clients would find some of them missing.
 fn without_keys(plan: &Plan, live: &Live) -> Option<String> {
     let begun = &live.journal.found()?.unfinished()?.intended;
     let keys = begun.put_back.as_ref().filter(|keys| keys.cluster_id.is_none() && !begun.keys_are_back)?;
@@ -169,7 +180,8 @@ fn without_keys(plan: &Plan, live: &Live) -> Option<String> {
     })
 }
 
-/// What a restore leaves out, if an earlier one has left the members pointing at data that is not the newest.
+/// Names the served data that this plan's restore leaves out. It is asked when an earlier restore has left the
+/// members pointing at data that may not be the newest.
 fn replaced_by_restore(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
     let (journal, record) = (live.journal.found()?, record(desired, live).ok()?);
     let started = match &plan.intended.restore.as_ref()?.source {

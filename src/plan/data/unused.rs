@@ -1,9 +1,13 @@
-//! Claims that a StatefulSet has created because someone scaled it up.
+//! Can a new member join on a claim that already exists?
+//!
+//! If someone scales the StatefulSet from 3 to 4 by hand, Kubernetes creates a claim for ordinal 3, and etcd finds
+//! no data on it. That claim is *unused*: when the stack later grows, the new member can take it, and nothing has
+//! to be deleted.
 
 use crate::world::roster::Known;
 
-/// Whether a member can join on this claim as it is: no member was ever recorded on it, and etcd has
-/// found no data there.
+/// Whether a member can join on its claim as it is: neither etcd nor the journal knows the member, the claim is not
+/// marked with a cluster ID and is not being deleted, and etcd has found no data there.
 pub fn is_unused(known: &Known<'_>) -> bool {
     known.listed.is_none()
         && known.record.is_none()

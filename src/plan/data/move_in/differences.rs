@@ -1,5 +1,10 @@
-//! What clients can do at the source of a move, and could not at the stack. Only data travels, and no option does.
-//! Each warning names the key of the stack file that mends it.
+//! What can clients do at the source of a move that they could not do at the stack?
+//!
+//! Only data travels, and no option does. The source's *habits* are what this tool has found out about its options.
+//! Each difference is a warning, which names the key of the stack file that mends it, if there is such a key.
+//!
+//! For example, the source has a quota of 8 GiB, and the stack file sets 2 GiB. The plan warns that the source
+//! allows a larger database, and says to raise `etcd.quota`.
 
 use crate::{
     desired::{Desired, Shows, accepted_clients},
@@ -11,6 +16,7 @@ use crate::{
     world::observed::Live,
 };
 
+/// All warnings about differences, after a warning if the source's certificate is not verified.
 pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<String> {
     let mut warnings = Vec::from_iter(source.is_unverified.then(|| UNVERIFIED.to_owned()));
     if let Some(habits) = &source.habits {
@@ -26,7 +32,8 @@ pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<S
 const UNVERIFIED: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, so whoever can intercept the connection to the source \
                           can read its password, and choose the data that is moved in";
 
-/// Says which clients of the source the stack would refuse.
+/// Warns if the stack would refuse clients that the source accepts. `shows` is the least that this tool had to show
+/// to connect to the source, and `has_auth` says whether the source has auth enabled.
 fn locked_out(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String> {
     let accepted = accepted_clients(&desired.stateful_set)?;
     let mode = match shows {
@@ -53,7 +60,9 @@ fn locked_out(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String>
     ))
 }
 
-/// Says that the stack's CA is not one that the source's clients trust.
+/// Warns if the source's clients may not trust the stack's CA. The CAs in `ETCDCTL_CACERT` stand for what they
+/// trust. `None` if the stack uses no TLS, if its CA is among them, or if its CA is supplied by the user and cannot
+/// be compared.
 fn other_authority(desired: &Desired, live: &Live, habits: &Habits) -> Option<String> {
     let authority = certificate_in(live, &desired.names.client_authority());
     let signer =
@@ -74,6 +83,8 @@ fn other_authority(desired: &Desired, live: &Live, habits: &Habits) -> Option<St
     }
 }
 
+/// Warns if the Service is for clients outside Kubernetes, but the member list would only have names that resolve
+/// inside. Some clients take their endpoints from that list.
 fn member_list(desired: &Desired) -> Option<String> {
     let service = &desired.stack.service;
     (service.kind != "ClusterIP" && service.advertised.is_none()).then(|| {
@@ -83,6 +94,7 @@ fn member_list(desired: &Desired) -> Option<String> {
     })
 }
 
+/// Warns if the source has or may have keys in the v2 API, which a move leaves behind.
 fn v2_keys(habits: &Habits) -> Option<&'static str> {
     match habits.has_v2_keys {
         Some(false) => None,
@@ -94,10 +106,12 @@ fn v2_keys(habits: &Habits) -> Option<&'static str> {
     }
 }
 
+/// Warns of each limit that is or may be higher at the source than at the stack. The last warning is always there:
+/// the source's other options cannot be read.
 fn limits(desired: &Desired, habits: &Habits) -> Vec<String> {
     let (etcd, limits) = (&desired.stack.etcd, desired.stack.etcd.request_limits());
     let (bytes, quota) = (Quantity::from_bytes(limits.bytes), Quantity::from_bytes(etcd.quota));
-    // Whether the source allows more, what it allows then, and the key.
+    // Each row has whether the source allows more (`None` if unknown), what it then allows, and the key to raise.
     let compared = [
         (habits.takes_larger_requests, format!("requests above {bytes}"), "etcd.max_request"),
         (

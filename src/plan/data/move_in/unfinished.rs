@@ -1,4 +1,13 @@
-//! Where a move stands that has reached its fence: who accepts writes, and which ways are open.
+//! Where does a move stand that has reached its fence: who accepts writes, and which ways are open?
+//!
+//! The *phase* is what runs have recorded. The *stage* adds whether the copy may have accepted writes, because from
+//! then on, going back to the source loses them. The copy is made from a fenced source, so it begins with the same
+//! fence.
+//!
+//! For example, the source's stop is confirmed, and the run is killed before the copy is served. The stage is
+//! `Stopped`: nobody accepts writes, and a person can finish the move, or `destroy` the stack and return to the
+//! source without loss. Once the first member has a quorum and no fence, the stage is `Serves`, and the move can no
+//! longer be abandoned.
 
 use super::finish;
 use crate::{
@@ -22,20 +31,22 @@ pub struct Unfinished<'a> {
     pub source: Option<&'a SourceReading>,
 }
 
+/// Which side of a move has, or may have, the newest writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
     /// The source has all data, and no member may start.
     BeforeTheStop,
     /// The source has stopped. The copy still has its fence, so it has accepted no write.
     Stopped,
-    /// That fence may have been lifted.
+    /// The copy's fence may have been lifted, so the copy may have writes that the source lacks.
     MayServe,
     /// The first member accepts writes now.
     Serves,
 }
 
 impl<'a> Unfinished<'a> {
-    /// By what runs have recorded.
+    /// The move as runs have recorded it, without asking any member or the source. `None` if there is no move, or
+    /// if it has not reached its fence.
     pub fn recorded(journal: &'a Journal, served: &Served) -> Option<Self> {
         let moving = journal.moving.as_ref()?;
         let stage = match moving.phase {
@@ -47,7 +58,8 @@ impl<'a> Unfinished<'a> {
         Some(Unfinished { moving, stage, source: None })
     }
 
-    /// Also by what the first member and the source say now.
+    /// The recorded move, corrected by what the first member and the source say now. `None` if there is no move, or
+    /// if it has not reached its fence.
     pub fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
         let live = &observed.live;
         let journal = live.journal.found().filter(|journal| journal.moving.is_some())?;
@@ -66,17 +78,19 @@ impl<'a> Unfinished<'a> {
         })
     }
 
-    /// Whether the source is seen without its fence.
+    /// Whether the source is seen without its fence, so that it accepts writes. `false` if it does not answer.
     pub fn is_source_open(self) -> bool {
         self.source.is_some_and(|source| !source.alarms.contains(&self.moving.fence.alarm()))
     }
 
-    /// Whether the source is seen to have writes that the copy lacks, or to accept some.
+    /// Whether the source is seen to have writes that the copy lacks, or to accept writes. `false` if it does not
+    /// answer.
     pub(super) fn has_source_changed(self) -> bool {
         let mut statuses = self.source.into_iter().flat_map(SourceReading::statuses);
         self.is_source_open() || statuses.any(|status| Some(status.revision) > self.copied_revision())
     }
 
+    /// The source's revision when it was copied; `None` if no copy is recorded.
     pub(super) fn copied_revision(self) -> Option<i64> {
         self.moving.copied.as_ref().map(|copied| copied.position.revision)
     }
@@ -118,7 +132,8 @@ impl<'a> Unfinished<'a> {
         }
     }
 
-    /// Whether that is a problem for clients.
+    /// Whether the move is a problem for clients, and does not only need attention: neither side accepts writes,
+    /// both do, or it is unknown whether the copy does.
     pub fn is_outage(self) -> bool {
         match self.stage {
             Stage::Serves => self.is_source_open(),
@@ -127,7 +142,8 @@ impl<'a> Unfinished<'a> {
         }
     }
 
-    /// How to end it.
+    /// The advice on how to end the move. If each side may have writes that the other lacks, a person has to
+    /// choose.
     pub fn way_on(self) -> String {
         match self.stage {
             Stage::BeforeTheStop => format!(
@@ -162,7 +178,8 @@ impl<'a> Unfinished<'a> {
         format!("Going back to the source would give up every write after revision {revision}")
     }
 
-    /// What becomes of it when the stack ends.
+    /// The warning for a plan that destroys or releases the stack: what becomes of the source, its fence and the
+    /// copy.
     pub fn after(self, ending: Ending) -> String {
         let id = self.moving.fence.cluster_id;
         match (self.stage, ending) {

@@ -1,8 +1,12 @@
-//! A cluster that will not have a quorum again: what is left of its data, and where.
+//! What is left of the data of a cluster that will not have a quorum again, and where?
 //!
-//! Members that answer can send what they have. The volume of any other may still hold a database,
-//! whatever keeps its member from starting. So data only counts as lost once its claim is gone, or its
-//! volume was read.
+//! Members that answer can send what they have. The volume of any other member may still hold a database, whatever
+//! keeps that member from starting. So data only counts as lost once its claim is gone, or its volume was read. A
+//! volume is *stranded* if no node can reach it.
+//!
+//! For example, of three members, the first answers at revision 900, the second can never start again but still has
+//! its PVC, and the third has lost its PVC. The remains are the first member and the volume of the second. A
+//! recovery saves both, and restores the database with the higher revision.
 
 use std::collections::BTreeSet;
 
@@ -31,24 +35,32 @@ use crate::{
 /// Where data is left, by ordinal.
 #[derive(Clone, Debug, Default)]
 pub struct Remains {
-    /// Members that can send it.
+    /// Members that answer, and so can send a snapshot.
     pub answering: BTreeSet<usize>,
     /// Members whose volumes have to be read.
     pub volumes: BTreeSet<usize>,
-    /// Whether the members stop before that, because they might serve again and write more.
+    /// Whether the members stop before their volumes are read, because they might serve again and write more.
     pub stops_first: bool,
 }
 
-/// What is left, if the cluster can only continue with that; or why it cannot, or need not.
+/// What is left of the data, if the cluster can only continue with a recovery. The error says why a recovery is not
+/// possible, or not needed.
 pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
     remains_of(given, false)
 }
 
-/// The same if a person asks for it, who may also give up a cluster that has not served for a while.
+/// What is left of the data for a recovery that a person asks for. Unlike `remains`, this also accepts a cluster
+/// that might still come back, once it has not served for a while.
 pub fn remains_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
     remains_of(given, stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now))
 }
 
+/// Finds the members to save and the volumes to read. `is_given_up` says whether a cluster that might still come
+/// back may be recovered too.
+///
+/// It refuses if it is too early, if a volume that is needed is stranded, if stopping the members would delete
+/// unsaved data, if a backup has more, or if nothing is left. Backups are only compared once every volume was read,
+/// because an unread volume may have more than any of them.
 fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let all_voters = voters(desired, live, roster);
@@ -96,7 +108,9 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     }
 }
 
-/// Why nothing may be given up yet.
+/// Why the cluster may not be given up yet: too little is known about it, it has a quorum, a member may be running
+/// unseen, or enough members have their volumes for it to come back by itself. A recovery could then lose writes
+/// for no reason. `None` if it may go ahead.
 fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
@@ -162,7 +176,9 @@ fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> 
     not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
 }
 
-/// Data that only the pods of silent members can still read.
+/// Refuses to go on while a member's data only exists as long as its pod: the PVC is being deleted, so no other pod
+/// can mount it. `has_other_volumes` says whether the help can offer to recover from other volumes instead. `None`
+/// if there is no such member.
 fn kept_by_pods(given: Given<'_>, all_voters: &[&Known<'_>], has_other_volumes: bool) -> Option<Blocked> {
     let is_kept_by_its_pod = |known: &&Known<'_>| {
         known.pod.is_some_and(|pod| !pod.terminating) && known.may_hold_data() && known.claim_is_terminating()
@@ -185,6 +201,8 @@ fn kept_by_pods(given: Given<'_>, all_voters: &[&Known<'_>], has_other_volumes: 
     Some(Blocked::because(Code::ClaimLost, reason, help))
 }
 
+/// The refusal for a cluster of which no member or volume has data that a recovery could read. The help names the
+/// best that is left: a pod that still holds its volume, the snapshot of an interrupted run, or a backup.
 fn data_gone(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     if let Some(reason) = kept_by_pods(given, all_voters, false) {
@@ -204,7 +222,7 @@ fn data_gone(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
     Blocked::because(Code::DataGone, reason, help)
 }
 
-/// The revision that an interrupted recovery has saved.
+/// The revision of the snapshot that an interrupted recovery has saved; `None` if there is none.
 fn rescued(given: Given<'_>) -> Option<i64> {
     let run = given.observed.live.journal.found()?.unfinished()?;
     pending(given.desired, &given.observed.live, &run.intended).filter(|begun| begun.is_recovery())?;
@@ -215,7 +233,7 @@ fn names(members: &[&Known<'_>]) -> String {
     members.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-/// What to do about volumes that no node can use.
+/// What to do about the stranded volumes of these members; `None` if none is stranded.
 fn help_for_stranded(among: &[&Known<'_>]) -> Option<String> {
     let claims = claims_of(among.iter().copied().filter(|known| known.is_stranded()));
     (!claims.is_empty()).then(|| {
@@ -227,7 +245,8 @@ fn help_for_stranded(among: &[&Known<'_>]) -> Option<String> {
     })
 }
 
-/// Where an interrupted run has saved what the last members had.
+/// Says who has saved the members' data where, in an interrupted restore, and how to continue with that file.
+/// `None` if no pending restore has saved a snapshot.
 fn where_saved(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let restored = pending(desired, live, &run.intended)?;
@@ -243,7 +262,8 @@ fn where_saved(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>
     ))
 }
 
-/// What a recovery compares, and what it leaves out, as sentences that follow another.
+/// Lists the revisions of the members, volumes and backup that a recovery compares, and the data that it leaves
+/// out. Each part begins with its own punctuation, so that the text can be appended to a sentence.
 pub(super) fn describe_remains(given: Given<'_>) -> String {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let revision = |known: &Known<'_>| {
@@ -268,7 +288,8 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
         .collect()
 }
 
-/// What a recovery loses if every database is older than its write-ahead log, as a sentence.
+/// Says how many Raft entries a recovery loses because databases are older than their write-ahead logs, which it
+/// does not replay. `None` if a member answers, or if no member has logged such a gap.
 pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
     let behind = |known: &Known<'_>| known.evidence()?.database_behind;
     let (databases, logs): (Vec<u64>, Vec<u64>) = roster.members().filter_map(behind).unzip();
@@ -284,7 +305,9 @@ pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
     })
 }
 
-/// What to do about a cluster without a quorum that will never have one again.
+/// Blocks the plain plan of a cluster on volumes that will never have a quorum again. The help says what to keep
+/// and advises `--recover`, or says why that would not help. `None` if the cluster has a quorum or may regain it,
+/// or if it is too early to tell.
 pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     if desired.names.data_in_pods || roster.has_quorum() {
@@ -297,7 +320,7 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     let lost: Vec<&Known<'_>> =
         voters(desired, live, roster).into_iter().filter(|known| known.cannot_start_again()).collect();
     let what = match lost.len() {
-        // A recovery has stopped them, and is given up.
+        // No member is lost: a recovery has only stopped the members, and is now being abandoned.
         0 => return None,
         _ if lost.iter().any(|known| known.may_hold_data()) => "cannot start again",
         1 => "has lost its data for good",

@@ -1,4 +1,10 @@
-//! The room that a restore needs on each member's volume. It writes a new folder beside the old one.
+//! Does each member's volume have room for a restore?
+//!
+//! A restore writes a new folder beside the old one. That takes the size of the snapshot, and 128 MB for etcd's
+//! write-ahead log. A member frees 64 MB when it stops.
+//!
+//! For example, a snapshot of 500 MB needs 628 MB. If a kubelet has measured 600 MB free, the plan only warns,
+//! because the member frees enough by stopping. With 550 MB free, the plan is blocked if the cluster has a quorum.
 
 use super::{staging::size, version::needs_etcdutl};
 use crate::{
@@ -11,10 +17,11 @@ use crate::{
     },
 };
 
-/// What a member frees when it stops: the next file of its log.
+/// The bytes that a member frees when it stops: etcd allocates the next file of its log in advance.
 const NEXT_FILE: u64 = NEW_LOG / 2;
 
-/// Why a snapshot cannot fit next to the database that is on the first member's volume, whatever else is there.
+/// Refuses a snapshot of `bytes` that, together with the first member's database, exceeds the capacity of that
+/// member's volume. This needs no measurement of free space. `None` if it may fit, or if the capacity is unknown.
 pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let first = roster.at(0)?;
     let capacity = first.claim?.capacity?;
@@ -31,8 +38,8 @@ pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     })
 }
 
-/// Why members that serve are not stopped: a kubelet has measured too little room. A cluster that is down has
-/// nothing to lose by trying.
+/// Refuses to stop a cluster with a quorum if a kubelet has measured too little room on a volume, even with what
+/// the member frees by stopping. A cluster that is down has nothing to lose by trying.
 pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
     let (known, free) = too_full(given, size(intent).saturating_add(NEW_LOG - NEXT_FILE))
         .filter(|_| given.roster.has_quorum())?;
@@ -46,7 +53,8 @@ pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
     Some(Blocked::because(Code::NoRoom, reason, help))
 }
 
-/// The warning that names the room, and says whether it is there.
+/// The warning that says how much room the restore needs on each volume, and whether the kubelets have measured
+/// that much. `None` if the restore writes no new folder, or if the first member has no claim yet.
 pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
     let claim = given.roster.at(0)?.claim.filter(|_| needs_etcdutl(given))?;
     let free = &given.observed.live.free_bytes;
@@ -71,12 +79,13 @@ pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
     Some(format!("on each member's volume, the restore needs {}. {verdict}", amount(intent)))
 }
 
-/// The members that keep their volumes.
+/// The members that have a claim, and that the stack file still asks for.
 fn staying<'a>(Given { desired, roster, .. }: Given<'a>) -> impl Iterator<Item = &'a Known<'a>> {
     roster.members().take(desired.stack.members.into()).filter(|known| known.claim.is_some())
 }
 
-/// The first member with less room than that, and how much it has.
+/// The first staying member whose volume was measured to have less than `needs` bytes free, and its free space,
+/// rounded down to mebibytes. `None` if there is no such member, or if the restore writes no new folder.
 fn too_full<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity)> {
     staying(given).filter(|_| needs_etcdutl(given)).find_map(|known| {
         let free = *given.observed.live.free_bytes.get(&known.name)?.as_ref().ok()?;
@@ -84,6 +93,7 @@ fn too_full<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity
     })
 }
 
+/// The room that the restore needs, in words. It has no total if the size of the snapshot is not known.
 fn amount(intent: &Intent) -> String {
     match size(intent) {
         0 => {

@@ -1,5 +1,11 @@
-//! Saving the current data before a restore stops the members, and when the snapshot of an
-//! interrupted run is enough.
+//! What has to be saved before a restore stops the members, and when is the snapshot of an interrupted run enough?
+//!
+//! With a quorum, one ordinary snapshot has every write. Without a quorum, the data is *rescued*: it is saved from
+//! each member separately.
+//!
+//! For example, a restore saves a snapshot at revision 500, and is interrupted. If the members still run, clients
+//! may have written since, so the next plan saves another. If the StatefulSet was already scaled to zero, the first
+//! snapshot counts.
 
 use std::collections::BTreeSet;
 
@@ -24,8 +30,11 @@ use crate::{
     },
 };
 
-/// What to save before a restore stops the members. Without a quorum, none can speak for the others,
-/// and none would answer again after a restart. A recovery saves them even if no snapshot is owed.
+/// The members and volumes to save one by one before a restore stops the members. Without a quorum, no member can
+/// speak for the others, and none would answer again after a restart.
+///
+/// `is_owed` says whether the plan owes a snapshot. A recovery saves the members even if it does not, because it
+/// restores what it saves. The error says why a recovery is not possible.
 pub fn to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
     let Given { roster, intended, .. } = given;
     // A learner refuses to send a snapshot.
@@ -42,21 +51,21 @@ pub fn to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Rem
     }
 }
 
-/// Whether one of these volumes can only be read once its member's pod is gone.
+/// Whether the volume of any member with these ordinals can only be read once that member's pod is gone.
 pub fn are_exclusive(roster: &Roster<'_>, volumes: &BTreeSet<usize>) -> bool {
     volumes.iter().filter_map(|ordinal| roster.at(*ordinal)?.claim).any(|claim| claim.is_exclusive)
 }
 
-/// Whether the snapshot of an interrupted restore may be out of date: until the members are stopped,
-/// clients can write. A recovery has its own rule, [`unsaved`].
+/// Whether an interrupted restore has to save another snapshot, because its members were not stopped yet and
+/// clients may have written since. A recovery has its own rule, `unsaved`.
 pub fn saves_again(desired: &Desired, live: &Live) -> bool {
     interrupted(desired, live).is_some_and(|(begun, _)| !begun.is_recovery())
         && !is_scaled_to_zero(desired, live)
 }
 
-/// The interrupted run's snapshot, if this plan keeps it in the journal. A recovery restores that
-/// snapshot, so it only accepts one that a recovery saved. A run with the same approval keeps its
-/// snapshot regardless, until it saves another.
+/// The interrupted run's snapshot, if this plan keeps it in the journal. A recovery restores that snapshot, so it
+/// only accepts a snapshot that a recovery saved. Any other restore accepts it once the members are stopped. A run
+/// with the same approval keeps its snapshot regardless, until it saves another.
 pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
     let (desired, live) = (given.desired, &given.observed.live);
     let (begun, saved) = interrupted(desired, live)?;
@@ -65,8 +74,12 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
     counts.then_some(saved)
 }
 
-/// What a recovery has yet to save. An interrupted one may have stopped the members since, or they may
-/// have had a quorum again for a while.
+/// What a recovery has yet to save. If an interrupted recovery has saved a snapshot, members are only saved again
+/// if one of them has a higher revision now, as after a quorum that came back for a while. Volumes are not read
+/// twice.
+///
+/// The interrupted run may have stopped the members since, so most refusals no longer count once they are stopped.
+/// A backup that has more still does.
 fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
     let Given { desired, observed, roster, intended, .. } = given;
     let (Some(saved), false) = (already_saved(given), roster.has_quorum()) else {

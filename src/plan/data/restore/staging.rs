@@ -1,5 +1,13 @@
-//! Whether the snapshot comes into the cluster before the members stop, what can keep it out, and how
-//! long they are stopped. The pods that this takes are built here too, for their dry-runs.
+//! Does the snapshot come into the cluster before the members stop, what can keep it out, and how long are they
+//! stopped?
+//!
+//! A snapshot is *staged* if a pod receives and verifies it while the members still serve, and then waits for them
+//! to stop. That takes more disk, but the transfer is no part of the downtime. The pods that a restore needs are
+//! built here too, for their dry-runs.
+//!
+//! For example, a snapshot of 1 GiB is restored into a cluster that serves. It is staged, and the plan expects
+//! about 30 s of downtime: 8 s for the pods, and 20 s to restore at 50 MiB/s. With `--stop-first`, the time to send
+//! the snapshot comes on top.
 
 use crate::{
     desired::{DISK, Desired, Staging, holder_claim, restore_pod, restorer, staged, with_disk},
@@ -20,7 +28,7 @@ use crate::{
     },
 };
 
-/// How long one pod takes to stop, and two to start.
+/// How many seconds it takes for one pod to stop, and for two to start.
 const RESTARTING: u64 = 8;
 /// How many bytes a second etcdutl restores and etcd then reads, on a disk that moves 125 MB/s.
 const RATE: u64 = 50 << 20;
@@ -28,14 +36,15 @@ const RATE: u64 = 50 << 20;
 /// How a snapshot gets to the first member.
 #[derive(Clone, Debug, Default)]
 pub struct Delivery {
-    /// The pod that takes it while the members run; `None` if they stop first.
+    /// The pod that receives the snapshot while the members run; `None` if they stop first.
     pub staged: Option<Object>,
-    /// Its size; 0 if that is not known.
+    /// The size of the snapshot; 0 if that is not known.
     pub bytes: u64,
 }
 
 impl Delivery {
-    /// Without a quorum nobody is served, so nothing is gained by waiting.
+    /// Decides whether the snapshot is staged. It only is while the members serve, or seem to: otherwise no client
+    /// gains from keeping them running during the transfer.
     pub fn of(given: Given<'_>, intent: &Intent) -> Self {
         let Given { desired, observed, roster, .. } = given;
         let serves = roster.has_quorum() || roster.serves_unseen();
@@ -48,7 +57,7 @@ impl Delivery {
         Delivery { staged, bytes: size(intent) }
     }
 
-    /// For how long the cluster is unavailable, in words; `None` if that cannot be said.
+    /// For how long the cluster is unavailable, in words; `None` if the size of the snapshot is not known.
     pub fn downtime(&self) -> Option<String> {
         let time = match (self.bytes > 0).then_some(RESTARTING + self.bytes / RATE)? {
             seconds @ ..=90 => format!("{} s", seconds.next_multiple_of(5)),
@@ -58,7 +67,8 @@ impl Delivery {
         Some(format!("about {time}{sending}"))
     }
 
-    /// Warns if nothing reads all of the snapshot before members stop.
+    /// Warns if a snapshot that is named by an address is not staged, although members still answer. Nothing reads
+    /// all of it before they stop, so damage would only show when the cluster is down.
     pub fn unverified(&self, given: Given<'_>) -> Option<String> {
         let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
@@ -66,7 +76,9 @@ impl Delivery {
         })
     }
 
-    /// Why the API server would not let the snapshot in.
+    /// Why the API server would refuse a pod or claim that brings the snapshot in, as their dry-runs show. An
+    /// exceeded quota does not count against the pod that runs after the members have stopped, if they free that
+    /// resource.
     pub fn refused(&self, given: Given<'_>) -> Option<Blocked> {
         let rejection = |key: &ObjectKey| match given.observed.proposals.get(key)? {
             Proposal::Rejected { message, .. } => Some((key.clone(), message.as_str())),
@@ -96,6 +108,7 @@ impl Delivery {
         })
     }
 
+    /// The help for a pod or claim that a quota or a LimitRange refuses. `message` is the API server's refusal.
     fn help_for_room(&self, message: &str) -> String {
         let what = if admission_help::is_quota_exceeded(message) { "quota" } else { "LimitRange" };
         if message.contains("storage") && self.bytes > 0 {
@@ -112,13 +125,14 @@ impl Delivery {
 const STOP_FIRST: &str = "Or add `--stop-first`, which needs half the disk and takes the members' place, but \
                           keeps the cluster down while the snapshot is sent";
 
-/// The pods for snapshots that the API server is asked about, each with the disk that it would request.
+/// The pods that restore or save snapshots, and the staged pod's claim, for their dry-runs. Each requests the disk
+/// that it would request in a run.
 pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
     let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent, None));
     let staged = staged.map(|pod| with_disk(pod, size(intent)));
     let claim = staged.as_ref().and_then(holder_claim);
-    // The staged one either restores too, or has the snapshot on a volume that the other one reads.
+    // The staged pod either restores the snapshot itself, or keeps it on a volume that the restoring pod reads.
     let restoring = match &staged {
         Some(_) => claim.as_ref().map(|_| restore_pod(&desired.stack, &desired.names, 0)),
         None => restoring,
@@ -127,7 +141,8 @@ pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Obj
     [restoring, staged, claim, scheduled].into_iter().flatten().collect()
 }
 
-/// The pod that a requested restore needs once all members have stopped.
+/// The pod that a requested restore needs once all members have stopped. `None` if the request needs no such pod,
+/// or if the namespace does not exist yet.
 pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
     live.object(&desired.namespace.key)?;
     let needs_pod =
@@ -136,7 +151,8 @@ pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<
     needs_pod.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), size(intent)))
 }
 
-/// The same for a recovery, whose size is only known once the members have answered.
+/// The restoring pod of a recovery, with disk for the largest database. That size is only known once the members
+/// have answered. `None` if this is no recovery, or if no member answers.
 pub fn recovering_pod(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Object> {
     if intent.restore != Some(Restore::Survivors) {
         return None;
@@ -155,7 +171,9 @@ pub(super) fn size(intent: &Intent) -> u64 {
     if let Some(Restore::Snapshot { bytes, .. }) = intent.restore { bytes } else { 0 }
 }
 
-/// The pod that takes the snapshot first, if members may still be serving.
+/// The pod that receives the snapshot while the members run. `None` if they stop first: no pod is Ready,
+/// `--stop-first` was typed, this is a recovery, or the pod could end up where the first member's volume is out of
+/// reach.
 fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&str>) -> Option<Object> {
     let (stack, names) = (&desired.stack, &desired.names);
     let runs = live.object(&names.stateful_set()).is_some_and(|set| replicas(set) > 0)

@@ -1,5 +1,9 @@
-//! A cluster that might come back by itself, but has not. Why does not matter: after a while, a person may
-//! give it up and continue with the data on its volumes.
+//! From when on may a person give up a cluster that might come back by itself, but has not?
+//!
+//! The cause does not matter: after a while, a person may continue with the data on the cluster's volumes.
+//!
+//! For example, the three pods have not been Ready since 10:00:00, 10:00:05 and 10:00:30. `--recover` is refused
+//! until 10:02:30, two minutes after the last of them went down.
 
 use jiff::{SignedDuration, Timestamp};
 
@@ -8,11 +12,12 @@ use crate::{
     world::roster::Roster,
 };
 
-/// Longer than an election, a restart, or a change of a Secret takes.
+/// How long the members must have been down: longer than an election, a restart, or a change of a Secret takes.
 const A_WHILE: SignedDuration = SignedDuration::from_mins(2);
 
-/// From when on a cluster without a quorum may be given up; `None` if a member may be serving, or no pod
-/// tells since when none has.
+/// The time from which a cluster without a quorum may be given up. `None` if a member may be serving, if there are
+/// no pods, or if a pod does not tell since when it is down. A pod that is Ready although it serves nobody counts
+/// from its creation.
 pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
     if roster.members().any(|known| known.may_serve_unseen()) {
         return None;
@@ -27,7 +32,9 @@ pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
     )
 }
 
-/// Why it is too early for that, if a member may be serving or did so a moment ago.
+/// Why it is too early to give the cluster up: a member may be serving, or the members only went down a moment ago.
+/// It does not look at the clock, so the caller must know that `recoverable_from` has not been reached. `None` if
+/// no member may be serving and the pods tell no time.
 pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     let (reason, help) = match recoverable_from(roster) {
         Some(from) => (
@@ -56,7 +63,7 @@ pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(Code::CannotRecover, reason, help))
 }
 
-/// A moment of today.
+/// Formats a moment as a time of day in UTC, without its date.
 pub fn time(at: Timestamp) -> String {
     at.strftime("%H:%M:%S UTC").to_string()
 }

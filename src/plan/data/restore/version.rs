@@ -1,6 +1,12 @@
-//! The etcd version of the data that a restore replaces. The restored cluster keeps that minor
-//! version, so that members can still start with the old data if the restore is abandoned or undone.
-//! The exceptions are 3.4 and older, which cannot restore a snapshot, and data that is lost anyway.
+//! Which etcd version wrote the data that a restore replaces, and may the restored cluster run another?
+//!
+//! The restored cluster keeps that minor version, so that members can still start with the old data if the restore
+//! is abandoned or undone. The exceptions are 3.4 and older, which cannot restore a snapshot, and data that is lost
+//! anyway.
+//!
+//! For example, the members run 3.5, and the stack file asks for 3.6 together with `--restore a.db`. The plan is
+//! blocked, and says to restore with 3.5 first. If most members have lost their data and none answers, the same
+//! plan is allowed.
 
 use super::lost::is_mostly_lost;
 use crate::{
@@ -22,8 +28,8 @@ use crate::{
     },
 };
 
-/// An etcd version that can start on the members' data. During an unfinished upgrade or downgrade,
-/// members may report two versions. Either can read the data, so the stack file decides.
+/// An etcd version that can start on the members' data; `None` if nothing tells. During an unfinished upgrade or
+/// downgrade, members may report two versions. Either can read the data, so the stack file decides.
 pub(super) fn version_for_data(
     desired: &Desired,
     live: &Live,
@@ -38,7 +44,8 @@ pub(super) fn version_for_data(
     Some(recorded.find(|version| version.minor == chosen.minor).unwrap_or(chosen))
 }
 
-/// Whether a snapshot replaces data that members can never go back to.
+/// Whether a snapshot replaces data that members can never go back to: too many voters are lost, and no member
+/// answers. The version of such data no longer matters.
 fn replaces_lost_data(desired: &Desired, live: &Live, roster: &Roster<'_>, source: &Source) -> bool {
     matches!(source, Source::Snapshot { .. })
         && is_mostly_lost(desired, live, roster)
@@ -55,7 +62,8 @@ fn untried(given: Given<'_>) -> Option<Version> {
         .filter(|version| !given.roster.has_answers() && version.minor == given.desired.stack.version.minor)
 }
 
-/// What an unfinished restore has recorded, until it switches folders.
+/// The version of the old data, as an unfinished restore has recorded it. `None` if there is no such restore, or
+/// once it has switched folders.
 fn being_replaced(desired: &Desired, live: &Live) -> Option<Version> {
     live.journal.found()?.version_being_replaced(&data_folder(desired, live))?.parse().ok()
 }
@@ -73,7 +81,8 @@ pub fn old_version(given: Given<'_>) -> Option<Version> {
     }
 }
 
-/// The version that an unfinished restore began with, until it switches folders.
+/// The version that the stack file asked for when an unfinished restore began. `None` if there is no such restore,
+/// or once it has switched folders.
 fn version_at_start(desired: &Desired, live: &Live) -> Option<Version> {
     being_replaced(desired, live)?;
     live.journal.found()?.version.as_deref()?.parse().ok()
@@ -99,11 +108,13 @@ fn moves_on_to_3_5(given: Given<'_>) -> bool {
     needs_etcdutl(given) && given.desired.stack.version.minor == 5 && is_old
 }
 
+/// Whether the plan restores a database into a new folder, which takes `etcdutl`. Every restore does, except a
+/// return to an earlier folder.
 pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
     given.restore.is_some_and(|restored| !matches!(restored.source, Source::Folder(_)))
 }
 
-/// Why the restored cluster cannot run the version in the stack file.
+/// Why the restored cluster cannot run the version in the stack file, and which version to set. `None` if it can.
 pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let runs = old_version(given).unwrap_or(wanted);
@@ -135,7 +146,8 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(Code::CannotRestore, reason, help))
 }
 
-/// Whether a plan without the restore could start the members on the previous version.
+/// Whether a plan without the restore could start the members on the version from before an unfinished upgrade or
+/// downgrade. The refusal then offers that as a second way.
 fn can_go_back(given: Given<'_>) -> bool {
     // In a recovery, too few members are left.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
