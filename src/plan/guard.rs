@@ -1,4 +1,5 @@
-//! What a guard does next: only a repair that is named, only on proof, and only as an ordinary plan.
+//! What does the guard do next? It makes a repair only if the stack file names that repair, only on proof, and only
+//! by an ordinary plan.
 //!
 //! ```text
 //! standing   whether the guard may act at all: people come first
@@ -6,7 +7,19 @@
 //! waits      for how long each proof has held
 //! limits     how often a repair was made before, and the circuit breaker
 //! vetting    the fixed list of what the plan of each repair may contain
+//! notice     what the guard tells people
 //! ```
+//!
+//! A *need* is a repair that is proven to be needed for one subject: a member, a Secret or the whole cluster. A
+//! need is *due* once its proof has held for long enough and nothing holds it up. A *concern* is a fault that no
+//! repair is for, and is only reported. The *scope* of a plan is the set of repairs that the plan is limited to.
+//! `begun` always holds the repairs of the unfinished run in the journal.
+//!
+//! For example, a stack of three members names `lost-node`, and `guard.wait` is five minutes. At 10:00 the guard
+//! sees that the node with the volume of `orders-2` was deleted. That is a need, so the decision has a notice, no
+//! task, and asks for another look at 10:05. If the proof still holds then, the other two members are healthy and
+//! no limit is reached, the guard plans as for `apply --replace orders-2`. Once that plan has passed vetting, it is
+//! the task.
 //!
 //! [`decide`] is called for every observation, and once more under the lock.
 
@@ -47,13 +60,14 @@ pub use waits::Waits;
 pub struct Decision {
     /// What the guard does now, if anything.
     pub task: Option<Task>,
-    /// Why the guard does not act, whatever is wrong.
+    /// Why the guard does not act, whatever is wrong; `None` if it is active. `Unreachable` is the exception: it
+    /// does not rule out a task, because renewing certificates needs no answer from a member.
     pub inactive: Option<Inactive>,
     /// The repairs that are proven to be needed or unfinished, whether or not they are allowed.
     pub needed: BTreeSet<Repair>,
     /// What people should know.
     pub notices: BTreeSet<Notice>,
-    /// When something that waits is due.
+    /// When the next wait ends; `None` if nothing waits.
     pub again_at: Option<Timestamp>,
     /// Whether nothing calls for another look soon.
     pub is_calm: bool,
@@ -63,13 +77,13 @@ pub struct Decision {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Task {
-    /// Carry out the plan of these repairs.
+    /// Carry out this plan, which makes these repairs.
     Repair(Proofs, Box<Plan>),
     /// Stop a repair, for this reason.
     OpenBreaker(Repair, String),
 }
 
-/// What decisions are made from.
+/// Everything that one decision of the guard is made from. `journal` is empty if none was found.
 #[derive(Clone, Copy)]
 struct GuardContext<'a> {
     desired: &'a Desired,
@@ -79,8 +93,10 @@ struct GuardContext<'a> {
     now: Timestamp,
 }
 
-/// Decides. `desired` is the approved stack after [`settle`](super::settle()), and `observed` has a
-/// proposal for each of its objects.
+/// Decides what the guard does and reports after one observation.
+///
+/// `desired` is the approved stack after [`settle`](super::settle()), and `observed` has a proposal for each of its
+/// objects. `waits` is the guard's memory, so pass the same value to every call.
 pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Timestamp) -> Decision {
     let mut decision = Decision::default();
     let (roster, no_journal) = (&Roster::of(&desired.names, observed), Journal::default());
@@ -89,7 +105,8 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     if let Some((why, message)) = standing::stands_down(context) {
         decision.inactive = Some(why);
         decision.notices.extend(message.map(Notice::stood_down));
-        // What a person does looks like damage, and must not count towards any wait.
+        // What a person does looks like damage, and must not count towards any wait. Only a paused guard goes on to
+        // collect proofs and report them.
         if why != Inactive::Paused {
             (*waits, decision.is_calm) = (Waits::default(), why != Inactive::Unreadable);
             return decision;
@@ -112,6 +129,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     if decision.inactive.is_none() && decision.task.is_none() {
         decision.choose_task(context, waits, &due, begun);
     }
+    // A guard that is paused, or that is allowed no repair, only reports.
     if decision.inactive.is_some()
         || desired.stack.guard.iter().flat_map(|guard| guard.allowed()).next().is_none()
     {
@@ -122,7 +140,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
 }
 
 impl Decision {
-    /// Whether a time has come. If not, the guard looks again then.
+    /// Whether `time` has come. If it has not, `again_at` is set so that the guard looks again by then.
     fn is_due(&mut self, time: Timestamp, now: Timestamp) -> bool {
         if time > now {
             self.again_at = Some(self.again_at.map_or(time, |earliest| earliest.min(time)));
@@ -130,7 +148,9 @@ impl Decision {
         time <= now
     }
 
-    /// Whether the limits allow a repair now. If not, says why.
+    /// Whether the limits allow a repair now. If they do not, the consequence goes into the decision: the task of
+    /// opening the breaker, or a notice and the time of the next look. A breaker that is open already adds nothing,
+    /// because `decide` reports it.
     fn is_within_limits(&mut self, context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> bool {
         match limits::limited(context, repair, needs) {
             None => return true,
@@ -144,8 +164,10 @@ impl Decision {
         false
     }
 
-    /// The needs that nothing holds up. A repair is made for all of its subjects, or for none. Unfinished
-    /// repairs that may not resume are taken out of `begun`.
+    /// The needs that are due: the stack file names their repair, they have no obstacle, their wait is over, and
+    /// the limits allow them. A repair is made for all of its subjects, or for none.
+    ///
+    /// Unfinished repairs that may not resume are taken out of `begun`.
     fn due_needs<'a>(
         &mut self,
         context: GuardContext<'_>,
@@ -166,6 +188,7 @@ impl Decision {
             let has_waited = self.is_due(wait_ends, context.now);
             if !resumes && let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()) {
                 self.notices.insert(Notice::blocked(repair, why, &needs));
+                // An obstacle to defragmenting also stops the rest of an earlier `space` or `history` repair.
                 begun.retain(|unfinished, _| !(unfinished.defragments() && repair.defragments()));
             } else if has_waited && self.is_within_limits(context, repair, &needs) {
                 due.extend(needs);
@@ -177,14 +200,19 @@ impl Decision {
         due
     }
 
-    /// Plans everything that is due or unfinished. Certificates come first and alone, because members
-    /// may not answer until they are renewed.
+    /// Sets the task to the first of these plans that passes vetting:
+    ///
+    /// - The renewal of certificates. It comes first and alone, because members may not answer until their
+    ///   certificates are renewed.
+    /// - The unfinished repairs, together with the other needs that are due.
+    /// - Those other needs alone.
     fn choose_task(&mut self, context: GuardContext<'_>, waits: &mut Waits, due: &[&Need], mut begun: Proofs) {
         let (renewals, others): (Vec<&Need>, Vec<&Need>) =
             due.iter().partition(|need| need.repair == Repair::Certificates);
         if !renewals.is_empty() {
             self.task = self.plan_repair(context, waits, &renewals, Proofs::new());
         }
+        // An unfinished renewal is only resumed alone, when no other repair is unfinished or due.
         if begun.len() > 1 || !others.is_empty() {
             begun.remove(&Repair::Certificates);
         }
@@ -192,13 +220,15 @@ impl Decision {
         if self.task.is_none() && !begun.is_empty() {
             self.task = self.plan_repair(context, waits, &others, begun);
         }
-        // A repair that is stuck keeps no other one waiting.
+        // An unfinished repair that is stuck must not keep the other repairs waiting.
         if self.task.is_none() && !others.is_empty() {
             self.task = self.plan_repair(context, waits, &others, Proofs::new());
         }
     }
 
-    /// The repair, unless its plan is blocked or has more in it than it may.
+    /// Plans one run for `needs` and the unfinished repairs in `begun`, and adds the needs to the plan's counters
+    /// for the limits. Returns `None`, and adds a notice, if vetting objects: for example because the plan is
+    /// blocked, or has a step that a guard may not take.
     fn plan_repair(
         &mut self,
         context: GuardContext<'_>,
@@ -214,8 +244,9 @@ impl Decision {
             self.notices.extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needs)));
             return None;
         }
-        // The pod is only recreated after vetting, or it would be again and again while its member cannot be
-        // replaced anyway.
+        // The proof of a lost volume may be too old to delete a claim on, so the pod is first recreated to get a
+        // fresh proof. That comes after vetting, or the pod would be recreated again and again while its member
+        // cannot be replaced anyway.
         if let Some((need, (ordinal, id))) = needs.iter().find_map(|need| Some((*need, need.aged?))) {
             waits.retry(id, need.pod.as_deref()?, now);
             let need = need
@@ -229,7 +260,8 @@ impl Decision {
     }
 }
 
-/// What a person would type for these needs, and what the plan is limited to.
+/// Translates needs into a request to the planner: the scope that the plan is limited to, and the flags that a
+/// person would type. If a need only asks for a new pod, the scope is reduced to that, and no member is replaced.
 fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) {
     let GuardContext { desired, roster, .. } = context;
     let mut scope = Scope { repairs: begun, recreate: needs.iter().find_map(|need| need.recreate) };
@@ -248,6 +280,7 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
             .or_insert_with(|| "members have lost their pods during a scale".to_owned());
     }
     let shrinks = roster.members().skip(desired.stack.members.into()).any(|known| known.listed.is_some());
+    // A guard keeps the claims of the members that leave in a shrink, so a shrink needs no snapshot.
     let needs_snapshot = |repair: Repair| {
         repair.needs_snapshot(desired.names.data_in_pods) && !(repair == Repair::Sizes && shrinks)
     };

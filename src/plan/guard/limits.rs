@@ -1,4 +1,12 @@
-//! How often a guard may repair. A fault that keeps coming back needs a person, not another repair.
+//! May the guard make this repair again? A fault that keeps coming back needs a person, not another repair.
+//!
+//! The journal *counts* the repairs that were begun in the last day. A repair that would exceed its limit opens its
+//! *breaker*, which stops that repair until a person runs `guard resume`. A repair that merely comes too soon after
+//! the last attempt waits.
+//!
+//! For example, `space` has defragmented the databases at 08:00, and they are full again at 08:30. The guard waits
+//! until 09:00, because it defragments at most once an hour. After further repairs at 09:00 and 11:00, a fourth
+//! need at 14:00 opens the breaker, because the limit is three a day.
 
 use jiff::{SignedDuration, Timestamp};
 
@@ -23,13 +31,17 @@ const OFTEN: usize = 3;
 pub enum Limited {
     /// The repair's breaker is open.
     Stopped,
-    /// The repair has reached a limit, so its breaker has to be opened.
+    /// The repair has reached a limit, so its breaker has to be opened, with this reason.
     UsedUp(String),
-    /// The last attempt was too recent.
+    /// The last attempt was too recent. The repair waits until this time, for this reason.
     Until(Timestamp, String),
 }
 
-/// What a need adds to the counters; nothing if an earlier attempt has.
+/// The entry that repairing a need adds to the journal's counters. `None` if no limit counts the need, or if an
+/// earlier attempt has counted it, so that trying again uses up no limit.
+///
+/// An earlier attempt is recognised by the need's identity. For a need without an identity, it is the unfinished
+/// run, if that run has the same repair.
 pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
     let Need { repair, subject, identity, .. } = need;
     let is_same_repair = |earlier: &Counted| earlier.repair == *repair && earlier.identity == *identity;
@@ -46,7 +58,9 @@ pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
     })
 }
 
-/// Judges a repair of these needs, or, if there are no needs, the rest of an unfinished repair.
+/// Which limit keeps the guard from making `repair` for these needs now; `None` if no limit does. Without needs,
+/// the question is whether an unfinished repair may resume, which only an open breaker or a recent failure
+/// prevents.
 pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Option<Limited> {
     let GuardContext { journal, now, .. } = context;
     if journal.guard.breakers.contains_key(&repair) {
@@ -76,6 +90,8 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
     used_up(context, repair, &new).map(Limited::UsedUp).or_else(too_soon).or_else(after_failure)
 }
 
+/// Which limit would be exceeded if the entries in `new` were counted too, in words for the breaker; `None` if no
+/// limit would be. `space` and `history` share a limit, and so do all repairs that delete claims.
 fn used_up(
     GuardContext { desired, journal, now, .. }: GuardContext<'_>,
     repair: Repair,

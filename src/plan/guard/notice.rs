@@ -15,7 +15,7 @@ use crate::{
     world::observed::guard::{Breaker, Obstacle},
 };
 
-/// One thing to know, which becomes an Event.
+/// Something that people should know. The guard publishes it as a Kubernetes Event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub struct Notice {
@@ -25,7 +25,7 @@ pub struct Notice {
     pub repair: Option<Repair>,
     /// The Event's message.
     pub message: String,
-    /// What `status` shows for it.
+    /// What `status` shows for the notice; `None` if the notice is only an Event.
     pub(crate) obstacle: Option<Obstacle>,
 }
 
@@ -33,7 +33,7 @@ pub struct Notice {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Reason {
-    /// There is a proof.
+    /// A fault is proven. The message says whether the guard will repair it.
     RepairNeeded,
     /// The replicas are not a size that the cluster can have.
     ScaleRefused,
@@ -63,12 +63,12 @@ impl Notice {
         Notice { reason, repair: Some(repair), message: format!("{repair}: {message}"), obstacle: None }
     }
 
-    /// The guard does nothing, for this reason.
+    /// A notice that the guard does nothing, for the reason in `message`.
     pub fn stood_down(message: String) -> Self {
         Notice { reason: Reason::GuardStoodDown, repair: None, message, obstacle: None }
     }
 
-    /// The guard could not make this repair, because it may not list these resources.
+    /// A notice that the guard could not make `repair`, because it may not list the resources in `lacks`.
     pub(crate) fn without_view(repair: Repair, lacks: &[String], names: &Names) -> Self {
         let message = format!(
             "it cannot be made, because the guard may not list {}. {}",
@@ -83,6 +83,8 @@ impl Notice {
         matches!(self.reason, Reason::RepairStarted | Reason::RepairCompleted)
     }
 
+    /// A notice of a proven need: the proof, whether and when the guard repairs the fault, and the command that
+    /// repairs it by hand.
     pub(super) fn needed(context: GuardContext<'_>, need: &Need) -> Self {
         let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
         let who = match (may_repair, need.wait.as_secs()) {
@@ -98,7 +100,8 @@ impl Notice {
         Notice::about(reason, need.repair, &format!("{}. {who}. By hand: {}", need.proof, need.command))
     }
 
-    /// The guard could not make this repair, because its test of the bucket has failed for this reason.
+    /// A notice that the guard could not make `repair`, because its test of the bucket has failed for the reason
+    /// `why`.
     pub(crate) fn without_bucket(repair: Repair, why: &str, names: &Names) -> Self {
         let labels = Vec::from_iter(pod_labels(names).iter().map(|(name, value)| format!("{name}={value}")));
         let text = format!(
@@ -115,6 +118,8 @@ impl Notice {
         Notice { obstacle: Some(Obstacle { text, is_of_access: true }), ..notice }
     }
 
+    /// A notice that `why` holds up `repair`. It quotes the proof of the first need for that repair. If `needs` has
+    /// none, the repair is the rest of an unfinished run.
     pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {
         let message = match needs.iter().find(|need| need.repair == repair) {
             Some(need) => format!("{repair}: {}, but {why}", need.proof),
@@ -123,11 +128,13 @@ impl Notice {
         Notice::of(Some(repair), Obstacle { text: message, is_of_access: false })
     }
 
+    /// A notice of a fault that no repair is for.
     pub(super) fn unproven(concern: &Concern) -> Self {
         Notice::of(None, Obstacle { text: concern.message.clone(), is_of_access: concern.is_of_access })
     }
 
-    /// The only notices that send a person to `status`, which asks the guard for their obstacles.
+    /// A notice with an obstacle. Only such notices send a person to `status`, which asks the guard for its
+    /// obstacles. A lack of access does not point there, because its text already says how to grant the access.
     fn of(repair: Option<Repair>, obstacle: Obstacle) -> Self {
         let message = if obstacle.is_of_access {
             obstacle.text.clone()
@@ -137,6 +144,7 @@ impl Notice {
         Notice { reason: Reason::RepairBlocked, repair, message, obstacle: Some(obstacle) }
     }
 
+    /// A notice that the breaker of `repair` is open, and how to close it.
     pub(super) fn breaker(repair: Repair, breaker: &Breaker) -> Self {
         let message =
             format!("stopped, because {}. `etcdctl-stack guard resume FILE` allows it again", breaker.reason);
@@ -144,5 +152,6 @@ impl Notice {
     }
 }
 
-/// `status` only advises what it has planned, with everything that is wrong taken together.
+/// Notices point to `status` instead of naming a command, because `status` only advises what it has planned, with
+/// everything that is wrong taken together.
 const STATUS: &str = "`etcdctl-stack status FILE` says what to do";

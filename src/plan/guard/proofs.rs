@@ -1,5 +1,13 @@
-//! What proves that a repair is needed. A member that merely does not answer proves nothing, and a
-//! condition that cannot be checked does not hold.
+//! Which repairs are proven to be needed? A member that merely does not answer proves nothing, and a condition that
+//! cannot be checked does not hold.
+//!
+//! A proven fault becomes a `Need`. A need may have an *obstacle*: a reason why repairing the fault now would be
+//! unsafe. A fault that no repair is for becomes a `Concern`, which is only reported.
+//!
+//! For example, etcd has raised NOSPACE with a quota of 2 GiB, and no database has more than 1 GiB in use. That
+//! proves the need for `space`. With 1.8 GiB in use, it would prove the need for `history`. If `orders-1` is also
+//! down, the need has the obstacle that `orders-1` is not healthy, and `orders-1` itself is a concern unless its
+//! data is proven to be lost.
 
 use jiff::SignedDuration;
 
@@ -26,7 +34,7 @@ mod size;
 
 pub use size::{has_old_claim, scaled_during};
 
-/// A database with less of its quota in use only needs to be defragmented, in percent.
+/// A percentage of the quota. A full database with less than this in use only needs to be defragmented.
 const MOSTLY_FREE: u64 = 80;
 
 /// A repair that is proven to be needed, for one subject.
@@ -35,26 +43,29 @@ pub struct Need {
     pub repair: Repair,
     /// The member or the Secret; empty for the whole cluster.
     pub subject: String,
-    /// What the subject is now, so that one repair is counted once.
+    /// Identifies this occurrence of the fault, so that its repair is counted once: a member's ID, a certificate's
+    /// hash, a claim's UID or the StatefulSet's generation. Empty if there is no such value.
     pub identity: String,
-    /// The pod that has shown a lost volume.
+    /// The UID of the pod that has shown a lost volume; `None` for other needs.
     pub pod: Option<String>,
+    /// The evidence, in words for Events and the journal.
     pub proof: String,
     /// What a person would run.
     pub command: Command,
     /// How long the proof must hold.
     pub wait: SignedDuration,
-    /// Why the repair cannot be made now, whatever its plan says.
+    /// Why the repair cannot be made now, whatever its plan says; `None` if nothing is in the way.
     pub obstacle: Option<String>,
-    /// The member whose pod is recreated first, which is all that happens for now.
+    /// The ordinal of the member whose pod is recreated first, which is all that happens for now.
     pub recreate: Option<usize>,
-    /// The ordinal and ID of the member, if its proof may be too old to delete its claim on.
+    /// The ordinal and ID of the member, if its proof may be too old to delete its claim on. Once such a need is
+    /// due, the guard recreates the pod to get a fresh proof.
     pub aged: Option<(usize, Id)>,
-    /// Whether no limit counts the repair.
+    /// Whether the repair is exempt from being counted against the limits.
     pub is_free: bool,
 }
 
-/// Something that is wrong, and that no repair is for.
+/// A fault that no repair is for. The guard only reports it.
 pub struct Concern {
     /// What identifies the concern for as long as it lasts.
     pub key: String,
@@ -89,7 +100,7 @@ impl Need {
         Need { proof, wait, recreate: Some(ordinal), aged: None, is_free: true, ..self }
     }
 
-    /// What identifies the need for as long as it lasts.
+    /// The key under which `Waits` times the need. The key stays the same for as long as the need lasts.
     pub fn key(&self) -> String {
         match &self.pod {
             Some(uid) => Need::key_of_lost_volume(uid),
@@ -97,6 +108,7 @@ impl Need {
         }
     }
 
+    /// The key of a volume that looks lost in this pod. Each new pod begins a new wait.
     pub fn key_of_lost_volume(pod_uid: &str) -> String {
         format!("volume in {pod_uid}")
     }
@@ -113,6 +125,7 @@ pub fn wait_of(context: GuardContext<'_>, repair: Repair) -> SignedDuration {
     wait_capped_at(context, most)
 }
 
+/// `guard.wait`, but at most this many seconds.
 fn wait_capped_at(context: GuardContext<'_>, seconds: u32) -> SignedDuration {
     let wait = context.desired.stack.guard.as_ref().map_or(seconds, |guard| guard.wait.min(seconds));
     SignedDuration::from_secs(wait.into())
@@ -127,11 +140,12 @@ pub fn needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
     needs
 }
 
-/// Whether members have lost their data with their pods, with or without new ones.
+/// Whether any member kept its data in its pod and has lost it, whether or not the member has a new pod yet.
 pub fn has_lost_pods(GuardContext { desired, roster, .. }: GuardContext<'_>) -> bool {
     desired.names.data_in_pods && lost_in_pods::lost(roster, desired.stack.members.into()).next().is_some()
 }
 
+/// A need for each certificate that is due for renewal. Authorities are never among them.
 fn certificates(context: GuardContext<'_>) -> Vec<Need> {
     let due = due_leaves(context.desired, &context.observed.live, context.now).into_iter();
     due.map(|(key, leaf)| {
@@ -142,7 +156,10 @@ fn certificates(context: GuardContext<'_>) -> Vec<Need> {
     .collect()
 }
 
+/// The need to make room in the databases; `None` without a NOSPACE alarm, or if no member reports its size.
 /// Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
+///
+/// The repair is `space` if defragmenting frees enough, and otherwise `history`, which also deletes old values.
 fn full_database(context: GuardContext<'_>) -> Option<Need> {
     if !context.roster.has_space_alarm() {
         return None;
@@ -160,8 +177,9 @@ fn full_database(context: GuardContext<'_>) -> Option<Need> {
     })
 }
 
-/// Why the cluster could not bear a pause or a deleted claim: that needs three or more members, and all
-/// voters healthy but this one.
+/// Why the cluster could not bear a stalled member or a deleted claim; `None` if it could. That takes a quorum,
+/// three or more voters, and all voters healthy. `except` is the member to be replaced, which counts as a voter but
+/// need not be healthy.
 fn too_frail(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<String> {
     let is_other = |known: &&Known<'_>| except.is_none_or(|except| except.ordinal != known.ordinal);
     let others = || context.roster.members().filter(is_other).filter(|known| known.is_voter());
@@ -172,11 +190,14 @@ fn too_frail(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<St
     })
 }
 
+/// The obstacle that there is no quorum; `None` if there is a quorum.
 fn no_quorum(context: GuardContext<'_>) -> Option<String> {
     (!context.roster.has_quorum()).then(|| "there is no quorum".to_owned())
 }
 
-/// What is wrong without being a need.
+/// The faults that the guard reports but has no repair for: a missing quorum, unhealthy members without a proof of
+/// loss, alarms other than NOSPACE, Secrets of applications that are out of date or cannot be written, and expiring
+/// certificates that the guard cannot renew.
 pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     let GuardContext { desired, observed, roster, now, .. } = context;
     let concern =
@@ -209,7 +230,8 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     }
     let renewed = due_leaves(desired, live, now);
     for (key, facts) in expiring(desired, live, now).filter(|(key, _)| !renewed.contains_key(key)) {
-        // Other programs renew after two thirds of a lifetime, which may be a matter of hours.
+        // Other programs renew after two thirds of a lifetime, which may be a matter of hours. So a certificate is
+        // only reported in the last quarter of its lifetime.
         let is_late =
             facts.not_after.duration_since(now) < facts.not_after.duration_since(facts.not_before) / 4;
         if is_late && !was_renewed(live, key, facts, now) {

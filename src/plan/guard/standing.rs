@@ -1,4 +1,9 @@
-//! When a guard does nothing at all.
+//! May the guard act at all? It *stands down* if it cannot read the stack, if there is no cluster to repair, or if
+//! a person is at work on the stack.
+//!
+//! For example, a person's `apply` is killed after 2 of 5 steps. While that run still holds the lock, the guard is
+//! silent. Once the lock has expired, the guard reports the unfinished run, but still repairs nothing, because a
+//! run of its own would erase the person's approval.
 
 use super::GuardContext;
 use crate::{
@@ -12,7 +17,7 @@ use crate::{
 pub enum Inactive {
     /// The guard cannot read the stack.
     Unreadable,
-    /// The journal does not match the mandate, or either is of another version.
+    /// The journal does not match the mandate, or either of them is of another version.
     Mandate,
     /// The guard lacks a permission for a repair that is due.
     Forbidden,
@@ -29,7 +34,7 @@ pub enum Inactive {
 }
 
 impl Inactive {
-    /// As the label of a metric.
+    /// The reason as the value of a metric's label.
     pub fn label(self) -> &'static str {
         match self {
             Inactive::Unreadable => "unreadable",
@@ -44,7 +49,10 @@ impl Inactive {
     }
 }
 
-/// Why the guard does nothing, with a message if people should know.
+/// Why the guard does nothing, with a message if people should know; `None` if the guard may act.
+///
+/// A pause is checked last, because a paused guard still collects proofs, which it must not do if one of the other
+/// reasons applies too.
 pub fn stands_down(
     GuardContext { desired, observed, journal, now, .. }: GuardContext<'_>,
 ) -> Option<(Inactive, Option<String>)> {

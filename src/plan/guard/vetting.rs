@@ -1,5 +1,11 @@
-//! What the plan of each repair may contain. The planner is not trusted with that: whatever is not
-//! listed here keeps the whole plan from running.
+//! May the guard carry out this plan without a person's approval?
+//!
+//! The planner is not trusted to stay within a repair. This module lists the actions that each repair may contain,
+//! and an action that is not listed keeps the whole plan from running.
+//!
+//! For example, the plan of `lost-node` for `orders-2` may save a snapshot, remove `orders-2` while it does not
+//! answer, delete its claim, and let it join again. If the plan also restarted `orders-0`, none of its steps would
+//! run.
 
 use super::GuardContext;
 use crate::{
@@ -8,7 +14,12 @@ use crate::{
     world::roster::Known,
 };
 
-/// Why a plan is not carried out.
+/// Why the guard must not carry out a plan; `None` if it may. The first of these reasons is returned:
+///
+/// - The plan is blocked, or something that it depends on could not be read.
+/// - A step has an action that no repair in `scope` allows, or costs more than a restart or a deleted claim.
+/// - It is unknown whether the replacement of a member would find a node.
+/// - The plan has no steps, although the repair is not finished.
 pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
     let is_allowed = |step: &Step| {
         let is_listed = |action: &Action| scope.any(|repair| repair_allows(context, scope, plan, repair, action));
@@ -28,7 +39,8 @@ fn why_no_steps(context: GuardContext<'_>) -> &'static str {
     if context.roster.has_quorum() { "a member that was removed cannot join yet" } else { "there is no quorum" }
 }
 
-/// A removed member cannot come back, so it must be known that a new one has somewhere to run.
+/// Objects to a plan that removes a member in order to replace it, if the nodes or volumes could not be checked. A
+/// removed member cannot come back, so it must be known that its replacement has somewhere to run.
 fn room_is_unknown(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
     if !scope.any(Repair::replaces) || crate::plan::removed(&plan.steps).next().is_none() {
         return None;
@@ -44,6 +56,8 @@ fn room_is_unknown(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Opt
     ))
 }
 
+/// Whether the plan of `repair` may contain `action`. Any action that is not listed here is refused, so a new kind
+/// of action is not open to guards until someone adds it.
 fn repair_allows(context: GuardContext<'_>, scope: &Scope, plan: &Plan, repair: Repair, action: &Action) -> bool {
     let GuardContext { desired, roster, .. } = context;
     let names = &desired.names;
@@ -57,6 +71,7 @@ fn repair_allows(context: GuardContext<'_>, scope: &Scope, plan: &Plan, repair: 
             let mut leaves = desired.secrets.iter().filter(|secret| secret.authority.is_some());
             repair == Repair::Certificates && leaves.any(|leaf| leaf.object.key == object.key)
         }
+        // Without an ID, etcd no longer listed the member when the plan was made.
         Action::RemoveMember { id: None, .. } | Action::ForgetMember { .. } => repair.scales(),
         Action::RemoveMember { name, .. } => names.ordinal_named(name).is_some_and(|ordinal| {
             let leaves = repair == Repair::Sizes && ordinal >= desired.stack.members.into();
@@ -85,6 +100,7 @@ fn repair_allows(context: GuardContext<'_>, scope: &Scope, plan: &Plan, repair: 
     }
 }
 
+/// Whether the claim at this ordinal has the data of a member that was removed from this cluster.
 fn has_old_claim_at(context: GuardContext<'_>, ordinal: usize) -> bool {
     context.roster.at(ordinal).is_some_and(|known| super::proofs::has_old_claim(context, known))
 }

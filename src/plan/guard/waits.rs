@@ -1,4 +1,12 @@
-//! For how long each proof has held. This is only kept in memory, so a guard that restarts waits again.
+//! For how long has each proof held? The answer is only kept in memory, so a guard that restarts waits again.
+//!
+//! This module also remembers in which pods a volume has looked lost. A failed mount looks like an empty volume, so
+//! one pod is not enough to delete a claim on. Pods are identified by their UIDs.
+//!
+//! For example, etcd exits on an empty volume in pod A at 10:00, and the guard recreates the pod. etcd exits in pod
+//! B too at 10:01, and a wait of five minutes begins. At 10:06 that exit may be minutes old, so the guard recreates
+//! the pod once more: the *retry*. When etcd is seen to exit in pod C, the proof is *fresh* for one minute, and
+//! only a fresh proof lets the guard delete the claim.
 
 use std::collections::BTreeMap;
 
@@ -19,18 +27,22 @@ const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(15);
 /// What a guard remembers from one observation to the next.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Waits {
+    /// When each need or concern was first seen, by its key.
     since: BTreeMap<String, Timestamp>,
     /// For each member that is down, the pod in which its volume first looked lost.
     first_pods: BTreeMap<Id, String>,
-    /// For each such member whose wait is over, the pod that is recreated to try the volume once more.
+    /// For each member that is down and whose wait is over, the last try of its volume in a new pod.
     retries: BTreeMap<Id, Retry>,
 }
 
+/// The recreation of a member's pod after the wait, to try the volume once more.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Retry {
+    /// The UID of the pod that is recreated.
     old_pod: String,
+    /// When the guard decided to recreate that pod.
     asked_at: Timestamp,
-    /// When a later pod was first seen to fail too.
+    /// When a later pod was first seen to fail too; `None` until then.
     failed_at: Option<Timestamp>,
 }
 
@@ -41,18 +53,19 @@ impl Waits {
         since.saturating_add(wait).unwrap_or(Timestamp::MAX)
     }
 
-    /// Whether a member's volume looked lost in an earlier pod than this one too.
+    /// Whether a member's volume has also looked lost in an earlier pod than the pod `uid`. The first call for a
+    /// member remembers its pod, and returns `false`.
     pub(super) fn is_second_pod(&mut self, member: Id, uid: &str) -> bool {
         self.first_pods.entry(member).or_insert_with(|| uid.to_owned()) != uid
     }
 
-    /// Notes that the wait is over for a member, while it has this pod.
+    /// Notes that the wait is over for a member, and that its pod `uid` is to be recreated.
     pub(super) fn retry(&mut self, member: Id, uid: &str, now: Timestamp) {
         self.retries.insert(member, Retry { old_pod: uid.to_owned(), asked_at: now, failed_at: None });
     }
 
-    /// Whether this pod, in which the volume looks lost, came after the wait and has only just shown that.
-    /// Any other exit may be minutes old, because the kubelet waits longer and longer between starts.
+    /// Whether the pod `uid`, in which the volume looks lost, was created after the wait and has only just shown
+    /// the loss. Any other exit may be minutes old, because the kubelet waits longer and longer between starts.
     pub(super) fn is_fresh(&mut self, member: Id, uid: &str, now: Timestamp) -> bool {
         let Some(retry) = self.retries.get_mut(&member).filter(|retry| retry.old_pod != uid) else {
             return false;
@@ -61,8 +74,11 @@ impl Waits {
         now.duration_since(failed_at) < FRESH && now.duration_since(retry.asked_at) < STARTS_WITHIN
     }
 
-    /// Forgets what no longer holds. A pod that keeps crashing has no last words while it tries again, so
-    /// what it has proven holds for as long as its member is down.
+    /// Forgets every wait whose need or concern is gone, so that a fault which returns waits from the beginning,
+    /// and forgets the pods of members that are no longer down.
+    ///
+    /// The wait for a lost volume is kept for as long as the member is down in the same pod. A pod that keeps
+    /// crashing shows no exit of etcd while it tries again, and that gap must not restart the wait.
     pub(super) fn keep_only(&mut self, context: GuardContext<'_>, needs: &[Need], concerns: &[Concern]) {
         let is_down = |known: &&Known<'_>| known.listed.is_some() && known.answer().is_none();
         let down: Vec<&Known<'_>> = context.roster.members().filter(is_down).collect();

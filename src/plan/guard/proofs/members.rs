@@ -1,4 +1,15 @@
-//! What proves that a member has lost its data.
+//! Is a member proven to have lost its data, and which repair does it need?
+//!
+//! ```text
+//! lost-pod      the member kept its data in its pod, and a new pod lacks the data, or etcd exits over it
+//! lost-volume   etcd exits, and says that the data on its volume is missing or damaged
+//! lost-node     the volume is tied to a node that was deleted
+//! ```
+//!
+//! For example, etcd in the pod of `orders-1` exits on an empty volume. A failed mount looks the same, so at first
+//! the need is only to recreate the pod. If etcd exits in the second pod too, the need is to replace the member;
+//! `waits` describes the last check before its claim is deleted. If `orders-1` merely does not answer, there is no
+//! need, and `unproven` reports the member.
 
 use super::{Need, GuardContext, Waits, no_quorum, too_frail};
 use crate::{
@@ -10,11 +21,16 @@ use crate::{
     },
 };
 
-/// Every member that is proven to have lost its data.
+/// A need for every member that is proven to have lost its data.
 pub fn lost(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
     context.roster.members().filter_map(|known| need(context, waits, known)).collect()
 }
 
+/// The need of one member; `None` if nothing proves that its data is lost.
+///
+/// `lost-pod` deletes no data, so it only requires a quorum, and is not counted. The other two repairs delete a
+/// claim, so they require the other voters to be healthy. A lost volume must also show in more than one pod,
+/// because a failed mount looks empty too.
 fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
     let ((repair, proof), subject) = (proof(context, known)?, known.name.clone());
     if repair == Repair::LostPod {
@@ -32,7 +48,7 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     }
     let pod = &known.pod?.uid;
     let (need, is_second_pod) = (Need { pod: Some(pod.clone()), ..need }, waits.is_second_pod(id, pod));
-    // Nothing is deleted for a member whose claim is a new one already.
+    // The recorded claim is gone already, so no data is deleted, and the proof needs no second pod.
     if known.has_another_claim() {
         return Some(need);
     }
@@ -46,7 +62,9 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     Some(Need { aged: Some((known.ordinal, id)), ..need })
 }
 
-/// Members that are not healthy without such a proof, each in words.
+/// The members that are unhealthy without a proof that their data is lost, each with a message for people. If a
+/// member's volume is out of reach and nodes or volumes could not be read, the message says so, because the proof
+/// of `lost-node` depends on them.
 pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Known<'a>, String)> {
     context.roster.members().filter(move |known| proof(context, known).is_none()).filter_map(move |known| {
         let live = &context.observed.live;
@@ -67,7 +85,8 @@ pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Know
     })
 }
 
-/// The repair that a member needs, and its proof in words.
+/// The repair that a member needs, and its proof in words. `None` if there is no proof of loss, or if the member is
+/// not to be replaced: it leaves in a shrink anyway, or has never started.
 fn proof(GuardContext { desired, roster, .. }: GuardContext<'_>, known: &Known<'_>) -> Option<(Repair, String)> {
     let (name, wanted, in_pods) = (&known.name, desired.stack.members.into(), desired.names.data_in_pods);
     let can_be_replaced = if in_pods {

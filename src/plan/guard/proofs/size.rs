@@ -1,4 +1,14 @@
-//! What someone asks for by scaling the StatefulSet: another size, or nothing that can be had.
+//! Someone has scaled the StatefulSet: does the cluster follow, or are the replicas set back?
+//!
+//! If the cluster can have the new size, `settle` has already put that size into `desired.stack.members`, and the
+//! need is `sizes`. If the replicas differ from the desired size, the need is `replicas`, which sets them back. An
+//! *old claim* has the data of a member that was removed from this cluster, and must be deleted before a new member
+//! joins at its ordinal.
+//!
+//! For example, a cluster has 3 members and `guard.sizes = [3, 5]`. After a scale to 4, the replicas are set back
+//! to 3. After a scale to 5, the cluster grows, once the two new pods run and all voters are healthy. If `orders-3`
+//! has an old claim from an earlier shrink, deleting that claim is a need of its own, and counts against
+//! `guard.max_replacements`.
 
 use super::{Need, GuardContext, no_quorum, too_frail};
 use crate::{
@@ -11,11 +21,15 @@ use crate::{
     world::roster::Known,
 };
 
+/// The needs that follow from a scale by someone else: to set the replicas back, to shrink or to grow, and to
+/// delete the old claims that are in the way. Empty if nobody else has scaled, or if the journal has the new size
+/// already.
 pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
     let GuardContext { desired, observed, journal, .. } = context;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
     let Some(scaled) = who_has_scaled(set) else { return Vec::new() };
-    // Each change waits and counts by itself, even if it has interrupted the repair of the one before.
+    // The generation is the need's identity, so each scale has its own wait and is counted by itself, even if it
+    // has interrupted the repair of an earlier scale.
     let set_back = |proof: String, take: Option<Owned>| {
         let need = Need {
             identity: generation(set).to_string(),
@@ -55,7 +69,8 @@ fn joining<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a Known<'a>>
     context.roster.members().take(context.desired.stack.members.into()).filter(|known| known.listed.is_none())
 }
 
-/// A need like this one for each claim that a growth would delete, so that each is counted.
+/// A `sizes` need for each claim that a growth would delete, so that each claim is counted against the limit. The
+/// wait and the command are copied from `like`.
 fn old_claims(context: GuardContext<'_>, like: &Need) -> Vec<Need> {
     let need_for_claim = |known: &Known<'_>| {
         let (subject, claim) = (known.name.clone(), known.claim?);
@@ -65,14 +80,18 @@ fn old_claims(context: GuardContext<'_>, like: &Need) -> Vec<Need> {
     joining(context).filter(|known| has_old_claim(context, known)).filter_map(need_for_claim).collect()
 }
 
-/// Who has set the replicas, in words, unless it was this tool.
+/// Who has set the replicas, and to what, in words; `None` if only this tool has set them.
 fn who_has_scaled(set: &Object) -> Option<String> {
     let manager = scalers(set).into_iter().next().map(|scaler| scaler.manager);
     let who = manager.or_else(|| was_scaled_to_zero(set).then(|| "someone".to_owned()))?;
     Some(format!("{who} has set the replicas to {}", replicas(set)))
 }
 
-/// Who has set the replicas, if that was after this repair was planned. `before` is the StatefulSet when its run began.
+/// Who has set the replicas after a repair was planned, in words; `None` if nobody has. A run that such a scale has
+/// stopped counts as disturbed, not as failed.
+///
+/// `before` is the StatefulSet when the run began, and `now` when it stopped. A scale between the plan and the run
+/// shows in the first step, which then expects other replicas than `before` has.
 pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<String> {
     let is_unexpected = |precondition: &Precondition| matches!(precondition, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
     let has_changed =
@@ -80,18 +99,19 @@ pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<Strin
     if has_changed { who_has_scaled(now) } else { None }
 }
 
-/// The generation rises with every change of the spec.
+/// The generation of the StatefulSet, which rises with every change of its spec.
 fn generation(set: &Object) -> u64 {
     set.body["metadata"]["generation"].as_u64().unwrap_or_default()
 }
 
-/// Whether the pod of a new member has a node, and it is known what is on its volume.
+/// Whether the pod of a new member is running, and it is known what is on the member's volume.
 fn can_join(context: GuardContext<'_>, known: &Known<'_>) -> bool {
     let is_known = context.desired.names.data_in_pods || is_unused(known) || has_old_claim(context, known);
     is_known && known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating)
 }
 
-/// Whether a claim has the data of a member that was removed from this cluster.
+/// Whether the claim of `known` has the data of a member that was removed from this cluster: the claim names the
+/// cluster, but etcd lists no member at that ordinal.
 pub fn has_old_claim(context: GuardContext<'_>, known: &Known<'_>) -> bool {
     let is_ours = known
         .claim
