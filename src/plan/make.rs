@@ -1,5 +1,17 @@
-//! Turns what was observed into a plan: by the path for the end of a stack, for a restore, for a
-//! repair, or for everything else.
+//! Which kind of plan does a request need? This module picks one *path* to make the plan, and then runs the checks
+//! that every plan gets. The first path that applies is taken:
+//!
+//! ```text
+//! end_of_stack    a plan that is refused outright, or destroy or release
+//! move_in         a move that cannot begin or continue, or that is given up
+//! starting_over   the recovery of a cluster whose members keep their data in their pods
+//! repairing       a guard's repair
+//! restoring       a restore, a recovery or a move, until the members use the other data
+//! changing        everything else
+//! ```
+//!
+//! For example, `apply --restore a.db` on a stack with volumes takes `restoring`. If that run is killed after the
+//! members were pointed at the restored folder, the restore is no longer pending, and `changing` plans the rest.
 
 use std::collections::BTreeSet;
 
@@ -44,6 +56,7 @@ use starting_over::Recovery;
 /// `desired` has been through [`settle`](super::settle()), and `observed` holds an
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
+    // The claims that name this cluster without being the recorded ones, and that the user asks to adopt.
     let claims =
         &restored::claims(desired, &observed.live) & &adopt::requested(desired, &observed.live, intent);
     let accepted = restored::accepted(desired, observed, &claims);
@@ -51,7 +64,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     emptied_nodes::add_risk(&mut plan, desired, &observed.live, intent);
     served::check(&mut plan, desired, observed, intent);
     giving_up::add_warnings(&mut plan, desired, observed, intent);
-    // A reviewer would have to notice that a step is missing.
+    // Without this warning, a reviewer would have to notice that the snapshot step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
         plan.warnings
             .insert(0, "data will be deleted without a snapshot, because of `--skip-snapshot`".to_owned());
@@ -62,6 +75,8 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     plan
 }
 
+/// Picks the path that makes the plan, and decides whether the plan still owes a snapshot.
+///
 /// `claims` are the restored claims that are adopted, which `observed` no longer shows as copies.
 fn plan_for_intent(
     desired: &Desired,
@@ -116,7 +131,8 @@ fn plan_for_intent(
     if intent.skip_snapshot {
         return plan_with(Snapshot::Skipped);
     }
-    // A snapshot is good for what is left of the run that saved it, and for nothing more.
+    // The snapshot of an interrupted run only covers the rest of that run. A plan that does anything more owes a
+    // new snapshot.
     if let Some(run) = snapshot::saved_by(live, intent, now)
         && !restore::saves_again(desired, live)
     {

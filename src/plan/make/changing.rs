@@ -1,4 +1,6 @@
-//! The plan for a cluster that is created, adopted or changed, and keeps its data.
+//! Makes the plan for a cluster that is created, adopted or changed, and keeps its data. This is the usual path: it
+//! compares the objects, asks each subject (access, keys, members, upgrade, budget) for its steps, and puts the
+//! parts together.
 
 use super::request::{Parts, Request};
 use crate::plan::{
@@ -21,6 +23,8 @@ use crate::plan::{
     trust::access,
 };
 
+/// Makes the plan. `snapshot` says whether a snapshot is owed; if so, the first part of the plan that needs a
+/// snapshot saves it, and later parts do not.
 pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, intent, .. } = request;
     let live = &observed.live;
@@ -39,9 +43,11 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     comparison.warnings.extend(access.warnings.iter().cloned());
     let foreign = request.foreign_fields(&mut comparison);
     let (inputs, requested_snapshot) = (Inputs::of(given, &comparison, snapshot), snapshot);
-    // An adoption saves the snapshot first, then an upgrade, then the first move that deletes something.
+    // The snapshot is saved by the first of these that the plan has: an adoption, an upgrade, putting keys back, a
+    // move that deletes something.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
-    // Keys come back where access is granted: before any member changes, and before clients find a new cluster.
+    // Keys are put back at the point where access is granted: before any member changes, and before clients find a
+    // new cluster.
     let keys = keys::plan(given, snapshot.after(upgrade::is_saved_first(given)).is_owed());
     let for_moves =
         snapshot.after(upgrade::is_saved_first(given) || keys.steps.iter().any(Step::saves_snapshot));

@@ -1,6 +1,13 @@
-//! Stopping all members leaves their nodes empty. An autoscaler removes empty nodes without looking at
-//! volumes, and a local volume goes with its node: every copy of the data, within seconds.
+//! Does a plan risk the data by stopping all members?
+//!
+//! Stopping all members leaves their nodes empty. An autoscaler removes empty nodes without looking at volumes, and
+//! a local volume goes with its node. Every copy of the data can be lost within seconds.
 //! <https://karpenter.sh/docs/concepts/disruption/>
+//!
+//! For example, a stack hibernates, and its three members have local volumes on nodes that Karpenter manages. The
+//! step that stops them gets a `Cost::EmptiedNode` for each claim, which needs an allowance unless a snapshot is in
+//! a bucket by then. A warning gives the command that keeps the nodes. If the volumes cannot be read, the plan
+//! warns, but has no such cost.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +21,7 @@ use crate::{
     },
 };
 
-/// What keeps the cluster autoscaler and Karpenter from removing a node.
+/// The annotations that keep the cluster autoscaler and Karpenter from removing a node.
 const KEEP: &str =
     "cluster-autoscaler.kubernetes.io/scale-down-disabled=true karpenter.sh/do-not-disrupt=true";
 
@@ -25,11 +32,12 @@ const OF_KARPENTER: &str = "karpenter.sh/nodepool";
 struct Kept<'a> {
     claim: String,
     node: &'a str,
-    /// Whether its volume is tied to that node; `None` if that is not known.
+    /// Whether the claim's volume is tied to that node; `None` if that is not known.
     is_local: Option<bool>,
 }
 
-/// Adds what a plan risks by stopping all members.
+/// Adds a check, warnings and costs to a plan that stops all members on nodes that an autoscaler may remove. Only a
+/// volume that is known to be local becomes a cost.
 pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(index) = plan.steps.iter().position(stops_all) else { return };
     let kept = kept(plan, &plan.steps[index], desired, live);
@@ -52,11 +60,13 @@ pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent
     plan.steps[index].costs.extend(costs);
 }
 
+/// Whether a step stops all members.
 fn stops_all(step: &Step) -> bool {
     step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. } | Action::EndPods { .. }))
 }
 
-/// The claims of the members that a step takes off the nodes of an autoscaler.
+/// The claims of the members that `step` takes off the nodes of an autoscaler. Claims that the plan deletes, or
+/// whose node is gone already, have nothing left to lose and are left out.
 fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<Kept<'a>> {
     let (names, deleted) = (&desired.names, plan.needs().data_loss);
     let kept_claim = |wait: &Wait| {
@@ -75,6 +85,8 @@ fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<
     if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(kept_claim).collect() }
 }
 
+/// Whether an autoscaler may remove the node `name`: the stack file says that there is an autoscaler, or the node
+/// has Karpenter's label.
 fn is_autoscaled(desired: &Desired, live: &Live, name: &str) -> bool {
     let is_managed =
         |node: &Node| node.traits.as_ref().is_some_and(|traits| traits.labels.contains_key(OF_KARPENTER));
@@ -82,7 +94,10 @@ fn is_autoscaled(desired: &Desired, live: &Live, name: &str) -> bool {
     desired.stack.placement.autoscaler || nodes.any(|node| node.name == name && is_managed(node))
 }
 
-/// A copy of a database on a volume stays in the folder. An interrupted run may have saved the snapshot.
+/// Whether a snapshot in a bucket would outlive the nodes. Either this plan saves the snapshot, or the interrupted
+/// run that it resumes has saved it.
+///
+/// A plan that reads databases from volumes does not count, because those copies stay in the local folder.
 fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Intent) -> bool {
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
     let Some(bucket) = desired.stack.bucket_for_pods() else { return false };
@@ -95,7 +110,8 @@ fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Inte
         && earlier.is_some_and(|snapshot| snapshot.path.starts_with(bucket.cloud.scheme()))
 }
 
-/// Volumes are only read for a plan that has a check of this name.
+/// The check of whether other nodes can mount the kept volumes. The check is also added while the answer is
+/// unknown, because volumes are only read for a plan that has a check of this name.
 fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
     let (outcome, detail) = match &live.volumes {
         _ if !local.is_empty() => {
@@ -111,6 +127,7 @@ fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
     Check::new(Check::VOLUMES, outcome, detail)
 }
 
+/// The part of a warning that states the risk, and gives the command that keeps the nodes of these claims.
 fn risk(kept: &[&Kept<'_>]) -> String {
     let nodes: BTreeSet<&str> = kept.iter().map(|claim| claim.node).collect();
     format!(

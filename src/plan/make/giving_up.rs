@@ -1,4 +1,11 @@
-//! What `--abandon`, `destroy` and `release` say about an unfinished run, and when they cannot simply drop it.
+//! May `--abandon`, `destroy` or `release` drop an unfinished run, and what must the user know if they do?
+//!
+//! Dropping a run undoes none of its steps. Usually a warning is enough, but in the middle of a restore or a move,
+//! the command may be refused.
+//!
+//! For example, a restore of `a.db` is killed after it has pointed the stopped members at the restored folder.
+//! `apply --abandon` sounds like a return to the old data, but would start the members on `a.db`. So it is refused,
+//! and the help names `--restore previous`.
 
 use crate::{
     desired::Desired,
@@ -15,11 +22,14 @@ use crate::{
     },
 };
 
+/// The unfinished run, if it is a restore, a recovery or a move.
 fn unfinished_restore(observed: &Observed) -> Option<&Run> {
     observed.live.journal.found()?.unfinished().filter(|run| run.intended.restore.is_some())
 }
 
-/// Why the command would not do what its name says, in the middle of a restore or a move.
+/// Why `--abandon` or `release` would not do what its name says, in the middle of a restore or a move; `None` if
+/// the command may go ahead. `--abandon` is not refused together with another restore, nor is `release` together
+/// with `--abandon`.
 pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let run = unfinished_restore(observed)?;
     match intent.end {
@@ -29,7 +39,8 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     }
 }
 
-/// Once the members point at the restored data, dropping the run would start that data all the same.
+/// Refuses `--abandon` once the members point at the restored data, because dropping the run would start that data
+/// all the same. `None` if a start would leave out no writes, or if there is no way back to advise.
 fn cannot_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     let gap = served::gap(desired, observed)?;
     let (way_back, finish) = (Command::apply(gap.way_back?), Command::apply(Intent::default()));
@@ -40,6 +51,8 @@ fn cannot_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     ))
 }
 
+/// Refuses a `release` that would leave behind an unfinished move or restore with a cluster that is not seen to
+/// serve. `None` if the cluster serves, or if the run is a move that has no unfinished stage on record.
 fn cannot_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<Blocked> {
     let anyway = Command::apply(Intent { end: Some(Ending::Release), abandon: true, ..Intent::default() });
     let (reason, way_on) = match Unfinished::of(desired, observed) {
@@ -66,7 +79,9 @@ fn cannot_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<B
     ))
 }
 
-/// Says first what the plan gives up, what runs, and what the next start would serve.
+/// Puts warnings before all others in a plan with `--abandon`, or that ends the stack: which unfinished run or move
+/// the plan gives up, that no member runs after a release, and which data the next start would serve. A blocked
+/// plan gives nothing up, and gets no such warning.
 pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
     let run = observed.live.journal.found().and_then(Journal::unfinished);
     let moving = Unfinished::of(desired, observed);
@@ -93,10 +108,12 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
 const NOTHING_TO_ABANDON: &str = "`--abandon` has nothing to give up: no unfinished run is recorded here. It lifts no \
                                   fence either, and the plan is the same as without it";
 
+/// The one-time operations that a run was asked for, each in words.
 fn requests(run: &Run) -> Vec<String> {
     OPERATIONS.iter().flat_map(|operation| (operation.describe)(&run.intended)).collect()
 }
 
+/// The warning that a plan drops this unfinished run: how far the run got, and what it was asked to do.
 fn dropped(run: &Run) -> String {
     let (done, total) = (run.steps.done, run.steps.all);
     match requests(run).join("; ") {

@@ -1,5 +1,8 @@
-//! An upgrade over several releases. The plan is made for the first, and the steps of the others follow it here.
-//! They have the same actions as a plan that is made when their turn comes, so one approval covers a resumed run.
+//! Adds the later stages to an upgrade over several releases of etcd.
+//!
+//! The plan itself is made for the first release, and `desired.onward` lists the releases that follow. The steps
+//! for each later release have the same actions as a plan that is made when its turn comes, so one approval covers
+//! a resumed run.
 
 use crate::{
     plan::{
@@ -17,7 +20,12 @@ use crate::{
     value::{object::Object, version::Version},
 };
 
-/// `state` is that of the members after the plan's steps, if it is known.
+/// Appends the steps for each release in `desired.onward`: a snapshot unless it is skipped, the objects that
+/// change, and a restart of every member.
+///
+/// `state` is the state of the members after the plan's own steps. The later steps are predicted from it, so the
+/// plan is blocked if `state` is `None` or has a sick member, or if the plan is incomplete, changes the number of
+/// voters or recreates an object.
 pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
     let Given { desired, observed, .. } = given;
     let Some(last) = desired.onward.last().filter(|_| plan.is_applicable()) else { return };

@@ -1,7 +1,13 @@
-//! The plan for a repair: the usual moves and steps, within a scope.
+//! What is the plan for a guard's repair? It has the usual moves and steps, but only those within its *scope*: the
+//! repairs that the guard has asked for.
 //!
-//! Only the objects that the repair depends on are compared, so an edited Service cannot hold up a
-//! member that joins again. Nothing restarts, grows or is pruned on the way.
+//! Only the objects that the repair depends on are compared, so an edited Service cannot hold up a member that
+//! joins again. Nothing restarts, grows or is pruned on the way.
+//!
+//! For example, the scope is `lost-node` for `orders-2`. The plan compares only the StatefulSet and the bootstrap
+//! ConfigMap, saves a snapshot, and replaces `orders-2`. The step that removes the member requires it to be still
+//! down, and every step requires the replicas to be as planned, so the run stops if the member comes back or a
+//! person scales the StatefulSet.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,6 +35,8 @@ use crate::{
     world::{observed::journal::Replaced, roster::Known},
 };
 
+/// Makes the plan for the repairs in `scope`: a new pod for one member, changes of the members, or only the renewal
+/// of certificates. A repair prunes nothing, so the plan keeps the journal's inventory.
 pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, .. } = request;
     narrow_to_scope(&mut request, scope);
@@ -60,7 +68,9 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
         .sealed(desired, observed)
 }
 
-/// Keeps of an unfinished repair only what it has begun and what is still true.
+/// Rewrites `request.intended`, which includes what an unfinished repair had asked for, to what this run is to do
+/// and record. Of the unfinished repair, it keeps only what has been begun and what is still true, so that the
+/// guard does not act on a proof that no longer holds.
 fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     let Request { desired, observed, intent, roster, intended, .. } = request;
     let begun = intent.unfinished_run(&observed.live).map(|run| run.intended.repairs.clone());
@@ -76,8 +86,9 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     intended.replace.retain(|name, old| {
         desired.names.data_in_pods || intent.replace.contains(name) || !is_untouched(old)
     });
-    // Of the repairs outside the scope, one that has removed a member must be finished later, and so must a
-    // resize: the journal has its size already, so nothing else would prove that it is needed.
+    // Two kinds of repairs outside the scope stay on record, to be finished later. One is a repair that has removed
+    // a member. The other is a resize, unless its breaker is open: the journal has the new size already, so nothing
+    // else would prove that the resize is needed.
     let is_stopped =
         |repair| observed.live.journal.found().is_some_and(|journal| journal.guard.breakers.contains_key(&repair));
     let is_owed = |repair: Repair| match repair {
@@ -88,12 +99,14 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     let is_full = roster.has_space_alarm();
     intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
     if intended.maintain && !scope.has(Repair::History) {
-        // As if the history were deleted already, so that it is not.
+        // `maintained` is `None` until the history is compacted. An empty set says that the compaction is done, so
+        // that `space` defragments without deleting history.
         intended.maintained.get_or_insert_default();
     }
 }
 
-/// What is wrong with the objects that the repair depends on, and what it changes in them.
+/// Compares only the objects that the repair depends on: what is wrong with them, and what the repair changes in
+/// them. Differences in the StatefulSet and the bootstrap ConfigMap are not applied, but may block the plan.
 fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison {
     let Given { desired, observed, now, .. } = given;
     let mut leaves = due_leaves(desired, &observed.live, now);
@@ -115,13 +128,17 @@ fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison
     // An object that was deleted stays deleted.
     comparison.changes = applied.into_iter().filter(|change| change.verb != Verb::Create).collect();
     comparison.template = Default::default();
-    // The authority may be due as well, but it stays as it is.
+    // Only the certificates that are due are issued. Their authority may be due as well, but a guard never renews
+    // it.
     let reason = |(key, leaf): (&ObjectKey, _)| (key.clone(), IssueReason::Expiring(days_left(leaf, now)));
     comparison.issues = leaves.into_iter().map(reason).collect();
     comparison
 }
 
-/// A value that someone has changed is a conflict. Any other value that differs comes from admission.
+/// Blocks the repair if someone has deleted or replaced the object of `change`, or has removed a field from it.
+///
+/// `None` if only values differ. A value that someone has changed is reported as a conflict already, and any other
+/// value that differs comes from admission.
 fn removed_by_others(change: &Change) -> Option<Blocked> {
     let key = &change.key;
     let reason = match change.verb {
@@ -134,6 +151,8 @@ fn removed_by_others(change: &Change) -> Option<Blocked> {
     Some(Blocked::because(Code::ChangedByOthers, reason, "`apply` puts it back"))
 }
 
+/// Fills `plan` with the steps and checks of a repair that concerns the members. The usual procedures choose the
+/// moves, within a `Remit`: whether the number of members may change, and which members may not join yet.
 fn plan_members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>, comparison: &mut Comparison) {
     let state = match member_state::state(given, comparison, inputs.snapshot) {
         MemberState::Known(mut state) => {
@@ -152,11 +171,12 @@ fn plan_members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Input
     let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut comparison.warnings);
     let Moves { moves, voters, can_lose, complete, .. } = members;
     let complete = complete && unplaced(given).is_empty();
-    // A member without a volume has its new pod already.
+    // Failed checks do not block a member without a volume, because that member has its new pod already.
     if !given.desired.names.data_in_pods {
         comparison.blocked.extend(failed);
     }
-    // A member that is down does not count for the budget, whether or not etcd lists it.
+    // Only a resize changes the PodDisruptionBudget. A member that is down does not count for the budget, whether
+    // or not etcd lists it.
     let budget =
         if scope.has(Repair::Sizes) { budget::schedule(given, &moves, comparison) } else { Default::default() };
     let mut steps = order::of_a_repair(inputs, &budget, &moves);
@@ -174,9 +194,10 @@ fn plan_members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Input
         (steps, checks, voters, can_lose, complete);
 }
 
-/// Claims that new members can join on as they are.
+/// The ordinals whose claims hold no data, so that new members can join on those claims as they are.
 fn unused_claims(given: Given<'_>) -> BTreeSet<usize> {
-    // A growth only begins once each new claim is known. Someone may have scaled its pod away since.
+    // A growth only begins once the content of each new claim is known. So if the journal has the new size, an
+    // unmarked claim is unused, even if someone has since scaled away the pod that showed this.
     let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
     let was_unused = |known: &Known<'_>| {
         let is_bare = known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
@@ -186,8 +207,8 @@ fn unused_claims(given: Given<'_>) -> BTreeSet<usize> {
     given.ordinals(|known| is_unused(known) || was_unused(known))
 }
 
-/// Members without volumes that are to join again, but whose new pods do not run yet. Such a learner would
-/// keep every other from joining.
+/// The members without volumes that are to join again, but whose new pods do not run yet. Such a member is not
+/// added yet, because a learner that cannot start would keep every other member from joining.
 fn unplaced(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
     let replica_count = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
     let waits = |known: &Known<'_>| {
@@ -199,7 +220,8 @@ fn unplaced(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTr
     given.ordinals(|known| known.ordinal < replica_count && waits(known))
 }
 
-/// A snapshot takes a while, and the member may have come back by then.
+/// Makes a step that removes a member for replacement check first that the member is still down. The snapshot
+/// before that step takes a while, and the member may have come back by then.
 fn require_still_down(given: Given<'_>, step: &mut Step) {
     let replaced = step.actions.iter().filter_map(|action| match action {
         Action::RemoveMember { name, .. } if given.intended.replace.contains_key(name) => {
@@ -210,8 +232,10 @@ fn require_still_down(given: Given<'_>, step: &mut Step) {
     step.before.extend(replaced.map(|ordinal| Precondition::StillDown { ordinal }));
 }
 
-/// A claim only names its cluster once its member votes. The claim of a learner that leaves in a shrink
-/// has data too, and without the mark the guard could neither use nor delete it when the cluster grows again.
+/// Makes a step that removes a learner in a shrink first mark the learner's claim with the cluster's ID.
+///
+/// A claim normally only names its cluster once its member votes. But the claim of a learner has data too, and
+/// without the mark the guard could neither use nor delete that claim when the cluster grows again.
 fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     let mark = |action: &Action| {
         let Action::RemoveMember { name, .. } = action else { return None };
@@ -229,8 +253,8 @@ fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     }
 }
 
-/// Whoever scales the StatefulSet comes first: each step only holds for the replicas that it expects to
-/// find, or sets itself.
+/// Makes each step require the replicas that it expects to find, or that it sets itself. A person who scales the
+/// StatefulSet comes before the guard, so such a scale must stop the run.
 fn require_expected_replicas(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step]) {
     let key = desired.names.stateful_set();
     let Some(mut expected) = observed.live.object(&key).map(replicas) else { return };
@@ -251,7 +275,8 @@ fn require_expected_replicas(Given { desired, observed, .. }: Given<'_>, steps: 
     }
 }
 
-/// Nothing is waited for: whether the member starts is what the guard wants to know.
+/// The step that recreates a member's pod and keeps its claim. The step does not wait for the member, because
+/// whether the member starts is what the guard wants to find out.
 fn recreate(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
     let title = format!("recreate the pod of {name} and keep its PVC: a failed mount looks empty too");

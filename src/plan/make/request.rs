@@ -1,4 +1,7 @@
-//! What the paths of `make` share: how they begin, and how their parts become a plan.
+//! What the paths of `make` share. Each path begins with a `Request`, which resolves what the user typed against
+//! what was observed. `changing` and `restoring` end with `Parts`, which turns their decisions into a plan.
+//!
+//! A *foreign field* is a field that someone else has set in an object of this stack.
 
 use jiff::Timestamp;
 
@@ -27,16 +30,18 @@ use crate::{
     },
 };
 
-/// What is there, and what was asked for, by identity.
+/// What was observed and what was asked for, both as typed (`intent`) and by identity (`intended`).
 pub struct Request<'a> {
     pub desired: &'a Desired,
     pub observed: &'a Observed,
     pub intent: &'a Intent,
     pub roster: Roster<'a>,
     pub intended: Intended,
-    /// Why some of the intent has no identity.
+    /// Why parts of the intent could not be resolved to identities. Each reason blocks the plan.
     unresolved: Vec<Blocked>,
+    /// A warning from resolving the intent, for the plan.
     warning: Option<String>,
+    /// The foreign fields that the user has asked to remove.
     removals: Vec<Removal>,
     /// The foreign fields that stay.
     foreign: Vec<Foreign>,
@@ -44,6 +49,7 @@ pub struct Request<'a> {
 }
 
 impl<'a> Request<'a> {
+    /// Resolves the intent to identities, and splits the foreign fields into those to remove and those that stay.
     pub fn resolve(desired: &'a Desired, observed: &'a Observed, intent: &'a Intent, now: Timestamp) -> Self {
         let roster = Roster::of(&desired.names, observed);
         let foreign = foreign::foreign(desired, &observed.live);
@@ -59,7 +65,8 @@ impl<'a> Request<'a> {
         Given { removals, ..Given::new(desired, observed, roster, intended, *now) }
     }
 
-    /// Compares the objects.
+    /// Compares the desired objects with the live objects. Adds the findings from resolving the intent, the reasons
+    /// why this tool would be locked out, and a failure to read another tool's objects.
     pub fn compare(&self, given: Given<'_>) -> Comparison {
         let mut comparison = compare::compare(given);
         comparison.warnings.extend(self.warning.clone());
@@ -69,7 +76,8 @@ impl<'a> Request<'a> {
         comparison
     }
 
-    /// What blocks a plan that only depends on these objects, apart from their comparison.
+    /// What blocks a plan that only depends on the objects in `keys`, apart from their comparison: an unresolved
+    /// intent, a journal that was copied from another namespace, and dangerous foreign fields in those objects.
     pub fn obstacles(&self, keys: &[ObjectKey]) -> Vec<Blocked> {
         let in_objects: Vec<Foreign> =
             self.foreign.iter().filter(|field| keys.contains(&field.key)).cloned().collect();
@@ -77,7 +85,8 @@ impl<'a> Request<'a> {
         self.unresolved.iter().cloned().chain(copied).chain(foreign::dangerous(&in_objects)).collect()
     }
 
-    /// Reports foreign fields in this stack's objects, and objects of other stacks.
+    /// Returns the foreign fields that the plan shows. Adds to `comparison` the reasons and warnings about
+    /// dangerous foreign fields, objects of other stacks, and kinds that Kubernetes does not know.
     pub fn foreign_fields(&self, comparison: &mut Comparison) -> Vec<Foreign> {
         let Request { desired, observed: Observed { live, .. }, intended, .. } = self;
         let mut foreign = self.foreign.clone();
@@ -96,7 +105,7 @@ impl<'a> Request<'a> {
     }
 }
 
-/// What a path has decided.
+/// What a path has decided, before its steps are put in order.
 pub struct Parts<'a> {
     pub given: Given<'a>,
     pub inputs: Inputs<'a>,
@@ -108,7 +117,8 @@ pub struct Parts<'a> {
 }
 
 impl Parts<'_> {
-    /// Orders the steps, and checks what they need. The plan has no digest yet.
+    /// Orders the steps, checks what they need, and adds the warnings that both paths share. A plan with nothing to
+    /// do skips the checks. The plan has no digest until the caller seals it.
     pub fn into_plan(self) -> Plan {
         let Parts { given, inputs, found, foreign, access, members, around } = self;
         let Given { desired, observed, roster, intended, .. } = given;

@@ -1,5 +1,11 @@
-//! The plan for a cluster that continues with other data. What its members are like now hardly
-//! matters: nothing is upgraded, and no peer URL or user is changed.
+//! What is the plan for a cluster that continues with other data? That data is a snapshot, the folder of a dormant
+//! cluster, the database of a survivor, or the source of a move.
+//!
+//! The present state of the members hardly matters: nothing is upgraded, and no peer URL or user is changed.
+//!
+//! For example, `apply --restore a.db` on a healthy cluster first saves a snapshot of the current data, then stops
+//! the members and starts them on a new folder with the data of `a.db`. If the pods are Ready but no member can be
+//! asked for that snapshot, the plan is blocked, unless `--skip-snapshot` is given.
 
 use std::collections::BTreeSet;
 
@@ -32,6 +38,7 @@ use crate::{
     },
 };
 
+/// Makes the plan that continues with the data in `restored`. Changes of users and roles are left to the next plan.
 pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, intended, intent, .. } = request;
     let recorded = restore::cluster_id(&observed.live, restored);
@@ -51,6 +58,8 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
         state.and_then(|state| restore::lacks_room(given, intent).map_or(Ok(state), |why| Err(vec![why])));
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
     let (mut members, findings) = members(given, intent, &state, &inputs, &comparison);
+    // The restore stops a cluster that serves, so these members must find a node to end the outage: all members for
+    // a return to an earlier folder, and otherwise only the first member.
     if given.roster.has_quorum() {
         members.to_return = if matches!(restored.source, Source::Folder(_)) { 0..ORDINALS } else { 0..1 };
     }
@@ -61,12 +70,13 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::onward::add(&mut plan, given, None, snapshot);
     plan.saved = restore::already_saved(given).cloned();
-    // An authority is replaced by the next plan.
+    // A restore replaces no authority, so a requested rotation is left to the next plan.
     plan.complete &= intended.rotate.is_empty();
     plan.sealed(desired, observed)
 }
 
-/// The health of the members now does not matter to those that will be there.
+/// The moves of the restore, and the warnings about them. The health of the present members is not judged, because
+/// it does not matter to the members that will run on the other data.
 fn members(
     given: Given<'_>,
     intent: &Intent,
@@ -74,7 +84,7 @@ fn members(
     inputs: &Inputs<'_>,
     comparison: &Comparison,
 ) -> (Moves, MemberFindings) {
-    // Whoever is told to give up on the last members must know why these cannot be asked.
+    // A user who is told that the data is gone must also learn why the remaining members cannot be asked.
     let gives_up = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
     let draft = DraftMoves::new(given, state, inputs, comparison, gives_up);
     let has_new_authority = lost_authority::creates_client_authority(given.desired, &comparison.issues)
@@ -99,7 +109,10 @@ fn members(
     draft.finish(given.roster.voters(), warnings, Vec::new())
 }
 
-/// Members that are to have other data: what they have now does not matter.
+/// The state from which the procedures plan the restore: what to save first, how the data reaches the first member,
+/// and which claims to replace. `Err` has the reasons why the restore cannot be made.
+///
+/// `recreate` says whether the plan recreates the StatefulSet.
 fn state(
     given: Given<'_>,
     restored: &Restored,
@@ -113,6 +126,7 @@ fn state(
     if !blocked.is_empty() {
         return Err(blocked);
     }
+    // For a return to an earlier folder, the ordinals of the members that have data in that folder.
     let earlier = match &restored.source {
         Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
         Source::Folder(folder) => {

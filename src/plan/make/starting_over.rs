@@ -1,11 +1,17 @@
-//! The recovery of a cluster whose members keep their data in their pods: from its survivors, or from a backup.
+//! May a cluster whose members keep their data in their pods be given up, and how does it start over? The data
+//! comes from its *survivors*, the members that still have their data, or from a backup.
 //!
 //! ```text
 //! save the survivors · take the Service away · stop · forget the cluster · create one with the keys
 //! ```
 //!
-//! There is no volume to restore onto, so the last part is the plan for a new stack with `--restore`. It is
+//! There is no volume to restore onto, so the last part is the plan for a new stack with `--restore`. That plan is
 //! made for the world as the first parts leave it.
+//!
+//! For example, two of three members have lost their pods, and `orders-0` still answers at revision 900.
+//! `--recover` saves a snapshot of `orders-0`, stops all members, and puts the keys into a new cluster. If a backup
+//! of this cluster has revision 950, the plan is blocked instead, because the recovery would lose writes that the
+//! backup has.
 
 use jiff::Timestamp;
 
@@ -30,15 +36,19 @@ use crate::{
     },
 };
 
-/// What is left of the request for such a stack.
+/// How much is left to do of the recovery of a cluster without volumes.
 pub enum Recovery {
-    /// All of it, or the part before the cluster is forgotten.
+    /// The old cluster is not forgotten yet, so this module plans the recovery, with data from this source.
     Due(Source),
-    /// Only the new cluster, which an ordinary plan resumes.
+    /// Only the new cluster is left to finish, and an ordinary plan resumes that.
     Begun,
 }
 
-/// `None` if the stack has volumes, or its cluster is not to be replaced.
+/// Whether the intent or the unfinished run asks for the cluster to start over. `None` if the stack has volumes,
+/// the plan is a guard's repair, or the cluster is not to be replaced.
+///
+/// Restoring a snapshot only starts over if the whole snapshot is asked for, and the cluster has no quorum and may
+/// be given up.
 pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Option<Recovery> {
     if !desired.names.data_in_pods || intent.scope.is_some() {
         return None;
@@ -59,7 +69,8 @@ pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Times
         Some(Restore::Survivors) => {}
         Some(_) => return None,
     }
-    // Once it has the keys, the new cluster can be lost like any other.
+    // Whether the unfinished run is already filling the new cluster. Once it has the keys, the new cluster can be
+    // lost like any other, and then needs a recovery of its own.
     let is_new = |run: &Intended| {
         run.restore.is_none()
             && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none())
@@ -68,6 +79,8 @@ pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Times
     Some(if run.is_some_and(is_new) { Recovery::Begun } else { Recovery::Due(Source::Survivors) })
 }
 
+/// Makes the plan for a new stack with the keys from `source`, and puts the steps that save and remove the old
+/// cluster before it.
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Source, now: Timestamp) -> Plan {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
     let emptied = emptied(desired, observed);
@@ -101,7 +114,8 @@ fn recreated_objects(desired: &Desired) -> [ObjectKey; 3] {
     [desired.names.client_service(), desired.names.stateful_set(), desired.names.bootstrap()]
 }
 
-/// The world once the old cluster is forgotten.
+/// What would be observed once the old cluster is forgotten: no members, pods or claims, none of the objects that
+/// are created again, and a journal without a cluster.
 fn emptied(desired: &Desired, observed: &Observed) -> Observed {
     let mut emptied = Observed { members: Members::NotRunning, handshakes: [].into(), ..observed.clone() };
     let live = &mut emptied.live;
@@ -112,13 +126,14 @@ fn emptied(desired: &Desired, observed: &Observed) -> Observed {
     (live.pods, live.claims) =
         (live.pods.clone().map(|_| Vec::new()), live.claims.clone().map(|_| Vec::new()));
     (live.keys, live.evidence, live.snapshots) = Default::default();
-    // The old pods still count against the quotas.
+    // The old pods still count against the observed quotas, so the new pods are not checked against those quotas.
     live.quotas = Lookup::Found(Vec::new());
     live.journal = live.journal.clone().map(|journal| Journal { run: None, ..journal.without_cluster() });
     emptied
 }
 
-/// Why the cluster may not be given up.
+/// Why the cluster may not be given up: it has a quorum, it may still regain a quorum, or a member that does not
+/// answer may have the newest data. `None` if it may be given up. Stopping the members deletes their data for good.
 fn refused(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     let cannot = |reason: &str, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     if roster.has_quorum() {
@@ -132,12 +147,18 @@ fn refused(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     lost_in_pods::unsaved(given)
 }
 
+/// Whether too few voters have data to ever form a quorum again, or the members have been down for long enough that
+/// a person may stop waiting for them.
 fn may_be_given_up(given: Given<'_>) -> bool {
     lost_in_pods::beyond_repair(given).is_some()
         || stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now)
 }
 
-/// Why the members' own data will not do. `saved` is the revision that an interrupted run has saved.
+/// Why a recovery from the survivors will not do: no voter answers and nothing was saved, a backup has more writes,
+/// or the database may be too large for a cluster without volumes. `None` if the recovery will do, or if the data
+/// comes from a backup.
+///
+/// `saved` is the revision of the snapshot that an interrupted run has saved.
 fn loses_more(given @ Given { roster, intended, .. }: Given<'_>, saved: Option<i64>) -> Option<Blocked> {
     intended.restore.as_ref().filter(|restored| restored.is_recovery())?;
     let answers = roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter);
@@ -159,6 +180,9 @@ fn loses_more(given @ Given { roster, intended, .. }: Given<'_>, saved: Option<i
     })
 }
 
+/// The steps that end the old cluster: save a snapshot of each voter that has more than the revision `saved`,
+/// delete the client Service and stop the members, and forget the cluster. The first two steps are left out if
+/// there is nothing to save or to stop, as after an interrupted run.
 fn first_steps(
     given @ Given { desired, observed, roster, intended, .. }: Given<'_>,
     saved: Option<i64>,
