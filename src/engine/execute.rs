@@ -1,20 +1,19 @@
 //! Carries out a plan: precondition, act, wait, record.
 //!
-//! [`execute`] decides nothing: what can only be known during a run, it asks `world::rules`.
-//! It takes a plan's steps in order; for each, it checks the preconditions, does the actions, and waits
-//! for what must hold after. Every action can be repeated: if an answer was lost, the live state
-//! is read again and decides. So a run may end anywhere, and the next plan resumes from what it
-//! finds.
+//! [`execute`] decides nothing itself: a question that can only be answered during a run goes to `world::rules`. It
+//! takes a plan's steps in order. For each step, it checks the preconditions, does the actions, and waits for what
+//! must hold afterwards. Every action can be repeated: if an answer was lost, the live state is read again and
+//! decides. So a run may end anywhere, and the next plan resumes from the state that the run has left.
 //!
 //! ```text
 //! precondition       what must hold before a step; `health` is about the voters
-//! may_stop           whether its members can come back, and the others carry on
+//! may_stop           whether the members that a step stops can come back, and the others carry on
 //! act                each action; most have a file of their own
-//! wait, awaited      what must hold after it; `diagnose` says why it does not
+//! wait, awaited      what must hold after a step; `diagnose` says why a member is not there yet
 //! deliver, moving    a snapshot on its way
-//! until, held        how it waits; the lock, checked before every write
+//! until, held        how a run waits; the lock, checked before every write
 //! record_*           the journal, and the record on the first member's PVC
-//! world, live, fake  what a run can read and write: the trait, the cluster, and one for tests
+//! world, live, fake  what a run can read and write: the trait, the real cluster, and a fake for tests
 //! ```
 
 use std::{
@@ -89,13 +88,13 @@ pub use read_volumes::OnVolume;
 pub use record_run::finished;
 pub use world::World;
 
-/// Who runs this and by what approval, and how long a step may take.
+/// Who runs the plan and by what approval, and how long a step may take.
 #[derive(Clone, Debug)]
 pub struct Options {
     /// The digest of the plan that was approved.
     pub approved: String,
-    /// How many of its steps were done before planning again: the namespace is created
-    /// before the lock that lives in it.
+    /// How many steps of the approved plan were done before it was planned again: the namespace is created before
+    /// the lock that lives in it.
     pub steps_before: usize,
     /// User, host and process.
     pub who: String,
@@ -112,8 +111,8 @@ pub struct Options {
 pub struct Stop(AtomicU8);
 
 impl Stop {
-    /// Asks to stop: after the current step the first time, immediately the second time.
-    /// Returns how often it was called.
+    /// Asks the run to stop: after the current step on the first call, immediately on the second. Returns how many
+    /// calls there have been, including this call.
     pub fn ask(&self) -> u8 {
         self.0.fetch_add(1, Ordering::SeqCst) + 1
     }
@@ -130,10 +129,13 @@ impl Stop {
 /// Why a run ends before its last step.
 #[derive(Debug)]
 enum Halt {
+    /// The run was asked to stop, and has stopped between two steps.
     Interrupted,
-    /// In the middle of a step.
+    /// The run was asked to stop immediately, and has stopped in the middle of a step.
     BrokenOff,
+    /// The run has lost its lock, so it may write nothing more.
     LockLost(String),
+    /// Something failed or did not hold. `details` are further lines for the user, such as evidence and help.
     Stopped {
         reason: String,
         details: Vec<String>,
@@ -163,24 +165,27 @@ struct Run<'a, W> {
     stop: &'a Stop,
     events: &'a mut dyn FnMut(Event),
     journal: Journal,
+    /// The number of the current step, as the user sees it.
     number: usize,
-    /// What had to hold when the step began.
+    /// What had to hold when the current step began. Some actions check these preconditions again.
     preconditions: Vec<Precondition>,
-    /// Whether it held, so that the step's actions have begun.
+    /// Whether the current step has passed its first checks, so that its actions may have begun.
     has_begun: bool,
     /// Which actions of the step are done, by index.
     acted: Vec<usize>,
     /// What the step waits for, as last reported.
     said: String,
-    /// The voter that last returned the member list.
+    /// The ordinal of the voter to ask first, normally the voter that last returned the member list. `None` before
+    /// the first answer, and after a round in which no voter answered.
     answered: Option<usize>,
-    /// Pods that needed no restart, by uid.
+    /// The uids of pods that turned out to need no restart, so that no wait expects them to be replaced.
     left_alone: BTreeSet<String>,
-    /// The pods that replaced those of the plan, in this run: the uid in the plan, and the
-    /// new one.
+    /// The pods that have replaced pods of the plan during this run: from the uid in the plan to the new uid. A
+    /// plan that restarts a member twice cannot know the uid of the pod in between.
     replaced: BTreeMap<String, String>,
     /// Whether this is the run of a guard.
     is_repair: bool,
+    /// The pod that a move has started ahead of its snapshot, until the snapshot is delivered to it.
     waiting_pod: Option<deliver::WaitingPod>,
 }
 
@@ -196,7 +201,7 @@ pub async fn execute<W: World>(
     execute_after(options.steps_before, plan, names, world, options, stop, events).await
 }
 
-/// The same with steps that are numbered on from this many.
+/// Carries out a plan that continues an earlier plan: its steps are numbered from `steps_before + 1`.
 pub(crate) async fn execute_after<W: World>(
     steps_before: usize,
     plan: &Plan,
@@ -229,7 +234,8 @@ pub(crate) async fn execute_after<W: World>(
     Report { outcome, done: steps_before + done, left }
 }
 
-/// Does one action of a plan whose run has ended early, and records nothing.
+/// Does one action of a plan whose run has ended early, without preconditions, waits or events, and without
+/// recording a run. A guard seals the bootstrap list this way. Returns `true` if the action succeeded.
 pub(crate) async fn act_alone<W: World>(
     action: &Action,
     names: &Names,
@@ -271,6 +277,8 @@ impl<'a, W: World> Run<'a, W> {
         }
     }
 
+    /// Records the start of the run, takes every step in order, and records the end. `done` counts the finished
+    /// steps, so that the caller knows how far the run got if it halts.
     async fn run_all_steps(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
         let steps_before = self.number;
         self.begin(plan).await?;
@@ -306,6 +314,11 @@ impl<'a, W: World> Run<'a, W> {
         self.finish(plan.complete, !plan.restarts().is_empty()).await
     }
 
+    /// Takes one step: checks that it may begin, does its actions, waits for their results, and records it. `stops`
+    /// are the members that the step stops or removes.
+    ///
+    /// A step that restarts several members is checked member by member instead, just before each restart, and may
+    /// change their order: see `several_restarts`.
     async fn step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
         let restarts_several = several_restarts::are_in(step);
         if !restarts_several {
@@ -334,12 +347,12 @@ impl<'a, W: World> Run<'a, W> {
         self.step_done().await
     }
 
-    /// Returns once the step may begin.
+    /// Returns once the step's preconditions hold and its members are safe to stop. Fails if waiting does not help.
     async fn may_begin(&mut self, before: &[Precondition], stops: &[stopping::Stop]) -> Result<(), Halt> {
         for precondition in before {
             self.precondition(precondition).await?;
         }
-        // What held before a wait may no longer hold after it.
+        // A precondition that held before `may_stop` waited may no longer hold.
         let has_waited = self.may_stop(stops).await?;
         if has_waited {
             for precondition in before {
@@ -349,7 +362,7 @@ impl<'a, W: World> Run<'a, W> {
         Ok(())
     }
 
-    /// Reports what the step waits for, once.
+    /// Reports what the step waits for, unless the text is unchanged since the last report.
     fn say(&mut self, text: String) {
         if text != self.said {
             self.said.clone_from(&text);
@@ -362,11 +375,13 @@ impl<'a, W: World> Run<'a, W> {
         (self.events)(Event::StepNote { number: self.number, text });
     }
 
+    /// Fails if the run was asked to stop immediately.
     fn fail_if_aborted(&self) -> Result<(), Halt> {
         if self.stop.is_immediate() { Err(Halt::BrokenOff) } else { Ok(()) }
     }
 
-    /// What was done of the step that was interrupted, and what was not.
+    /// The outcome of a run that was stopped in the middle of a step: which actions of the step were done, which
+    /// were not, and what the step was waiting for.
     fn aborted(&self, number: usize, step: Option<&Step>) -> Outcome {
         let describe_actions = |are_done: bool| {
             let actions = step.into_iter().flat_map(|step| &step.actions).enumerate();

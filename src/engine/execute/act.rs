@@ -1,4 +1,7 @@
-//! Does one action of a step.
+//! Does one action of a step: passes each kind of action to the code that carries it out.
+//!
+//! This file also has what most actions share: reading a live object, pod or claim while the API server may be
+//! briefly unavailable, and applying an object.
 
 use std::time::Duration;
 
@@ -111,6 +114,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Creates the namespace, unless it is known to exist.
     async fn create_namespace(&mut self, object: &Object) -> Result<(), Halt> {
         match self.world.object(&object.key).await {
             Lookup::Found(_) => Ok(()),
@@ -118,7 +122,9 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The live object that an action may change; `None` if it is to be created.
+    /// Reads the live object that an action is about to write, and fails unless it is in the state that the plan
+    /// expects. This keeps a run from overwriting an object that someone has created or recreated since the plan
+    /// was made. `None` if the object is absent as expected, and is to be created.
     pub(super) async fn expected(
         &mut self,
         object: &Object,
@@ -135,8 +141,8 @@ impl<W: World> Run<'_, W> {
             Expects::Uid(uid) if live.uid() != Some(uid) => {
                 Err(Halt::because(format!("`{key}` was recreated after the plan was made")))
             }
-            // If it exists with the stack's label, it was created by a call of this run
-            // whose answer was lost, or by an earlier step.
+            // An object with the stack's label is accepted: it was created by an earlier step, or by a call of this
+            // run whose answer was lost.
             Expects::Absent | Expects::MadeBefore if live.label(STACK_LABEL) != stack => {
                 Err(Halt::because(format!("`{key}` exists and does not belong to this stack")))
             }
@@ -144,24 +150,26 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The live object.
+    /// Reads a live object. `None` if it does not exist.
     pub(super) async fn look(&mut self, key: &ObjectKey) -> Result<Option<Object>, Halt> {
         self.patiently(&format!("`{key}`"), async |world| world.object(key).await).await
     }
 
-    /// What holds a member's data.
+    /// Reads the claim that holds a member's data. `None` if it does not exist.
     pub(super) async fn claim(&mut self, ordinal: usize) -> Result<Option<Claim>, Halt> {
         let key = self.names.claim(ordinal);
         self.patiently(&format!("`{key}`"), async |world| world.claim(ordinal).await).await
     }
 
-    /// A member's live pod.
+    /// Reads a member's pod. `None` if it does not exist.
     pub(super) async fn pod(&mut self, ordinal: usize) -> Result<Option<Pod>, Halt> {
         let name = self.names.member(ordinal);
         self.patiently(&format!("pod `{name}`"), async |world| world.pod(ordinal).await).await
     }
 
-    /// Retries while the API server does not answer.
+    /// Reads something from the API server, and retries for up to `PATIENCE` while the read fails. `None` means
+    /// that the thing is known to be absent: a read that keeps failing ends the run, and is never taken for
+    /// absence. `what` names the thing in that message.
     pub(super) async fn patiently<T>(
         &mut self,
         what: &str,
@@ -180,6 +188,11 @@ impl<W: World> Run<'_, W> {
         read.await?.map_err(|reason| Halt::because(format!("{what} cannot be read: {reason}")))
     }
 
+    /// Applies an object, with the values filled in that the plan could not know. Every attempt reads the live
+    /// object again and checks it against the plan. `take` lists the fields to take from other managers.
+    ///
+    /// Applying the StatefulSet may let members serve, so the record on the first member's claim is updated first.
+    /// Applying the bootstrap list may switch the members to another folder, so the journal follows it afterwards.
     pub(super) async fn apply(
         &mut self,
         object: &Object,
@@ -207,6 +220,7 @@ impl<W: World> Run<'_, W> {
         if object.key == self.names.bootstrap() { self.follow_folder().await } else { Ok(()) }
     }
 
+    /// When the first of the certificates in these Secrets expires. `None` if no Secret has a readable certificate.
     async fn first_expiry(&mut self, secrets: &[ObjectKey]) -> Result<Option<jiff::Timestamp>, Halt> {
         let mut dates = Vec::new();
         for key in secrets {
@@ -216,7 +230,9 @@ impl<W: World> Run<'_, W> {
         Ok(dates.into_iter().min())
     }
 
-    /// The body with its holes filled in.
+    /// A copy of the object with the values that are only known during the run: the cluster token, the data folder
+    /// and the cluster ID. A token that the live object already has is always kept. `apply` fills in the expiry,
+    /// which needs further reads.
     fn filled(&self, object: &Object, fill: &[Fill], live: Option<&Object>) -> Result<Object, Halt> {
         let mut body = object.clone();
         let token =
@@ -253,8 +269,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Kinds that must not have changed between the read and the write: an outdated run must
-/// not reopen a bootstrap window, or reset replicas that were raised.
+/// Whether an object of this kind must be unchanged between the read and the write: an outdated run must not reopen
+/// a bootstrap window, or reset replicas that were raised.
 fn needs_same_version(kind: Kind) -> bool {
     matches!(kind, Kind::ConfigMap | Kind::StatefulSet)
 }

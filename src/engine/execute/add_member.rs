@@ -1,4 +1,12 @@
-//! Adds a learner, and promotes it to a voter.
+//! Adds a learner, and decides when it is safe to promote the learner to a voter.
+//!
+//! A voter counts towards the quorum, so promoting a learner that is dead or cut off weakens the cluster. A learner
+//! has *caught up* if it is at most `LAG` entries behind the leader. It is *connected* if it also applies an entry
+//! that the run writes afterwards.
+//!
+//! For example, the leader is at entry 5000 and orders-3 has applied 4950, so orders-3 has caught up. The run then
+//! writes entry 5001. If orders-3 applies that entry within 2 s, it is promoted. Otherwise the run tries again
+//! until the step's time is over.
 
 use std::time::Duration;
 
@@ -14,12 +22,12 @@ use crate::{
 
 /// A learner that applies nothing for this long is stuck.
 const STALL: Duration = Duration::from_secs(5 * 60);
-/// How many entries a learner may lag when it is tested: the leader keeps writing
-/// meanwhile.
+/// How many entries a learner may be behind and still count as caught up: the leader keeps writing meanwhile.
 const LAG: u64 = 100;
 
 impl<W: World> Run<'_, W> {
-    /// Adds a learner, unless it is already listed.
+    /// Adds a learner, unless etcd already lists its peer URL. While etcd refuses for now, each attempt goes to the
+    /// next voter.
     pub(super) async fn add_learner(&mut self, name: &str, peer_url: &str) -> Result<(), Halt> {
         let mut refusals = 0;
         let added = self.until(Deadline::Refusals, SECOND, async |run| {
@@ -29,7 +37,7 @@ impl<W: World> Run<'_, W> {
             }
             run.end_downgrade_to_oldest(&membership).await?;
             let via = run.via().await?;
-            // The next read of the member list decides.
+            // Even after a success, only the next read of the member list ends the loop.
             let answer = run.world.change(via, &Change::AddLearner(peer_url.to_owned())).await;
             let Err(reason) = or_later(answer)? else { return Ok(Probe::Again) };
             run.say(format!("etcd to add {name}: {reason}"));
@@ -40,8 +48,8 @@ impl<W: World> Run<'_, W> {
         added.await?.map_err(|reason| Halt::because(format!("etcd could not add {name}: {reason}")))
     }
 
-    /// Promotes a learner once it has shown that it is connected: etcd itself would
-    /// promote one that caught up and then died.
+    /// Promotes a learner once it has caught up and has shown that it is connected. etcd's own check is not enough:
+    /// etcd would promote a learner that caught up and then died. Does nothing if the member is a voter already.
     pub(super) async fn promote(&mut self, ordinal: usize, name: &str, peer_url: &str) -> Result<(), Halt> {
         let promoted = self.until(Deadline::Step, SECOND, async |run| {
             let membership = run.list().await?;
@@ -65,8 +73,9 @@ impl<W: World> Run<'_, W> {
         Err(self.gave_up(ordinal, reason).await)
     }
 
-    /// Ends the wait for a member that has started, and has lost its data with its pod since: it can never
-    /// start again under this ID.
+    /// Fails if a joining member has started once, and has since lost its data together with its pod. Such a member
+    /// can never start again under its ID, so waiting for it is pointless. This only concerns stacks without
+    /// volumes. A name in etcd's member list shows that the member has started.
     pub(super) async fn fail_if_lost_again(&mut self, ordinal: usize) -> Result<(), Halt> {
         if !self.names.data_in_pods {
             return Ok(());
@@ -91,10 +100,10 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Requests the promotion. Returns the reason if etcd refuses it for now.
+    /// Requests the promotion. Returns `None` on success, and the reason if another attempt may help.
     ///
-    /// It goes to the leader: a follower would pass it on without the name in our certificate, so
-    /// with auth it would be refused. <https://github.com/etcd-io/etcd/issues/20757>
+    /// The request goes to the leader: a follower would pass it on without the name in our certificate, so with
+    /// auth it would be refused. <https://github.com/etcd-io/etcd/issues/20757>
     async fn promote_now(&mut self, id: Id, membership: &Membership) -> Result<Option<String>, Halt> {
         let voter = self.via().await?;
         let status = self.answer(voter).await?;
@@ -102,7 +111,8 @@ impl<W: World> Run<'_, W> {
         Ok(or_later(self.world.change(via, &Change::Promote(id)).await)?.err())
     }
 
-    /// Waits until the learner has applied what the leader has.
+    /// Waits until the learner is at most `LAG` entries behind the leader. The wait goes on for as long as the
+    /// learner makes progress, and fails once it has applied nothing for `STALL`.
     async fn caught_up(&mut self, ordinal: usize, name: &str, membership: &Membership) -> Result<(), Halt> {
         let mut best = 0;
         let caught_up = self.until(Deadline::After(STALL), SECOND, async |run| {
@@ -122,15 +132,16 @@ impl<W: World> Run<'_, W> {
         Err(self.gave_up(ordinal, reason).await)
     }
 
-    /// The leader that a member follows, or else the voter that answered last.
+    /// The ordinal of the leader that this status names. If it names no member of this stack, the ordinal of the
+    /// voter that answered last.
     fn leader(&self, membership: &Membership, status: &Status) -> Result<usize, Halt> {
         let leader = membership.members.iter().find(|member| member.id == status.leader);
         let ordinal = leader.and_then(|member| self.names.ordinal(member));
         ordinal.or(self.answered).ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
     }
 
-    /// Writes one entry and checks that the learner applies it, because its own status
-    /// does not prove a connection. Returns the reason if it does not.
+    /// Writes one entry and checks that the learner applies it, because the learner's own status does not prove a
+    /// connection. Returns `None` if the learner is connected, and otherwise why that could not be shown.
     async fn show_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
         let via = self.via().await?;
         if let Err(reason) = or_later(self.world.change(via, &Change::WriteEntry).await)? {

@@ -10,8 +10,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Transfers the fields of the managers shown in the plan, and of no others. Doing it
-    /// twice has the same effect as doing it once.
+    /// Transfers to this tool the fields of the managers that the plan has shown (`from`), and of no other manager.
+    /// Doing it twice has the same effect as doing it once.
     pub(super) async fn adopt(
         &mut self,
         object: &Object,
@@ -30,6 +30,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
+/// Fails if a manager now owns one of the stack's fields that the plan did not show for that manager. The user has
+/// only approved taking over what the plan showed.
 fn as_planned(object: &Object, live: &Object, from: &[Predecessor]) -> Result<(), Halt> {
     let live_managers = takeover::predecessors(&live.body, &object.body);
     match live_managers.iter().find(|manager| !from.iter().any(|planned| planned.covers(manager))) {

@@ -1,4 +1,5 @@
-//! Adopts a cluster that another tool runs.
+//! Adopts a cluster that another tool runs: records the cluster, and deals with the pods that the other tool has
+//! created.
 
 use serde_json::json;
 
@@ -9,7 +10,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Records the cluster, from which on it is this stack's.
+    /// Records the cluster's ID in the journal, which makes the cluster this stack's. Fails if the members or the
+    /// journal name another cluster than the plan does.
     pub(super) async fn adopt_cluster(&mut self, cluster_id: Id) -> Result<(), Halt> {
         let live_id = self.list().await?.cluster_id;
         let recorded = self.journal.cluster_id.unwrap_or(cluster_id);
@@ -22,8 +24,11 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Makes the stop hook of this pod fail, if it has one, so that its member stays in the
-    /// cluster. A container that has restarted since has its files back.
+    /// Makes the stop hook of a member's pod fail, if the pod has such a hook, so that the member stays in the
+    /// cluster when the pod stops. Fails for a hook that this tool does not know.
+    ///
+    /// Disarming changes files in the container, and a container that restarts has its files back. So a restart
+    /// calls this again just before it deletes the pod.
     pub(super) async fn disarm_stop_hook(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         match armed_now(&pod) {
@@ -38,7 +43,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Creates a pod that the StatefulSet's controller does not create.
+    /// Creates a member's claim and pod, unless they exist. The StatefulSet's controller does not create them,
+    /// because it stops at the first pod that lacks the claim of its template.
     pub(super) async fn create_pod(
         &mut self,
         ordinal: usize,
@@ -54,7 +60,7 @@ impl<W: World> Run<'_, W> {
             }
             self.gone(&pod.key, &live_pod.uid).await?;
         }
-        // Otherwise it would count as one from an older template.
+        // Without this label, the pod would count as a pod from an older template.
         let mut pod = pod.clone();
         if let Some(revision) = self.settled_template().await?.revision {
             pod.body["metadata"]["labels"]["controller-revision-hash"] = json!(revision);

@@ -1,5 +1,7 @@
-//! Asks members. The member list comes from any voter that answers, and the one that
-//! answered last is asked first, so a dead member costs only one timeout.
+//! Asks etcd's members for their status and for the member list.
+//!
+//! The member list comes from any voter that answers. The voter that answered last is asked first, so a dead member
+//! costs only one timeout.
 
 use std::time::Duration;
 
@@ -13,7 +15,7 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// A member's status, once it answers.
+    /// Waits until a member answers, and returns its status. Fails with a diagnosis when the step's time is over.
     pub(super) async fn answer(&mut self, ordinal: usize) -> Result<Status, Halt> {
         let (name, mut since) = (self.names.member(ordinal), self.world.now());
         let answer = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
@@ -32,8 +34,9 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// A member's status once it has applied an entry, or its last status
-    /// if it took too long. Voters are asked side by side, so this short wait is not one of the run.
+    /// A member's status once it has applied this entry, or its last status after `KEEPS_UP`: the caller must check
+    /// which it is. Several voters are asked concurrently, so this short wait cannot use `until`, which needs the
+    /// run for itself.
     pub(super) async fn applying(&self, ordinal: usize, entry: u64) -> Result<Status, Failure> {
         let began = self.world.now();
         loop {
@@ -45,7 +48,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The ordinals that vote.
+    /// The ordinals of the listed voters. A voter that does not belong to this stack is left out.
     pub(super) fn voters(&self, membership: &Membership) -> Vec<usize> {
         let voters = membership.members.iter().filter(|member| member.role == Role::Voter);
         voters.filter_map(|member| self.names.ordinal(member)).collect()
@@ -56,7 +59,8 @@ impl<W: World> Run<'_, W> {
         self.list_but(None).await
     }
 
-    /// The member list, but not from a member that is about to be removed.
+    /// Waits until a voter returns the member list. `going` is a member that is about to stop or be removed, and is
+    /// not asked.
     pub(super) async fn list_but(&mut self, going: Option<usize>) -> Result<Membership, Halt> {
         let listed = self.until(Deadline::Step, SECOND, async |run| match run.try_list(going).await? {
             Ok(membership) => Ok(Probe::Done(membership)),
@@ -70,7 +74,9 @@ impl<W: World> Run<'_, W> {
             .map_err(|reason| Halt::because(format!("no voter answers, or there is no quorum: {reason}")))
     }
 
-    /// Asks every member once. Returns the first one's reason if none has an answer.
+    /// Asks the members in turn, each once and `going` not at all, until a voter returns the member list. That
+    /// voter is remembered in `answered`. If no voter does, the inner error is the reason of the first member
+    /// asked.
     pub(super) async fn try_list(
         &mut self,
         going: Option<usize>,
@@ -92,7 +98,8 @@ impl<W: World> Run<'_, W> {
         Ok(Err(reason.unwrap_or_else(|| "no members are known".to_owned())))
     }
 
-    /// The member that answered last, then those in the journal, then all others.
+    /// Every ordinal, in the order in which to ask: the voter that answered last, then the members in the journal,
+    /// then all others.
     pub(super) fn asking_order(&self) -> Vec<usize> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         let mut ordinals: Vec<usize> = Vec::new();
@@ -104,7 +111,9 @@ impl<W: World> Run<'_, W> {
         ordinals
     }
 
-    /// One member's list. A learner is not asked for it.
+    /// The member list from one member, or the reason why that member has no usable list. A learner is not asked
+    /// for the list. The list of another cluster than the recorded cluster is rejected, so that no decision rests
+    /// on it.
     async fn list_of(&mut self, ordinal: usize) -> Result<Result<Membership, String>, Halt> {
         if self.answered != Some(ordinal) {
             match self.world.status(ordinal).await {
@@ -127,8 +136,9 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Asks another voter first from now on. Each one judges a change to the member list by its own
-    /// connections, and after a peer has restarted, it may consider that one lost for good.
+    /// Picks the voter to ask first from now on: the voters take turns as `refusals` grows. Each voter judges a
+    /// change to the member list by its own connections, and after a peer has restarted, a voter may consider that
+    /// peer lost for good.
     pub(super) fn ask_another(&mut self, membership: &Membership, going: Option<usize>, refusals: usize) {
         let mut voters = self.voters(membership);
         voters.retain(|ordinal| Some(*ordinal) != going);
@@ -136,14 +146,15 @@ impl<W: World> Run<'_, W> {
         self.answered = voters.into_iter().cycle().nth(refusals);
     }
 
-    /// A voter that answers.
+    /// The ordinal of a voter that has just returned the member list, and through which a request can be sent.
     pub(super) async fn via(&mut self) -> Result<usize, Halt> {
         self.list().await?;
         self.answered.ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
     }
 }
 
-/// Why a member did not answer; ends the run if it must not continue.
+/// Turns a member's failure into a reason, so that the next member can be asked. A lost lock or a stale object ends
+/// the run instead.
 fn reason_or_halt<T>(failure: Failure) -> Result<Result<T, String>, Halt> {
     match failure {
         Failure::LockLost(_) | Failure::Stale(_) => Err(failure.into()),

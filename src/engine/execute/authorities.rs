@@ -1,15 +1,18 @@
-//! Which authorities members have loaded, and who signed the certificates that they present.
+//! Asks the running members which authorities they have loaded, and which authority signed the certificates that
+//! they present. A rotation needs both answers before it goes on, and a TLS handshake gives them.
 
 use std::time::Duration;
 
 use super::{Halt, Run, World, awaited::Missing};
 use crate::value::certificate::{Handshake, Side};
 
-/// How often members are asked: each logs each question as a rejected connection.
+/// The pause between two rounds of handshakes. It is long because a member logs each handshake as a rejected
+/// connection.
 const SELDOM: Duration = Duration::from_secs(5);
 
 impl<W: World> Run<'_, W> {
-    /// Fails unless every member has loaded this authority.
+    /// Fails unless every member has loaded this authority: a member that has not would reject the certificates
+    /// that the authority signs. A member that asks for no client certificate passes.
     pub(super) async fn accepts(&mut self, side: Side, authority: &str) -> Result<(), Halt> {
         let has_loaded = |handshake: &Handshake| {
             handshake.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == authority))
@@ -23,7 +26,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The first member that does not present a certificate that this authority signed.
+    /// The first member that does not answer, or presents a certificate that another authority signed. `None` if
+    /// there is no such member.
     pub(super) async fn not_presented(&mut self, side: Side, authority: &str) -> Result<Missing, Halt> {
         let presents = |handshake: &Handshake| handshake.issuer.as_deref().is_none_or(|issuer| issuer == authority);
         let Some(ordinal) = self.first_that_lacks(side, presents).await? else { return Ok(None) };
@@ -32,8 +36,8 @@ impl<W: World> Run<'_, W> {
         Ok(Some((ordinal, format!("{name} to present a certificate that `{authority}` signed"))))
     }
 
-    /// The first member for which this does not hold, or that does not answer. Members
-    /// without TLS are left out.
+    /// The ordinal of the first listed member that does not answer, or whose handshake does not satisfy `holds`.
+    /// Members without TLS on this side are left out. `None` if all other members pass.
     async fn first_that_lacks(
         &mut self,
         side: Side,

@@ -1,4 +1,11 @@
-//! What is still missing for each kind of wait.
+//! Answers one question for each kind of wait: what is still missing before the step is done?
+//!
+//! Each function checks once; `wait` repeats the check. `Some` has the missing thing in words that follow "waiting
+//! for", `None` means that the wait is over, and an error ends the run, as it does when waiting cannot help.
+//!
+//! For example, after the restart of orders-1 the answers may be "orders-1 to be recreated", "orders-1 to answer",
+//! "orders-1 to catch up: entry 900 of 1000", "orders-1 to be Ready", and then `None`. If orders-1 comes back with
+//! another member ID, it runs on other data than before, and the run ends.
 
 use super::{Failure, Halt, Run, World};
 use crate::{
@@ -8,7 +15,7 @@ use crate::{
     world::observed::Pod,
 };
 
-/// What is missing, and for which member; `None` when the wait is over.
+/// The ordinal of the member that is waited for, and what is missing. `None` when the wait is over.
 pub(super) type Missing = Option<(usize, String)>;
 
 impl<W: World> Run<'_, W> {
@@ -35,7 +42,11 @@ impl<W: World> Run<'_, W> {
         Ok(missing.map(|missing| (ordinal, missing)))
     }
 
-    /// Clients can only connect once the pod is Ready.
+    /// What the first member of a new or restored cluster still lacks. It must answer, lead and report no error.
+    /// Its pod must also be Ready, because clients can only connect then.
+    ///
+    /// In a move, this check also lifts the fence that came with the snapshot. Any other inherited alarm, except
+    /// NOSPACE, ends the run: a person has to decide whether to trust the data.
     async fn why_not_bootstrapped(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         let mut status = match self.world.status(ordinal).await {
@@ -48,8 +59,8 @@ impl<W: World> Run<'_, W> {
         if status.repeats_alarms() && Box::pin(self.lift_inherited_fence()).await? {
             return Ok(Some(format!("{name} to accept writes")));
         }
-        // A snapshot includes the alarms of its cluster, and etcd never clears one. That of a
-        // full database is cleared when the cluster is recorded.
+        // A snapshot includes the alarms of its cluster, and etcd never clears an alarm by itself. The alarm of a
+        // full database can be ignored here, because it is cleared when the cluster is recorded.
         status.forget_alarms_of_space();
         if status.repeats_alarms() {
             return Err(Halt::because(format!(
@@ -64,8 +75,9 @@ impl<W: World> Run<'_, W> {
         self.not_ready(ordinal).await
     }
 
-    /// The first member has data with auth enabled, but does not ask who this tool is. A newer
-    /// template may correct that.
+    /// Handles a first member whose data has auth enabled, but that does not check client certificates, and so
+    /// cannot tell who this tool is. A newer pod template may correct that, so an outdated pod is deleted and the
+    /// wait goes on. If the pod has the current template, the run ends.
     async fn locked_out(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         match self.pod(ordinal).await?.filter(|pod| !pod.terminating) {
@@ -82,6 +94,7 @@ impl<W: World> Run<'_, W> {
         Ok((!is_ready).then(|| format!("{} to be Ready", self.names.member(ordinal))))
     }
 
+    /// What a new member lacks before it has joined. etcd lists a member without a name until it has started.
     async fn not_joined(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
         Ok(match self.started(ordinal, peer_url).await? {
             Err(missing) => Some(missing),
@@ -101,7 +114,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// The list entry of a member that answers, or what is missing.
+    /// A member's entry in the member list once the member answers; until then, the inner error says what is
+    /// missing. Fails if the member belongs to another cluster, or if etcd no longer lists it.
     async fn started(&mut self, ordinal: usize, peer_url: &str) -> Result<Result<Member, String>, Halt> {
         let name = self.names.member(ordinal);
         let Ok(status) = self.world.status(ordinal).await else {
@@ -118,11 +132,13 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Says that the claim with this uid has yet to go. A new claim with the same name does not count.
     async fn claim_stays(&mut self, ordinal: usize, uid: &str) -> Result<Option<String>, Halt> {
         let claim = self.claim(ordinal).await?.filter(|claim| claim.uid == uid);
         Ok(claim.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
     }
 
+    /// What is missing before a member has a new, empty claim in place of the claim with this uid, and a pod again.
     async fn why_not_emptied(&mut self, ordinal: usize, claim_uid: &str) -> Result<Option<String>, Halt> {
         let holder = self.names.holder(ordinal);
         Ok(match self.claim(ordinal).await? {
@@ -138,7 +154,11 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// First the pod, then the member in it.
+    /// What a restarted member still lacks. The old pod must have been replaced by a pod from the current template,
+    /// unless the pod turned out to need no restart. Then the member must answer, have caught up and be healthy,
+    /// and its pod must be Ready.
+    ///
+    /// At that point the new pod's uid is noted in `replaced`, because a later step may restart the member again.
     async fn not_restarted(
         &mut self,
         ordinal: usize,
@@ -176,8 +196,8 @@ impl<W: World> Run<'_, W> {
         Ok(missing)
     }
 
-    /// What a restarted member still lacks. If its ID is not the listed one,
-    /// its data has changed.
+    /// What a restarted member lacks before it has caught up and is healthy, measured against the voter that
+    /// returned the member list. Fails if the member's ID is not the listed ID, because then its data has changed.
     async fn why_not_caught_up(
         &mut self,
         ordinal: usize,
@@ -208,13 +228,13 @@ impl<W: World> Run<'_, W> {
         Ok(complaint.map(|complaint| format!("{name} to be healthy: it {complaint}")))
     }
 
-    /// The status of the voter that returned the list.
+    /// The status of the voter that last returned the member list. `None` if no voter did.
     async fn status_of_last_voter(&mut self) -> Option<Result<Status, Failure>> {
         Some(self.world.status(self.answered?).await)
     }
 
-    /// The first voter that is not back, or does not follow the same leader as the
-    /// others. Checks all members while the list cannot be read.
+    /// The first voter among these members that does not answer, does not follow the same leader as the others, or
+    /// is not Ready. While the member list cannot be read, all of these members are checked.
     async fn first_voter_not_back(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
         let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
         let mut leader = None;
@@ -234,7 +254,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// A pod that must stop, and on which node, because that node's kubelet must confirm it.
+/// Says that a pod has yet to go. For a terminating pod it names the node, because that node's kubelet must confirm
+/// the stop.
 pub(super) fn leaving(pod: &Pod) -> String {
     match &pod.node {
         Some(node) if pod.terminating => format!("{} to stop on {node}", pod.name),

@@ -10,8 +10,11 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Makes one change, and repeats it until the outcome is known. What is created is
-    /// recorded before, so that a later run can always delete it.
+    /// Makes one change to users, roles or auth itself, and repeats it until the outcome is known.
+    ///
+    /// A change that creates something or enables auth is recorded in the journal before it is made, and any other
+    /// change afterwards. So wherever the run is killed, the journal lists all that runs have created, and a later
+    /// run can delete it.
     pub(super) async fn change_auth(
         &mut self,
         change: &Change,
@@ -41,6 +44,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
+    /// Notes a change in the journal, together with the version of the Secret that a password was read from.
+    /// Permissions and the roles of a user are not recorded. The journal is only written if it has changed.
     async fn record_access(&mut self, change: &Change, password: Option<&SecretVersion>) -> Result<(), Halt> {
         let before = self.journal.auth.clone();
         let Made { enabled, roles, users, had_password } = &mut self.journal.auth;

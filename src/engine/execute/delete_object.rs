@@ -1,4 +1,5 @@
-//! Deletes objects: they are read just before, deleted exactly as read, and waited for.
+//! Deletes objects. Each object is read and checked just before, deleted exactly as it was read, and waited for. So
+//! the check cannot miss a change that someone makes in between.
 
 use super::{
     Halt, Run, World,
@@ -10,8 +11,9 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Deletes the object with this uid, if it still belongs to this stack, and returns
-    /// once it is gone. An object that was recreated since is kept.
+    /// Deletes the object with this uid, and returns once it is gone. An object that was recreated since is kept.
+    /// Fails if the object no longer belongs to this stack, or if it is a StatefulSet that would now take its
+    /// claims and their data with it.
     pub(super) async fn delete_if_ours(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
             let Some(object) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
@@ -27,8 +29,8 @@ impl<W: World> Run<'_, W> {
             Ok(run.world.delete_as_read(&object).await)
         })
         .await?;
-        // The lock is in the namespace: held until now, so that no other run takes it, and
-        // deleted with it.
+        // The lock and the journal are deleted with the namespace, so the run must not write them again. The lock
+        // was held until now, so that no other run could take it.
         if key.kind == Kind::Namespace {
             self.world.give_up_records();
         }
@@ -46,6 +48,7 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
+    /// The live object, if it has this uid. `None` if it is gone or was recreated.
     pub(super) async fn still_there(&mut self, key: &ObjectKey, uid: &str) -> Result<Option<Object>, Halt> {
         Ok(self.look(key).await?.filter(|object| object.uid() == Some(uid)))
     }
@@ -63,6 +66,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
+/// The object's finalizers, as the end of a message. Empty if it has none.
 fn finalizers(object: &Object) -> String {
     let list = object.body.pointer("/metadata/finalizers").and_then(|list| list.as_array());
     let names: Vec<&str> = list.into_iter().flatten().filter_map(|name| name.as_str()).collect();

@@ -1,4 +1,8 @@
-//! Gets a snapshot into a pod, once, and follows that pod until it has done its part.
+//! Gets a snapshot into a pod, and follows that pod until it has verified or restored the snapshot.
+//!
+//! The pod *fetches* the snapshot from its bucket if it can. Otherwise it *receives* the snapshot from the machine
+//! that runs this tool. A snapshot is transferred only once: a pod that already has it is used. `rules::restorer`
+//! decides from the pod's status what to do next, and this module does it.
 
 use super::{
     Failure, Halt, Run, World,
@@ -18,7 +22,7 @@ use crate::{
 /// A pod that this run has started ahead of its snapshot.
 pub(super) struct WaitingPod {
     uid: String,
-    /// Whether it got that snapshot while it was being saved.
+    /// Whether the pod has received the snapshot already, while the snapshot was being saved.
     pub has_snapshot: bool,
 }
 
@@ -26,21 +30,24 @@ pub(super) struct WaitingPod {
 struct Shipment<'a> {
     /// The pod that this tool sends the snapshot to.
     pod: Object,
-    /// The pod that reads the snapshot from its bucket, until that has failed.
+    /// The variant of `pod` that reads the snapshot from its bucket. `None` if no pod can, or once that has failed.
     fetching: Option<Object>,
     file: &'a SnapshotFile,
     task: Task,
-    /// The pod that is followed, by uid.
+    /// The uid of the pod that is followed. `None` until the run has seen that pod.
     uid: Option<String>,
-    /// Whether that pod needs nothing more to be sent, whatever its status says yet.
+    /// Whether the followed pod needs nothing more to be sent, even if its status does not show that yet.
     has_all: bool,
-    /// How many bytes that pod has fetched.
+    /// How many bytes the followed pod has fetched.
     fetched: u64,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Returns the uid of the pod once it has done its task. A pod that an earlier run has left is used
-    /// if it has the snapshot.
+    /// Gets the snapshot into the pod, and returns the pod's uid once it has done its task.
+    ///
+    /// A pod with the same name may exist already. It is used if this run has started it ahead and it has the
+    /// snapshot or is ready to receive it, or if an earlier run has left it and it needs nothing to be sent. Any
+    /// other such pod is deleted first.
     pub(super) async fn deliver(
         &mut self,
         pod: Object,
@@ -63,12 +70,13 @@ impl<W: World> Run<'_, W> {
         let pod = if receives { self.world.with_room(pod, file).await } else { pod };
         let fetching = if receives { self.world.fetching(&pod, file) } else { None };
         let mut shipment = Shipment { pod, fetching, file, task, uid: None, has_all, fetched: 0 };
-        // A pod is only started ahead if writes pause until it is done.
+        // A pod is only started ahead in a move, where writes pause until it is done, so it is checked more often.
         let pause = if waiting.is_some() { SOON / 3 } else { HALF_A_SECOND };
         self.until_nothing_lacks_every(pause, async |run| Box::pin(run.advance(&mut shipment)).await).await
     }
 
-    /// Starts the pod ahead of its snapshot, so that its node, its image and its volume are there by then.
+    /// Starts the pod ahead of its snapshot, so that scheduling it, pulling its image and attaching its volume do
+    /// not lengthen the pause of writes in a move.
     pub(super) async fn start_receiver(&mut self, pod: &Object) -> Result<(), Halt> {
         if let Some(leftover) = self.look(&pod.key).await? {
             self.end_pod(&pod.key, leftover.uid().unwrap_or_default()).await?;
@@ -90,7 +98,7 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Does the next thing for the shipment.
+    /// Looks at the shipment's pod once, and does the next thing that it needs. `Probe::Done` has the pod's uid.
     async fn advance(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
         let (key, name) = (shipment.pod.key.clone(), shipment.pod.key.name.clone());
         let Some(live_pod) = self.look(&key).await? else { return self.create_for(shipment).await };
@@ -153,6 +161,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
+    /// Creates the shipment's pod, as the fetching variant if there is one. Fails if the run has already seen the
+    /// pod, because then someone has deleted or evicted it.
     async fn create_for(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
         let name = shipment.pod.key.name.clone();
         if shipment.uid.is_some() {
@@ -169,6 +179,8 @@ impl<W: World> Run<'_, W> {
         Ok(Probe::NotYet(format!("{name} to start")))
     }
 
+    /// Gives up fetching from the bucket, and tells the user why. The next pod receives the snapshot from this
+    /// tool.
     fn go_through_this_machine(&mut self, shipment: &mut Shipment<'_>, why: &str) {
         (shipment.fetching, shipment.uid, shipment.has_all) = (None, None, false);
         self.note(format!(
@@ -176,7 +188,8 @@ impl<W: World> Run<'_, W> {
         ));
     }
 
-    /// Says that a pod was evicted, once the kubelet reports it: a connection breaks before that.
+    /// Checks whether an eviction explains a broken transfer, and returns a sentence that says so. The connection
+    /// breaks before the kubelet reports the eviction, so this waits a few seconds. `None` if none is reported.
     async fn eviction(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
         let reported = self.until(Deadline::After(REPORTED_WITHIN), HALF_A_SECOND, async |run| {
             Ok(match run.world.object(key).await.found().map(progress) {
@@ -190,12 +203,13 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Deletes the pod, and ends the run with this reason.
     async fn give_up<T>(&mut self, key: &ObjectKey, uid: &str, reason: String) -> Result<T, Halt> {
         self.end_pod(key, uid).await?;
         Err(Halt::because(reason))
     }
 
-    /// Deletes the pod, and waits until it is gone: until then it may use the volume.
+    /// Deletes the pod and waits until it is gone, because until then the pod may still use the volume.
     async fn end_pod(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.delete(key, uid).await?;
         self.gone(key, uid).await

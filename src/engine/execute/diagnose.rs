@@ -1,5 +1,5 @@
-//! Why a member is missing, for the person on call: one line while waiting, and
-//! everything they would look up next when the wait has failed.
+//! Explains to the person on call why a member is missing: in one line while the run waits, and with everything
+//! that they would look up next once the wait has failed. Nothing here changes the cluster.
 
 use std::time::Duration;
 
@@ -20,11 +20,14 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// A pod's state, to end a line with.
+    /// The state of a member's pod in parentheses, to end a progress line with.
     pub(super) async fn describe_pod(&mut self, ordinal: usize) -> String {
         format!(" ({})", self.summarize_pod(ordinal).await)
     }
 
+    /// The most telling fact about a member's pod, in this order: a finalizer that holds up a deletion, why there
+    /// is no pod, a node that is not Ready, the pod's trouble, and its phase. If the pod waits for its volume, an
+    /// event about the claim is shown instead of the trouble.
     async fn summarize_pod(&self, ordinal: usize) -> String {
         if let Some(hold) = self.holds(ordinal).await.first() {
             return hold.to_string();
@@ -63,7 +66,8 @@ impl<W: World> Run<'_, W> {
         Hold::on_deletion(pod.found(), claim.found()).collect()
     }
 
-    /// Says that a pod's node is not Ready, if that is the case.
+    /// Says that a pod's node is not Ready. `None` if the node is Ready or unknown, or if the pod is Ready and not
+    /// terminating.
     async fn lost_node(&self, pod: &Pod) -> Option<String> {
         if pod.ready && !pod.terminating {
             return None;
@@ -71,7 +75,8 @@ impl<W: World> Run<'_, W> {
         self.world.node(pod.node.as_deref()?).await.found().and_then(|node| lost(pod, node))
     }
 
-    /// Ends a wait with everything that the person on call would look up next.
+    /// The halt for a failed wait on a member. Its details have everything that the person on call would look up
+    /// next: the pod, its node, the claim, finalizers, the likely cause, other clues, and the state of the quorum.
     pub(super) async fn gave_up(&mut self, ordinal: usize, reason: String) -> Halt {
         let name = self.names.member(ordinal);
         let id = self.journal.members.get(&name).map(|member| member.id);
@@ -117,7 +122,8 @@ impl<W: World> Run<'_, W> {
         for ordinal in 0..ORDINALS {
             while let Lookup::Found(pod) = self.world.pod(ordinal).await {
                 let killed = memory::killed_since(&pod, began);
-                // A pod that is Ready while its member is silent has news that the kubelet has yet to report.
+                // If a pod is Ready while its member is silent, the kubelet may have yet to report a kill, so it
+                // gets a few seconds.
                 let is_final =
                     killed.is_some() || !pod.ready || self.passed(stopped, memory::REPORTED_WITHIN);
                 if is_final || self.world.status(ordinal).await.is_ok() {
@@ -130,7 +136,8 @@ impl<W: World> Run<'_, W> {
         lines
     }
 
-    /// The state of the cluster, in a line.
+    /// Says in one line how many voters answer, and whether they are a quorum. `None` if no member list can be
+    /// read.
     async fn describe_members(&mut self) -> Option<String> {
         let mut membership = None;
         for ordinal in 0..self.journal.members.len().max(1) {
@@ -153,7 +160,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Says that a node is not Ready, and what that means for its pod.
+/// Says that a node is not Ready, and what that means for its pod. `None` if the node is Ready.
 fn lost(pod: &Pod, node: &Node) -> Option<String> {
     let end = if pod.terminating { ": the pod will be deleted once the node is back or removed" } else { "" };
     (!node.ready).then(|| format!("on {}, which is not Ready{end}", node.name))
@@ -175,7 +182,8 @@ fn times(restarts: i32) -> String {
     }
 }
 
-/// A pod in one line, then its process's last words and their meaning in one line each.
+/// Describes a pod in one line. If its process has died, the last log message and its meaning follow in one line
+/// each.
 fn described(pod: &Pod) -> Vec<String> {
     let node = pod.node.as_ref().map(|node| format!(" on {node}")).unwrap_or_default();
     let subject = format!("pod {}{node}", pod.name);
@@ -193,7 +201,8 @@ fn described(pod: &Pod) -> Vec<String> {
     lines
 }
 
-/// What is wrong with a claim. A pending one has events that say so.
+/// Says that a claim is being deleted or has lost its volume; otherwise `None`. A pending claim needs no line here,
+/// because its events explain it.
 fn describe_claim(claim: &Claim) -> Option<String> {
     if claim.terminating {
         return Some(format!("PVC {} is being deleted", claim.name));
@@ -201,6 +210,7 @@ fn describe_claim(claim: &Claim) -> Option<String> {
     (claim.phase == "Lost").then(|| format!("PVC {} is Lost: its volume is gone", claim.name))
 }
 
+/// Whether the scheduler cannot place the pod because its claim has no volume yet.
 fn is_unbound(trouble: &Trouble) -> bool {
     trouble.reason == "Unschedulable" && trouble.message.contains("unbound")
 }

@@ -1,5 +1,7 @@
-//! Changes the version whose format the data has: members do so by themselves once etcd lets
-//! the cluster be downgraded, or no longer does.
+//! Changes the etcd version whose format the members' data has.
+//!
+//! The run only enables or cancels a downgrade in etcd. The members then change the format by themselves: to the
+//! older version while the downgrade is enabled, and back to their own version once it is cancelled.
 
 use super::{Failure, Halt, Run, World, awaited::Missing, until::SECOND};
 use crate::{
@@ -14,7 +16,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Enables a downgrade or ends it, unless that is already done.
+    /// Enables a downgrade to the minor version `to`, or cancels any downgrade if `to` is `None`. Does nothing if
+    /// etcd is in that state already.
     pub(super) async fn downgrade(&mut self, to: Option<&str>) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
             let via = run.via_newer().await?;
@@ -26,7 +29,7 @@ impl<W: World> Run<'_, W> {
             if current_target == to {
                 return Ok(Ok(()));
             }
-            // One that is under way must end before another can begin.
+            // A downgrade that is under way must end before another downgrade can begin.
             let next = if current_target.is_some() { None } else { to.map(str::to_owned) };
             let is_last = next.as_deref() == to;
             let changed = run.world.change(via, &Change::Downgrade(next)).await;
@@ -38,7 +41,9 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Cancels a downgrade that no voter would report: see [`hides_downgrade`].
+    /// Before a member is added, cancels a downgrade that no voter would report, because the new member could not
+    /// start during it: see [`hides_downgrade`]. Whether there is such a downgrade is unknown, so etcd's answer
+    /// that there is none counts as success.
     pub(super) async fn end_downgrade_to_oldest(&mut self, membership: &Membership) -> Result<(), Halt> {
         for ordinal in self.voters(membership) {
             if !hides_downgrade(&self.answer(ordinal).await?) {
@@ -54,7 +59,8 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// A member that says whether a downgrade is enabled, if there is one: etcd 3.5 does not.
+    /// The ordinal of a member that reports whether a downgrade is enabled, which etcd 3.5 does not. If there is no
+    /// such member, the ordinal of any voter that answers.
     async fn via_newer(&mut self) -> Result<usize, Halt> {
         let via = self.via().await?;
         for ordinal in [via].into_iter().chain(0..ORDINALS) {
@@ -65,7 +71,8 @@ impl<W: World> Run<'_, W> {
         Ok(via)
     }
 
-    /// Members save a snapshot of their logs whenever the format of the data gets older.
+    /// Makes every member save a snapshot of its log, which clears the entries that etcd 3.7 cannot read. Members
+    /// do that whenever the format of the data gets older, so this switches the format to 3.5 and back.
     /// (`server/etcdserver/server.go`, `ForceSnapshot`)
     pub(super) async fn flush_logs(&mut self) -> Result<(), Halt> {
         for (to, minor) in [(Some("3.5"), "3.5"), (None, "3.6")] {
@@ -75,7 +82,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// The first member whose data has another format.
+    /// The first member that does not answer, or whose data does not have the format of version `minor`. With
+    /// `settled`, a member that still reports a downgrade counts too. `None` if there is no such member.
     pub(super) async fn data_not_of(&mut self, minor: &str, settled: bool) -> Result<Missing, Halt> {
         for member in self.list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
@@ -94,7 +102,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// etcd 3.5 does not say, and has only its own.
+/// The version whose format a member's data has. etcd 3.5 does not report a format, and only has its own.
 fn format_of(status: &Status) -> &str {
     if status.storage_version.is_empty() { &status.version } else { &status.storage_version }
 }

@@ -1,10 +1,11 @@
-//! Ends a stack: deletes its last pods and its journal, releases what is kept.
+//! Ends a stack: deletes its last pods, its journal and its lock, and releases the objects that are kept.
 
 use super::{Halt, Run, World, until::SECOND};
 use crate::{desired::STACK_LABEL, value::object::ObjectKey};
 
 impl<W: World> Run<'_, W> {
-    /// Deletes pods that were left behind when their StatefulSet was deleted.
+    /// Deletes pods that were left behind when their StatefulSet was deleted. Fails if a StatefulSet with that name
+    /// exists again.
     pub(super) async fn end_pods(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         if self.look(&self.names.stateful_set()).await?.is_some() {
             return Err(Halt::because(format!("`{}` exists again", self.names.stateful_set())));
@@ -17,7 +18,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Releases an object. If it was recreated since, it is left alone.
+    /// Gives up this tool's ownership of an object, and drops the object from the journal's inventory. The object
+    /// stays. If it was recreated since the plan was made, it is left alone.
     pub(super) async fn release(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
             let Some(object) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
@@ -28,7 +30,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Deletes the journal and the lock, so there is no lock to release afterwards.
+    /// Deletes the journal and then the lock, each only if it has this stack's label. Afterwards the run writes
+    /// neither of them again, and has no lock to release.
     pub(super) async fn delete_records(&mut self) -> Result<(), Halt> {
         self.world.hold_lock().await?;
         self.world.give_up_records();
@@ -45,7 +48,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if the namespace contains anything else, even if it came after the plan.
+    /// Fails if the namespace contains objects of others, even if they came after the plan, or if some kinds cannot
+    /// be listed. Deleting the namespace would delete those objects too.
     pub(super) async fn require_no_foreign_objects(&mut self) -> Result<(), Halt> {
         let key = self.names.namespace_key();
         let what = format!("the contents of `{key}`");

@@ -1,4 +1,4 @@
-//! Why a call failed, by what to do about it. Each client's errors are mapped to these.
+//! Why a call failed, classified by what the run can do about it. Each client's errors are mapped to these classes.
 
 use thiserror::Error;
 
@@ -7,7 +7,7 @@ use crate::{
     clients::{etcd, kubernetes},
 };
 
-/// Why a call failed, by what to do about it.
+/// Why a call failed, classified by what the run can do about it.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum Failure {
     /// Nothing was done, and a retry would not help.
@@ -17,7 +17,7 @@ pub enum Failure {
     /// that lags, a pod that does not answer yet.
     #[error("{0}")]
     NotNow(String),
-    /// It is unknown whether it was done: read the live state, then decide.
+    /// It is unknown whether the call had its effect: read the live state, then decide.
     #[error("{0}")]
     Unknown(String),
     /// The object was recreated or changed since it was read.
@@ -50,7 +50,8 @@ impl From<etcd::Error> for Failure {
     }
 }
 
-/// A broken stream may be complete on a retry, but a folder stays unusable.
+/// A snapshot that broke off or arrived damaged may be whole on a retry, but an unusable folder or file stays
+/// unusable.
 impl From<snapshot::Error> for Failure {
     fn from(error: snapshot::Error) -> Self {
         let text = format!("{error}; {}", error.help());

@@ -1,4 +1,12 @@
-//! The voters' health, and what may be done to one of them in that state.
+//! Are the voters healthy enough, right now, for the change that a step makes?
+//!
+//! This module asks the voters, and `rules::health` judges their answers. An *objection* says why a precondition
+//! does not hold. The *target* is the voter that the step removes, restarts or defragments. The entry that is *due*
+//! is the newest committed entry that any voter knows; a healthy voter applies it within `KEEPS_UP`.
+//!
+//! For example, orders-2 of three voters is down. A restart of orders-2 may go ahead, because the others already do
+//! without it. A restart of orders-0 would cost the quorum, so the run waits up to 30 s for orders-2, and then ends
+//! with "only 2 of 3 voters are healthy, but restarting orders-0 needs 3".
 
 use std::time::Duration;
 
@@ -23,14 +31,15 @@ pub(super) const SETTLE: Duration = Duration::from_secs(30);
 
 /// Why a precondition does not hold, and what is wrong with each voter.
 struct Objection {
-    /// What would have to hold.
+    /// What the run waits for, in words that follow "waiting for".
     wanted: String,
     reason: String,
     details: Vec<String>,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Returns once the voters are as healthy as the precondition requires.
+    /// Returns once the voters are as healthy as the precondition requires. After `SETTLE`, fails with the last
+    /// objection.
     pub(super) async fn healthy_enough(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         let healthy = self.until(Deadline::After(SETTLE), HALF_A_SECOND, async |run| {
             let Some(Objection { wanted, reason, details }) = run.objection(precondition).await? else {
@@ -42,11 +51,13 @@ impl<W: World> Run<'_, W> {
         healthy.await?
     }
 
-    /// Whether they are so now.
+    /// Whether the voters are as healthy as the precondition requires now, without waiting for them to recover.
     pub(super) async fn holds_now(&mut self, precondition: &Precondition) -> Result<bool, Halt> {
         Ok(self.objection(precondition).await?.is_none())
     }
 
+    /// Why the precondition does not hold now; `None` if it holds. Only a restart can be judged without a member
+    /// list, so every other precondition waits for the list.
     async fn objection(&mut self, precondition: &Precondition) -> Result<Option<Objection>, Halt> {
         if let Precondition::MayRestart { ordinal, .. } = precondition {
             return self.objection_to_restart(precondition, *ordinal).await;
@@ -55,7 +66,9 @@ impl<W: World> Run<'_, W> {
         Ok(self.objection_from_voters(precondition, &membership).await)
     }
 
-    /// Asks every voter.
+    /// Asks every voter, and objects if too few are healthy or if an alarm forbids the change. Alarms that cannot
+    /// be read are an objection too, if the precondition has a target or needs every voter healthy. `None` if the
+    /// precondition holds.
     async fn objection_from_voters(&mut self, precondition: &Precondition, membership: &Membership) -> Option<Objection> {
         let alarms = self.raised().await;
         let unread = alarms.as_ref().err().map(|reason| format!("alarms cannot be read: {reason}"));
@@ -77,6 +90,8 @@ impl<W: World> Run<'_, W> {
         Some(Objection { wanted, reason, details })
     }
 
+    /// Why this member must not restart now; `None` if it may. A member without a pod has nothing to lose. This
+    /// does not wait for a member list, because the restart may be what brings the quorum back.
     async fn objection_to_restart(
         &mut self,
         precondition: &Precondition,
@@ -92,7 +107,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// No voter returns a member list, so there may be no quorum.
+    /// Why a pod must not restart while no voter returns the member list, so that there may be no quorum; `None` if
+    /// it may. `answers` is whether the pod's member returns its status, and `unlisted` is why there is no list.
     async fn objection_without_list(&self, pod: &Pod, answers: bool, unlisted: String) -> Option<Objection> {
         let node = match &pod.node {
             Some(node) => Some(self.world.node(node).await),
@@ -103,9 +119,8 @@ impl<W: World> Run<'_, W> {
         Some(Objection { wanted: format!("a voter to answer: {unlisted}"), reason, details: Vec::new() })
     }
 
-    /// Asks all voters concurrently. The others can do without a member that serves
-    /// nothing or lags, but only as long as they do not need its vote: it may be cut off
-    /// from us and not from them.
+    /// Asks all voters concurrently, and notes for each what is wrong with it and whether the others already do
+    /// without it.
     async fn health(&mut self, membership: &Membership, alarms: Vec<Alarm>) -> Health {
         let reading = self.reading(membership, alarms).await;
         let mut voters = Vec::new();
@@ -130,6 +145,9 @@ impl<W: World> Run<'_, W> {
         Health { voters, alarms: reading.alarms }
     }
 
+    /// Whether the other voters already do without this member: it lags, or it shows no leader (or does not answer)
+    /// and has no Ready pod. `rules::health` only spares such a member while the others do not need its vote,
+    /// because it may be cut off from this tool and not from them.
     async fn is_done_without(&self, reading: &EtcdReading, ordinal: usize) -> bool {
         match reading.statuses.get(&self.names.member(ordinal)) {
             Some(Ok(status)) if reading.membership.lags(status, reading.due) => true,
@@ -138,8 +156,9 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Each voter's status, and the entry that it must have applied by now. Voters that
-    /// had not are asked again, so none is called slow because of a write a moment ago.
+    /// Each voter's status, and the entry that every voter must have applied by now. A voter that has not applied
+    /// it is asked again for a moment, so that no voter is called slow because of a write just before. A voter with
+    /// a mixup counts as not answering, because its status is that of another member or cluster.
     pub(super) async fn reading(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
         let reject_mixup = |ordinal: usize, status: Status| match Mixup::of(
             &self.names.member(ordinal),
@@ -173,7 +192,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The alarms that are raised.
+    /// The alarms that are raised, from the voter that last returned the member list, or why they cannot be read.
     pub(super) async fn raised(&mut self) -> Result<Vec<Alarm>, String> {
         match self.answered {
             Some(via) => self.world.alarms(via).await.map_err(|failure| failure.to_string()),
@@ -182,11 +201,13 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Why a pod must not be deleted although it may serve nothing, if there is no member
-/// list. A member that answers without a quorum would not open its client port after a
-/// restart, so its data could no longer be saved. A member on a node that is cut off from
-/// us may still serve its peers. Without a node, nothing runs. (`server/embed/serve.go`
-/// waits for `ReadyNotify`)
+/// Why a pod must not be deleted while there is no member list, although it may serve nothing; `None` if it may be.
+///
+/// - A member that answers without a quorum would not open its client port after a restart, so its data could no
+///   longer be saved. (`server/embed/serve.go` waits for `ReadyNotify`)
+/// - A member on a node that is not Ready or cannot be read may be cut off from this tool, and still serve its
+///   peers.
+/// - A pod without a node runs nothing, so it may be deleted.
 fn objection_without_list(pod: &Pod, answers: bool, node: Option<&Lookup<Node>>) -> Option<String> {
     let name = &pod.name;
     if pod.ready || answers {

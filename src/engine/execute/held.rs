@@ -25,6 +25,7 @@ use crate::{
 /// A world whose writes check the lock first. Reads go straight through.
 pub(super) struct Held<'a, W> {
     world: &'a W,
+    /// Whether the run has begun to delete its own lock and journal.
     is_deleted: Cell<bool>,
 }
 
@@ -36,8 +37,8 @@ impl<W> Deref for Held<'_, W> {
     }
 }
 
-/// Hides each of these methods of [`World`] behind one that checks the lock. `tests/layers.rs`
-/// checks that no write is missing.
+/// Hides each of these methods of [`World`] behind a method with the same name that checks the lock first.
+/// `tests/layers.rs` checks that no write is missing.
 macro_rules! under_the_lock {
     ($(fn $name:ident($($argument:ident: $type:ty),*) -> $answer:ty;)*) => {$(
         pub(super) async fn $name(&self, $($argument: $type),*) -> Result<$answer, Failure> {
@@ -52,8 +53,8 @@ impl<'a, W: World> Held<'a, W> {
         Held { world, is_deleted: Cell::new(false) }
     }
 
-    /// Renews the lock if it is due, and fails if it was lost. Whatever takes long without writing
-    /// calls this too.
+    /// Renews the lock if it is due, and fails if it was lost. Code that takes long without writing calls this too,
+    /// so that the lock does not expire. Does nothing once the run deletes its own lock.
     pub(super) async fn hold_lock(&self) -> Result<(), Failure> {
         if self.has_records() { self.world.hold_lock().await } else { Ok(()) }
     }

@@ -1,5 +1,10 @@
-//! Transfers leadership before a leader stops: otherwise the cluster is unavailable until
-//! the others have held an election.
+//! Transfers leadership before a leader stops: otherwise the cluster is unavailable until the others have held an
+//! election.
+//!
+//! The transfer also tests whether the others can carry on alone. For example, orders-0 leads and is about to
+//! restart, so leadership goes to orders-1. If orders-2, which followed orders-0, does not follow orders-1 within
+//! 10 s, the two may not reach each other. Then orders-0 gets leadership back, and the run ends without stopping
+//! it.
 
 use std::time::Duration;
 
@@ -28,7 +33,8 @@ pub(super) struct Stopping<'a> {
 }
 
 impl<W: World> Run<'_, W> {
-    /// Returns once another member leads, and the voters that followed this one follow it.
+    /// Returns once another member than `going` leads, and the voters that followed `going` follow the new leader.
+    /// `to` has the ordinals of possible new leaders, the best first. Does nothing if another member leads already.
     pub(super) async fn transfer_leadership(
         &mut self,
         going: &Stopping<'_>,
@@ -64,27 +70,28 @@ impl<W: World> Run<'_, W> {
         self.until_all_follow(going, &followers.unwrap_or_default()).await
     }
 
-    /// The other voters that follow this member.
+    /// The ordinals of the other voters that answer, and name `going` as their leader.
     async fn followers(&self, going: &Stopping<'_>, membership: &Membership) -> Vec<usize> {
         let others = self.voters(membership).into_iter().filter(|ordinal| Some(*ordinal) != going.ordinal);
         let statuses = self.statuses(&others.collect::<Vec<_>>()).await.into_iter();
         statuses.filter(|(_, status)| status.leader == going.id).map(|(ordinal, _)| ordinal).collect()
     }
 
-    /// The statuses of those that answer.
+    /// Asks these members concurrently, and returns the ordinal and status of each member that answers.
     async fn statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
         let asked = ordinals.iter().map(async |ordinal| Some((*ordinal, self.world.status(*ordinal).await.ok()?)));
         join_all(asked).await.into_iter().flatten().collect()
     }
 
-    /// Whether one of the followers leads now. The voter that is asked for the list may be the one
-    /// that never hears of it.
+    /// Whether one of the former followers says that it leads now. They are all asked, because the voter that
+    /// returns the member list may be the very voter that never hears of the new leader.
     async fn has_new_leader(&self, followers: &[usize]) -> bool {
         self.statuses(followers).await.iter().any(|(_, status)| status.leader == status.member_id)
     }
 
-    /// Fails if a follower does not find the new leader, and gives leadership back first. That is the
-    /// only proof that the members who stay reach each other.
+    /// Waits until every former follower of `going` follows the new leader, which is the only proof that the
+    /// members who stay reach each other. If a follower does not, this tries to give leadership back to `going`,
+    /// and fails.
     async fn until_all_follow(&mut self, going: &Stopping<'_>, followers: &[usize]) -> Result<(), Halt> {
         let followed = self.until(Deadline::After(FOLLOWS_WITHIN), SOON, async |run| {
             let statuses = run.statuses(followers).await;
@@ -115,7 +122,9 @@ impl<W: World> Run<'_, W> {
         Err(Halt::Stopped { reason, details })
     }
 
-    /// Asks the leader to transfer leadership. Returns what to wait for then.
+    /// Asks the leader, `going`, to transfer leadership to the first fit member of `to`. Returns what to tell the
+    /// user while waiting: that the transfer is under way, or why it is not. Fails if the leader does not belong to
+    /// this stack.
     async fn request_transfer(
         &mut self,
         going: &Stopping<'_>,
@@ -133,13 +142,15 @@ impl<W: World> Run<'_, W> {
             return Ok("no other voter is healthy and has caught up".to_owned());
         };
         let refused = or_later(self.world.change(leader, &Change::MoveLeader(id)).await)?.err();
-        // The others learn of it in a moment.
+        // After an accepted request, the other voters still need a moment to learn of the new leader.
         Ok(refused.unwrap_or_else(|| {
             format!("leadership is being transferred to {}", self.names.member(successor))
         }))
     }
 
-    /// The first candidate that can lead immediately.
+    /// The ordinal and ID of the first member of `to` that can lead immediately: a healthy voter that has caught up
+    /// with the leader, and has no alarm but that of a full database. `None` if there is no such member, or if the
+    /// leader's status or the alarms cannot be read.
     async fn successor(
         &mut self,
         leader: usize,

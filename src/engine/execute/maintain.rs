@@ -1,5 +1,5 @@
-//! Gives free space in the databases back: first the history is forgotten, then each member writes
-//! its database again.
+//! Gives free space in the databases back to the volumes. First a compaction deletes the old values of all keys.
+//! Then each member is defragmented: it writes a new copy of its database, for which its volume needs room.
 
 use super::{
     Halt, Run, World,
@@ -11,7 +11,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Forgets the history of all keys.
+    /// Deletes the old values of all keys. Every voter's volume is checked for room first, so that the history is
+    /// not deleted for a defragmentation that is known to be impossible.
     pub(super) async fn compact(&mut self) -> Result<(), Halt> {
         let (membership, mut unchecked) = (self.list().await?, Vec::new());
         for ordinal in self.voters(&membership) {
@@ -31,10 +32,12 @@ impl<W: World> Run<'_, W> {
         self.record_maintained(None).await
     }
 
-    /// Fails if a member could not be defragmented. Returns why its volume was not measured.
+    /// Waits until the member sends no snapshot, and fails if its volume has no room for a second copy of the
+    /// database. Returns `None` if there is room, and the reason if the volume could not be measured, which does
+    /// not stop the run.
     async fn has_room(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
-        // It would answer no client until the snapshot has ended.
+        // A member that is defragmented while it sends a snapshot answers no client until the snapshot has ended.
         self.until_nothing_lacks(async |run| {
             Ok(match run.world.vitals(ordinal).await.is_ok_and(|vitals| vitals.snapshots > 0) {
                 true => {
@@ -57,7 +60,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Records what the next run need not do again, should this one be interrupted.
+    /// Records that this member is defragmented, or with `None` that the compaction is done. If the run is
+    /// interrupted, the next run need not repeat that work.
     async fn record_maintained(&mut self, member: Option<&str>) -> Result<(), Halt> {
         if let Some(run) = &mut self.journal.run {
             run.intended.maintained.get_or_insert_default().extend(member.map(str::to_owned));
@@ -65,7 +69,8 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Lets one member write its database again, once it does not lead.
+    /// Defragments one member. A member serves nothing meanwhile, so a leader first transfers leadership to a
+    /// member of `hand_over`, unless that list is empty.
     pub(super) async fn defragment(
         &mut self,
         ordinal: usize,

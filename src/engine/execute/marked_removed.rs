@@ -1,8 +1,11 @@
-//! Whether a database marks a current member as removed.
+//! Before an upgrade to etcd 3.6: does any database mark a current member as removed?
 //!
-//! etcd 3.5 sets that mark by mistake when it replays a log from 3.4, and then ignores it. No
-//! request shows it, and each member has its own marks, so every database is read.
+//! etcd 3.5 sets that mark by mistake when it replays a log from 3.4, and then ignores it, but etcd 3.6 rejects a
+//! marked member. No request shows the mark, and each member has its own marks, so every voter's database is read.
 //! (`server/etcdserver/api/membership/cluster.go`, `CleanupZombieMembersIfNeeded`)
+//!
+//! For example, if the database of orders-2 marks the ID of orders-1, the run ends and advises replacing orders-1.
+//! A mark on an ID that etcd no longer lists is harmless.
 
 use std::collections::BTreeSet;
 
@@ -13,6 +16,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
+    /// Fails if any voter's database marks a listed member as removed. The advice is to replace the marked members,
+    /// or, in a cluster of one member, to restore a snapshot.
     pub(super) async fn nobody_marked_removed(&mut self) -> Result<(), Halt> {
         let membership = self.list().await?;
         let ids: Vec<Id> = membership.members.iter().map(|member| member.id).collect();

@@ -1,4 +1,11 @@
-//! Asks `rules::stopping` again just before a step, with what the cluster says now.
+//! Just before a step: can the members that it stops come back, and can the others carry on without them?
+//!
+//! The plan has asked `rules::stopping` already, but the cluster may have changed since. This module reads the
+//! evidence again, and asks the same rule. Only a member that serves is protected.
+//!
+//! For example, a step restarts orders-1, and since the plan was made, an admission policy has begun to refuse the
+//! stack's pods. The dry-run of the next pod shows that. The run waits up to 30 s, and then ends with "orders-1
+//! would not come back", while the old pod still serves.
 
 use futures::future::{OptionFuture, join_all};
 
@@ -19,7 +26,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Returns once nothing stands against these stops, and says whether it had to wait for that.
+    /// Returns once nothing stands against these stops, and fails if an obstacle does not go away soon. `true`
+    /// means that it had to wait, so the caller has to check the step's preconditions again.
     pub(super) async fn may_stop(&mut self, stops: &[Stop]) -> Result<bool, Halt> {
         let mut has_waited = false;
         let clear = self.until(Deadline::After(SETTLE.min(self.patience())), SECOND, async |run| {
@@ -39,6 +47,9 @@ impl<W: World> Run<'_, W> {
         Ok(has_waited)
     }
 
+    /// Reads the evidence once, and returns the first obstacle to stopping a member that serves, with that member's
+    /// name. `None` if there is no obstacle. Only the first member that needs a new pod gets a dry-run, because
+    /// what admission says about one pod also holds for the others.
     async fn first_obstacle<'s>(&mut self, stops: &'s [Stop]) -> Result<Option<(&'s str, Obstacle)>, Halt> {
         let mut members = Vec::new();
         for stop in stops.iter().filter(|stop| stop.is_binding()) {
@@ -81,7 +92,8 @@ impl<W: World> Run<'_, W> {
         }))
     }
 
-    /// What the voters say, if one of them returns the list.
+    /// What the voters say now; `None` if no voter returns the member list. With `needs_links`, the reading also
+    /// has each voter's connections from its metrics, and what the logs say about any connection that is missing.
     async fn reading_with_links(&mut self, needs_links: bool) -> Result<Option<EtcdReading>, Halt> {
         let Ok(membership) = self.try_list(None).await? else { return Ok(None) };
         let alarms = self.raised().await.unwrap_or_default();

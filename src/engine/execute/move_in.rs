@@ -1,5 +1,22 @@
-//! The parts of a move. The source and the stack never both accept writes: the first member starts only once
-//! [`Phase::Stopped`] is recorded, and the source's fence is lifted only before that.
+//! Carries out the parts of a move. When may the stack take over from the source without losing a write?
+//!
+//! The source and the stack never both accept writes: the first member starts only once [`Phase::Stopped`] is
+//! recorded, and the source's fence is lifted only before that. Each phase is recorded before its first effect, so
+//! that the next run knows how far an interrupted run may have got.
+//!
+//! ```text
+//! Prepare  does everything slow while the source serves      Phase::Open
+//! Fence    makes the source refuse writes                    Phase::Fenced
+//! Copy     restores a snapshot on the first member's volume  Phase::Fenced
+//! Stop     has a person stop the source                      Phase::Stopping, then Phase::Stopped
+//! ```
+//!
+//! The source's *position* is its revision, its users and roles, and whether it is fenced. The copy has all of the
+//! source for as long as the position stays the same.
+//!
+//! For example, the source is fenced and copied at revision 900. Someone disarms the alarm, and a client writes
+//! revision 901. The part `Stop` sees the new position, so it fences and copies the source again before it asks for
+//! the stop.
 
 use super::{
     Failure, Halt, Run, World,
@@ -25,10 +42,13 @@ use crate::{
     },
 };
 
-/// How often the copy is made, of a source that keeps changing or whose snapshot fails.
+/// How often a snapshot of the source is attempted, and how often the copy is repeated if the source keeps
+/// changing.
 const ROUNDS: usize = 3;
 
 impl<W: World> Run<'_, W> {
+    /// Does one part of a move. `source` is the source's cluster ID, `claim` is the first member's claim, and `pod`
+    /// restores the snapshot there.
     pub(super) async fn move_in(
         &mut self,
         part: MovePart,
@@ -48,6 +68,8 @@ impl<W: World> Run<'_, W> {
         self.journal.moving.clone().ok_or_else(|| Halt::because("the journal records no move"))
     }
 
+    /// Writes the state of the move to the journal. If `copied` is `None`, the journal also forgets any restored
+    /// folder that no member has used, so that no member starts from an outdated copy.
     async fn record_move(&mut self, fence: Fence, phase: Phase, copied: Option<Copied>) -> Result<(), Halt> {
         if copied.is_none() {
             self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
@@ -56,6 +78,11 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
+    /// Does everything slow while the source still serves, to keep the pause of writes short: proves a snapshot of
+    /// the source in a drill, creates the claim, and starts the pod that will restore the copy.
+    ///
+    /// First it records the fence to use: the fence that an earlier move has left raised, or else a new fence with
+    /// a random member ID.
     async fn prepare_move(&mut self, cluster_id: Id, claim: &Object, pod: &Object) -> Result<(), Halt> {
         match self.fence_left_raised().await? {
             Some(fence) => self.record_move(fence, Phase::Fenced, None).await?,
@@ -72,13 +99,16 @@ impl<W: World> Run<'_, W> {
         self.start_receiver(&pod).await
     }
 
-    /// The fence of a move that was given up, if the source still has it.
+    /// The fence of an earlier move that was given up, if the source still has that alarm; otherwise `None`.
     async fn fence_left_raised(&mut self) -> Result<Option<Fence>, Halt> {
         let Some(Moving { fence, phase: Phase::Fenced, .. }) = self.journal.moving else { return Ok(None) };
         let source = self.repeated(SECOND, async |run| Ok(run.world.read_source().await)).await?;
         Ok(source.alarms.contains(&fence.alarm()).then_some(fence))
     }
 
+    /// Makes the source refuse writes. A person has to agree, unless the move is past `Phase::Open`, and the source
+    /// is checked once more. The phase is recorded before the alarm is raised, so that the journal knows of every
+    /// fence that may be up.
     async fn fence(&mut self) -> Result<(), Halt> {
         let Moving { fence, phase, .. } = self.recorded_move()?;
         if phase == Phase::Open {
@@ -93,10 +123,13 @@ impl<W: World> Run<'_, W> {
         self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, true).await)).await
     }
 
+    /// The source's position now, as a quorum of its members confirms it.
     async fn position(&mut self, fence: Fence) -> Result<Position, Halt> {
         self.repeated(SOON, async |run| Ok(run.world.source_position(fence.cluster_id).await)).await
     }
 
+    /// Saves a snapshot of the source, restores it on the first member's volume, and records the copy. The position
+    /// is read before the snapshot, so any change during the snapshot shows as a difference later.
     async fn copy_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
         let fence = self.recorded_move()?.fence;
         let position = self.position(fence).await?;
@@ -106,11 +139,15 @@ impl<W: World> Run<'_, W> {
         self.record_move(fence, Phase::Fenced, Some(Copied { position, sha256: file.sha256, hash })).await
     }
 
-    /// Writes are down, and would stay down until a person acts, so a snapshot that fails is tried again.
+    /// Saves a snapshot of the source, and returns it with the hash of the source's data. If a pod is waiting, the
+    /// first attempt also sends the snapshot to that pod.
+    ///
+    /// A snapshot that fails is tried again, because the source refuses writes, and would go on refusing them until
+    /// a person acts.
     async fn save_source(&mut self, source: Id, pod: &Object) -> Result<(SnapshotFile, DataHash), Halt> {
         let mut attempts = 0;
         loop {
-            // After a failure, nobody knows how much that pod has received.
+            // The waiting pod is only put back on success: after a failure, nobody knows how much it has received.
             let waiting = self.waiting_pod.take();
             let has_receiver = waiting.is_some();
             let saved = self.moving(async |world| match has_receiver {
@@ -133,12 +170,14 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Has a person stop the source. Whenever the source turns out to differ from the copy, it is fenced and copied
+    /// again. Fails after `ROUNDS` such differences.
     async fn stop_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
         for _ in 0..ROUNDS {
             if self.has_stopped_as_copied().await? {
                 return Ok(());
             }
-            // Recorded first: the source may be gone, and then nothing else would tell the next run.
+            // The copy is discarded first: the source may be gone, and then only the journal can tell the next run.
             self.record_move(self.recorded_move()?.fence, Phase::Fenced, None).await?;
             self.note(
                 "the copy no longer has all of the source, which has to run and be copied again".to_owned(),
@@ -151,12 +190,16 @@ impl<W: World> Run<'_, W> {
         ))
     }
 
-    /// Has the source stopped, and records that. `false` as soon as it differs from the copy.
+    /// Asks a person to stop the source, waits until none of its endpoints answers, and records `Phase::Stopped`.
+    /// Returns `true` then.
+    ///
+    /// Returns `false` as soon as the copy may lack something: there is no copy, the source was not fenced when it
+    /// was copied, the restored folder is gone, or the source is seen at another position before or while it stops.
     async fn has_stopped_as_copied(&mut self) -> Result<bool, Halt> {
         let Moving { fence, phase, copied } = self.recorded_move()?;
         let Some(copied) = copied.filter(|copied| copied.position.is_fenced) else { return Ok(false) };
         let position_before = match phase {
-            // An earlier run may have had it stopped.
+            // An earlier run may have had the source stopped, so the source need not answer.
             Phase::Stopping => or_later(self.world.source_position(fence.cluster_id).await)?.ok(),
             _ => Some(self.position(fence).await?),
         };
@@ -185,6 +228,9 @@ impl<W: World> Run<'_, W> {
         self.record_move(fence, Phase::Stopped, Some(copied)).await.map(|()| true)
     }
 
+    /// Gives up a move: lifts the fence, so that the source accepts writes again. The copy is discarded first,
+    /// because the first write makes it outdated. Does nothing if the source was never fenced, or once
+    /// `Phase::Stopped` is recorded, because from then on the stack may accept writes.
     pub(super) async fn give_source_back(&mut self) -> Result<(), Halt> {
         let Some(Moving { fence, phase: Phase::Fenced | Phase::Stopping, .. }) = self.journal.moving else {
             return Ok(());
@@ -194,8 +240,11 @@ impl<W: World> Run<'_, W> {
         self.record_move(fence, Phase::Open, None).await
     }
 
-    /// The first member has the fence from its snapshot, which keeps clients out until its data was compared.
-    /// `false` if it is known to have no such fence.
+    /// Lifts the fence that the first member has inherited with its snapshot. That fence keeps clients from writing
+    /// until the member's data has been compared with the source's by hash. Fails if the hashes differ.
+    ///
+    /// Returns `true` if the caller should look again: the fence was just lifted, no alarm is left, or the member
+    /// did not answer. Returns `false` if no move has made a copy, or if the member has only other alarms.
     pub(super) async fn lift_inherited_fence(&mut self) -> Result<bool, Halt> {
         let Some(Moving { fence, copied: Some(copied), .. }) = self.journal.moving.clone() else {
             return Ok(false);
@@ -227,7 +276,9 @@ impl<W: World> Run<'_, W> {
         Ok(true)
     }
 
-    /// Says who accepts writes, after a run that has ended early.
+    /// After a run that has ended early, warns of an unfinished move, and says whether the source or the stack
+    /// accepts writes. The records may only say that the stack may serve; the first member's alarms then tell
+    /// whether it does.
     pub(super) async fn report_unfinished_move(&mut self) {
         if self.journal.moving.is_none() {
             return;

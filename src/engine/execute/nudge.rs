@@ -1,9 +1,9 @@
 //! Helps a member start in a cluster that nobody writes to.
 //!
-//! After it has received a snapshot, etcd counts nothing as applied until the next entry arrives. While it is
-//! more than 5,000 entries behind by that count, it refuses its own request to publish its name, and so never
-//! opens its client port. Any entry ends that. (`server/etcdserver/v3_server.go`,
-//! `maxGapBetweenApplyAndCommitIndex`)
+//! After a member has received a snapshot, etcd counts nothing as applied until the next entry arrives. While the
+//! member is more than 5,000 entries behind by that count, it refuses its own request to publish its name, and so
+//! never opens its client port. Any new entry frees the member, so the run writes an entry that changes no key.
+//! (`server/etcdserver/v3_server.go`, `maxGapBetweenApplyAndCommitIndex`)
 
 use std::time::Duration;
 
@@ -16,7 +16,8 @@ use crate::clients::etcd::Change;
 const PATIENCE: Duration = Duration::from_secs(4);
 
 impl<W: World> Run<'_, W> {
-    /// Writes an entry if this member runs, and has been waited for since `since`, which it then resets.
+    /// Writes an entry if this member's pod runs without trouble but is not Ready. `since` is when the wait began
+    /// or the pod was last checked: nothing happens until `PATIENCE` has passed, and then `since` is reset.
     pub(super) async fn nudge(&mut self, ordinal: usize, since: &mut Timestamp) -> Result<(), Halt> {
         if self.journal.cluster_id.is_none() || !self.passed(*since, PATIENCE) {
             return Ok(());
@@ -37,7 +38,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// A member that serves. Without a leader, a write would only time out.
+    /// The ordinal of a member that is Ready and knows a leader; `None` if there is no such member. Without a
+    /// leader, a write would only time out.
     async fn voter_with_leader(&self) -> Option<usize> {
         for ordinal in self.asking_order() {
             let is_ready = self.world.pod(ordinal).await.found().is_some_and(|pod| pod.ready);

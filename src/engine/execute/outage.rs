@@ -1,5 +1,10 @@
-//! What a run that ends early leaves behind: a member that comes back by itself, one that cannot, or a
-//! cluster that is down.
+//! Tells the user what a run that ends early leaves behind: a member that comes back by itself, a member that
+//! cannot, or a cluster that is down.
+//!
+//! `rules::outage` says from the steps whether an outage is certain or only possible. If it is only possible, the
+//! members are asked. For example, a restore that fails after it has stopped the members certainly leaves the
+//! cluster down, and the report names the way back. A run that is broken off while the pod of the only member is
+//! being replaced only notes that Kubernetes starts the member again.
 
 use super::{Run, World};
 use crate::{
@@ -13,7 +18,12 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// `done` is how many steps of the plan are done.
+    /// Notes which members are on their way back or cannot get their image, and reports `Event::ClusterDown` if the
+    /// cluster is down. `done` is how many steps of the plan are done.
+    ///
+    /// The way back from a restore is `--abandon` while the members still have their old folder, and
+    /// `--restore previous` once they have been switched. Without a restore, the only way back offered is to revert
+    /// a wrong image.
     pub(super) async fn report_outage(&mut self, plan: &Plan, done: usize) {
         let instead_of = plan.intended.restore.as_ref().and_then(|restored| restored.instead_of.as_deref());
         let acted = self.has_begun.then_some(self.acted.len());
@@ -41,7 +51,7 @@ impl<W: World> Run<'_, W> {
         (self.events)(Event::ClusterDown { way_back });
     }
 
-    /// A sentence for each member that this step has taken away, and that needs no further run.
+    /// A sentence for each member that this step has taken out of service, and that comes back without another run.
     async fn returning(&self, step: &Step) -> Vec<String> {
         let mut notes = Vec::new();
         for (index, action) in step.actions.iter().enumerate() {
@@ -66,7 +76,8 @@ impl<W: World> Run<'_, W> {
         notes
     }
 
-    /// Whether a pod is on its way back, and nothing is known to stop it.
+    /// Whether a member's pod is on its way back, and nothing is known to stop it. `is_deleted` is whether this run
+    /// has done the action that deletes the pod; otherwise a pod that is merely not Ready does not count.
     async fn is_restarting(&self, ordinal: usize, is_deleted: bool) -> bool {
         match self.world.pod(ordinal).await {
             Lookup::Found(pod) => pod.terminating || is_deleted && !pod.ready && pod.trouble.is_none(),
@@ -77,7 +88,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// What to do, if a pod cannot get its image.
+    /// Advice about the first pod that cannot get its image. `None` if there is no such pod.
     async fn without_image(&self) -> Option<String> {
         let lacks_image = |trouble: &Trouble| {
             trouble.is_of_image()
@@ -93,12 +104,15 @@ impl<W: World> Run<'_, W> {
         ))
     }
 
-    /// Whether the API server answers, but nothing shows that a member serves.
+    /// Whether the StatefulSet can be read, but nothing shows that a member serves. If the API server does not
+    /// answer, the silence of the members proves nothing, so the answer is `false`.
     async fn has_no_quorum(&self) -> bool {
         self.world.object(&self.names.stateful_set()).await.found().is_some() && !self.may_serve().await
     }
 
-    /// Whether a member serves, or has a Ready pod although this tool cannot connect.
+    /// Whether the cluster may be serving clients: a member returns a member list that a quorum has confirmed, or
+    /// this tool cannot connect to a member whose pod is Ready. Such a pod does not count if its member has failed
+    /// to publish itself, because that member has not opened its client port.
     pub(super) async fn may_serve(&self) -> bool {
         let serves = async |via| {
             let is_ready = |pod: &Pod| pod.ready && !pod.terminating;
