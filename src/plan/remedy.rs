@@ -95,14 +95,14 @@ pub enum Remedy {
 
 /// `None` if nothing is wrong, nothing is known to help, or a plain `apply` is what helps.
 /// `plain` is the plan without one-time operations.
-pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timestamp) -> Option<Remedy> {
+pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Timestamp) -> Option<Remedy> {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
     let is_busy = live.lease.found().is_some_and(|holder| holder.until > now);
     let is_ending = live.journal.found().and_then(|journal| journal.unfinished()?.intended.end).is_some();
     if is_busy
         || is_ending
         || desired.stack.hibernate
-        || plain.against.is_some()
+        || plain_plan.against.is_some()
         || !live.shows_what_is_left()
     {
         return None;
@@ -110,20 +110,20 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
     if let Some(moving) = super::move_in::Unfinished::of(desired, observed) {
         return Some(Remedy::ByHand { what: moving.way_on() });
     }
-    let (recorded, intended) = (plain.recorded, &plain.intended);
+    let (recorded, intended) = (plain_plan.recorded, &plain_plan.intended);
     let given = Given {
         bootstrapped: recorded.is_some(),
         recorded,
         ..Given::new(desired, observed, roster, intended, now)
     };
     let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();
-    if (is_at_rest || plain.blocked.iter().any(|reason| reason.is(Code::OtherCluster)))
+    if (is_at_rest || plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster)))
         && let Some(remedy) = identity::mixups(given)
     {
         return Some(remedy);
     }
     if intended.restore.is_none() {
-        if let Some(remedy) = choices::between_folders(given, plain).or_else(|| last_copy::to_keep(given)) {
+        if let Some(remedy) = choices::between_folders(given, plain_plan).or_else(|| last_copy::to_keep(given)) {
             return Some(remedy);
         }
         if vanished::snapshot(desired, live).is_some() {
@@ -134,19 +134,19 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         .or_else(|| nodes::silent(given))
         .or_else(|| from_a_backup(given))
         .or_else(|| surroundings::hold(given))
-        .or_else(|| surroundings::refused_pod(given, plain))
+        .or_else(|| surroundings::refused_pod(given, plain_plan))
         .or_else(|| nodes::closed(given))
         .or_else(|| causes::inherited_alarm(given))
         .or_else(|| causes::stalled_snapshot(given))
-        .or_else(|| edits::moved_member(given, plain))
-        .or_else(|| causes::in_stack_file(given, plain));
+        .or_else(|| edits::moved_member(given, plain_plan))
+        .or_else(|| causes::in_stack_file(given, plain_plan));
     first
-        .or_else(|| without_quorum(given, plain))
-        .or_else(|| repair(given, plain))
-        .or_else(|| edits::taken_back(given, plain))
-        .or_else(|| template::of_mute_members(given, plain))
+        .or_else(|| without_quorum(given, plain_plan))
+        .or_else(|| repair(given, plain_plan))
+        .or_else(|| edits::taken_back(given, plain_plan))
+        .or_else(|| template::of_mute_members(given, plain_plan))
         .or_else(|| Some(unexplained::or_recover(given, surroundings::cut(given)?)))
-        .or_else(|| Some(template::mention(given, unexplained::way_out(given, plain)?)))
+        .or_else(|| Some(template::mention(given, unexplained::way_out(given, plain_plan)?)))
 }
 
 /// What takes back a stack that a backup tool has restored. Its members have their data.
@@ -160,33 +160,33 @@ fn from_a_backup(given: Given<'_>) -> Option<Remedy> {
         let replace = replace.map(|known| known.name.clone()).collect();
         choices::or_backups(
             given,
-            Tried::with(given, Intent { adopt_restored: true, replace, ..Intent::default() }),
+            PlannedAdvice::with(given, Intent { adopt_restored: true, replace, ..Intent::default() }),
             purpose,
         )
     })
 }
 
 /// What helps if the members can never be a quorum again.
-fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
+fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let is_restoring = restore::pending(desired, live, &plain.intended).is_some();
+    let is_restoring = restore::pending(desired, live, &plain_plan.intended).is_some();
     if roster.has_quorum() || roster.serves_unseen() || !given.bootstrapped || desired.names.data_in_pods {
         return None;
     }
-    if is_restoring && plain.is_applicable() {
-        return causes::holding_up_a_restore(given, plain);
+    if is_restoring && plain_plan.is_applicable() {
+        return causes::holding_up_a_restore(given, plain_plan);
     }
     let remains = restore::remains(given);
-    let is = |code: Code| remains.as_ref().is_err_and(|reason| reason.is(code));
-    if is(Code::CannotRecover) {
+    let is_blocked_by = |code: Code| remains.as_ref().is_err_and(|reason| reason.is(code));
+    if is_blocked_by(Code::CannotRecover) {
         let remedy = causes::stranded_volumes(given).or_else(|| causes::doubtful_claims(given))?;
-        return (!Tried::with(given, Intent::default()).revives()).then_some(remedy);
+        return (!PlannedAdvice::with(given, Intent::default()).revives()).then_some(remedy);
     }
     // A member with a stranded volume would not get a node after a restore either.
     if let Some(remedy) = causes::stranded_volumes(given) {
         return Some(remedy);
     }
-    if is(Code::DataGone) || is(Code::SnapshotIsNewer) {
+    if is_blocked_by(Code::DataGone) || is_blocked_by(Code::SnapshotIsNewer) {
         let none = live.snapshots.describe_none();
         let what =
             || format!("no member or its PVC has any data, and {none}{}", caveats::unread_volumes(given));
@@ -208,22 +208,22 @@ fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
             None => Remedy::NoCopy { what: what() },
         });
     }
-    let tried = Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
+    let planned = PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
     let lost = restore::only_in_logs(roster).map(|lost| format!(". {lost}")).unwrap_or_default();
     Some(choices::or_backups(
         given,
-        tried,
+        planned,
         &format!("continues with the newest database that a member or a volume still has{lost}"),
     ))
 }
 
 /// What helps if the cluster keeps its data.
-fn repair(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
+fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let (replace, maintain) = (causes::to_replace(given), causes::has_free_space(given));
     let names = replace.iter().cloned().collect::<Vec<_>>().join(", ");
     let purpose = match (replace.is_empty(), maintain) {
         (true, false)
-            if !plain.blocked.iter().any(|reason| is_lifted(reason) || reason.is(Code::ClaimLost)) =>
+            if !plain_plan.blocked.iter().any(|reason| is_lifted(reason) || reason.is(Code::ClaimLost)) =>
         {
             return None;
         }
@@ -233,26 +233,26 @@ fn repair(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         (false, true) => format!("rebuilds {names}, and frees space by deleting the old values of keys"),
     };
     let purpose = format!("{purpose}{}", caveats::stranded(given, &replace));
-    let tried = Tried::with(given, Intent { replace, maintain, ..Intent::default() });
-    if tried.plan.is_applicable() {
-        return Some(tried.advise(&purpose));
+    let planned = PlannedAdvice::with(given, Intent { replace, maintain, ..Intent::default() });
+    if planned.plan.is_applicable() {
+        return Some(planned.advise(&purpose));
     }
     if given.roster.has_quorum() {
         // Another fault may be what blocks this repair.
-        let other = || surroundings::cut(given).or_else(|| unexplained::way_out(given, plain));
+        let other_fault = || surroundings::cut(given).or_else(|| unexplained::way_out(given, plain_plan));
         let is_unhealthy =
-            tried.plan.blocked.iter().any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
+            planned.plan.blocked.iter().any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
         return causes::only_kept_by_pods(given)
-            .or_else(|| is_unhealthy.then(other)?)
-            .or_else(|| Some(tried.advise(&purpose)));
+            .or_else(|| is_unhealthy.then(other_fault)?)
+            .or_else(|| Some(planned.advise(&purpose)));
     }
     // Members may have to come back before any can be replaced.
-    let first = Tried::with(given, Intent::default());
-    if let Some(reason) = first.plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
+    let without_repair = PlannedAdvice::with(given, Intent::default());
+    if let Some(reason) = without_repair.plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
         return Some(unexplained::or_recover(given, Remedy::ByHand { what: describe(reason) }));
     }
-    (first.intent != Intent::default() && first.plan.is_applicable())
-        .then(|| first.advise("brings the members back"))
+    (without_repair.intent != Intent::default() && without_repair.plan.is_applicable())
+        .then(|| without_repair.advise("brings the members back"))
 }
 
 fn describe(Blocked { reason, help, .. }: &Blocked) -> String {
@@ -265,14 +265,14 @@ fn is_lifted(reason: &Blocked) -> bool {
 }
 
 /// An intent with everything that it turns out to need, and its plan.
-struct Tried {
+struct PlannedAdvice {
     intent: Intent,
     plan: Plan,
     /// The members whose volumes are only full, and whose data the plan gives up.
     only_full: Vec<String>,
 }
 
-impl Tried {
+impl PlannedAdvice {
     fn with(given: Given<'_>, mut intent: Intent) -> Self {
         intent.adopt_restored |=
             intent.restore.is_some() && restored::has_objects(given.desired, &given.observed.live);
@@ -282,10 +282,10 @@ impl Tried {
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));
             intent.take.extend(plan.blocked.iter().filter_map::<Owned, _>(causes::scaled_by));
             if intent == before {
-                let goes =
+                let loses_data =
                     |known: &&Known<'_>| intent.restore.is_some() || intent.replace.contains(&known.name);
-                let full = given.roster.members().filter(|known| known.is_out_of_disk()).filter(goes);
-                return Tried { only_full: full.map(|known| known.name.clone()).collect(), intent, plan };
+                let full = given.roster.members().filter(|known| known.is_out_of_disk()).filter(loses_data);
+                return PlannedAdvice { only_full: full.map(|known| known.name.clone()).collect(), intent, plan };
             }
         }
     }
@@ -297,7 +297,7 @@ impl Tried {
     }
 
     fn advise(self, purpose: &str) -> Remedy {
-        let Tried { intent, plan, only_full } = self;
+        let PlannedAdvice { intent, plan, only_full } = self;
         if !plan.is_applicable() {
             let why = plan.blocked.first().map_or("not everything could be read".to_owned(), describe);
             return Remedy::ByHand {

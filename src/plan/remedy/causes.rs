@@ -70,8 +70,8 @@ pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
 
 /// Pods that keep a claim which is being deleted, once an interrupted restore has saved what it could.
 /// The restore does not stop these pods by itself.
-pub fn holding_up_a_restore(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
-    let is_saved = given.observed.live.has_snapshot || !plain.steps.iter().any(Step::saves_snapshot);
+pub fn holding_up_a_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let is_saved = given.observed.live.has_snapshot || !plain_plan.steps.iter().any(Step::saves_snapshot);
     let purpose = "lets the restore go on, and deletes the data on a PVC that someone has deleted";
     if is_saved { delete(given, "pod", &keeping_their_claims(given), purpose) } else { None }
 }
@@ -80,8 +80,8 @@ pub fn holding_up_a_restore(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
 pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
     let (name, reader) = (known.name.as_str(), "end the program that reads it, such as a suspended `backup`");
-    let is_spared = roster.voters() > 2 && roster.members().all(|one| roster.complaint(one).is_none());
-    if is_spared
+    let can_be_spared = roster.voters() > 2 && roster.members().all(|member| roster.complaint(member).is_none());
+    if can_be_spared
         && roster.grown().contains_key(name)
         && !desired.names.data_in_pods
         && known.lost_claim().is_none()
@@ -109,28 +109,28 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
                 another one, it is the old copy: destroy it, and do not disarm. If that move is unfinished, finish or \
                 abandon it. Otherwise, if you trust the data and no other copy of it serves, run `etcdctl-stack connect \
                 FILE -- etcdctl alarm disarm`, or restore an earlier snapshot";
-    let is_it = roster.reading?.alarms.iter().any(is_inherited);
-    is_it.then(|| Remedy::ByHand { what: what.to_owned() })
+    let has_inherited_alarm = roster.reading?.alarms.iter().any(is_inherited);
+    has_inherited_alarm.then(|| Remedy::ByHand { what: what.to_owned() })
 }
 
 /// What members lack that the stack file decides, unless it gives them more already.
-pub fn in_stack_file(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
+pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed, roster, .. } = given;
     let (stack, key) = (&desired.stack, desired.names.stateful_set());
     let revision = observed.live.object(&key).and_then(|set| current_revision(&observed.live, set));
     let mut fields =
-        plain.changes.iter().filter(|change| change.key == key).flat_map(|change| &change.fields);
+        plain_plan.changes.iter().filter(|change| change.key == key).flat_map(|change| &change.fields);
     let template_changes = fields.any(|field| field.path.starts_with("spec.template"));
     let down = || roster.members().filter(|known| known.answer().is_none());
-    let stays = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
-    let trouble = |is: fn(&Trouble) -> bool| {
-        down().filter_map(|known| known.pod).filter(stays).find(|pod| pod.trouble.as_ref().is_some_and(is))
+    let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
+    let pod_with_trouble = |is_sought: fn(&Trouble) -> bool| {
+        down().filter_map(|known| known.pod).filter(keeps_its_template).find(|pod| pod.trouble.as_ref().is_some_and(is_sought))
     };
-    if let Some(pod) = trouble(|trouble| trouble.meaning() == Some(NOT_WRITABLE)) {
+    if let Some(pod) = pod_with_trouble(|trouble| trouble.meaning() == Some(NOT_WRITABLE)) {
         return Some(Remedy::ByHand { what: format!("let {} write: {NOT_WRITABLE}", pod.name) });
     }
     let (mut set, mut why): (BTreeMap<&str, Quantity>, _) = (BTreeMap::new(), Vec::new());
-    if let Some((pod, limit)) = trouble(Trouble::is_of_memory).zip(stack.more_memory()) {
+    if let Some((pod, limit)) = pod_with_trouble(Trouble::is_of_memory).zip(stack.more_memory()) {
         set.insert("resources.limits.memory", limit);
         why.push(format!("{} runs out of memory", pod.name));
     }

@@ -62,11 +62,11 @@ pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
         intent.restore.is_some() || intent.replace.iter().any(|member| claim.ends_with(&format!("-{member}")))
     };
     let claims = needed.data_loss.iter().filter(|claim| !is_repaired(claim)).cloned();
-    let all: Vec<String> = claims.chain(needed.delete.iter().map(ToString::to_string)).collect();
-    if all.is_empty() {
+    let losses: Vec<String> = claims.chain(needed.delete.iter().map(ToString::to_string)).collect();
+    if losses.is_empty() {
         return String::new();
     }
-    format!(". Other changes in the stack file also make it delete {}", all.join(", "))
+    format!(". Other changes in the stack file also make it delete {}", losses.join(", "))
 }
 
 /// What is cheaper than a new authority.

@@ -1,6 +1,6 @@
 //! Pods that have data which is not their members': they stop first, and their data stays.
 
-use super::{Remedy, Tried, causes, choices, describe};
+use super::{Remedy, PlannedAdvice, causes, choices, describe};
 use crate::{
     plan::{Code, Command, Intent, Restore, data::way_back, model::given::Given},
     value::object::CONTAINER,
@@ -8,29 +8,29 @@ use crate::{
 };
 
 pub fn mixups(given: Given<'_>) -> Option<Remedy> {
-    let mut all: Vec<&Known<'_>> = given.roster.members().filter(|known| known.mixup().is_some()).collect();
-    all.sort_by_key(|known| !known.is_foreign());
-    all.first()?;
-    stop(given, &all).or_else(|| {
-        let (pods, namespace) = (names(&all), &given.desired.names.namespace);
-        let whose = if all.len() == 1 { "its" } else { "each its" };
+    let mut mixed_up: Vec<&Known<'_>> = given.roster.members().filter(|known| known.mixup().is_some()).collect();
+    mixed_up.sort_by_key(|known| !known.is_foreign());
+    mixed_up.first()?;
+    stop(given, &mixed_up).or_else(|| {
+        let (pods, namespace) = (names(&mixed_up), &given.desired.names.namespace);
+        let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
         let what = format!(
             "give {} {whose} own volume back, and only then run `kubectl -n {namespace} delete pod {}`. If that cannot be done: {}",
             pods.join(" and "),
             pods.join(" "),
-            do_without(given, &all)
+            do_without(given, &mixed_up)
         );
         Some(Remedy::ByHand { what })
     })
 }
 
-fn names<'a>(all: &[&'a Known<'_>]) -> Vec<&'a str> {
-    all.iter().map(|known| known.name.as_str()).collect()
+fn names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
+    mixed_up.iter().map(|known| known.name.as_str()).collect()
 }
 
 /// Stops the pods that have the same data as the first one that runs.
-fn stop(Given { desired, roster, .. }: Given<'_>, all: &[&Known<'_>]) -> Option<Remedy> {
-    let running = all.iter().copied().filter(|known| known.stopped_for().is_none());
+fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Option<Remedy> {
+    let running = mixed_up.iter().copied().filter(|known| known.stopped_for().is_none());
     let first = running.clone().next()?;
     let pods = names(&running.filter(|known| known.mixup() == first.mixup()).collect::<Vec<_>>());
     let image = format!("{CONTAINER}={}", first.mixup()?.stopping(first.pod?.image.as_deref()?)?);
@@ -48,14 +48,14 @@ fn stop(Given { desired, roster, .. }: Given<'_>, all: &[&Known<'_>]) -> Option<
     })
 }
 
-fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
+fn do_without(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
     let (intent, what) = if given.roster.has_quorum() {
-        let replace = all.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
+        let replace = mixed_up.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
         let maintain = causes::has_free_space(given);
         let space = if maintain { ". To free space, it also deletes the old values of keys" } else { "" };
         let what = format!(
             "rebuilds {} from the other members, and deletes the PVC{space}",
-            names(all).join(" and ")
+            names(mixed_up).join(" and ")
         );
         (Intent { replace, maintain, ..Intent::default() }, what)
     } else {
@@ -65,10 +65,10 @@ fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
         );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };
-    let Tried { intent, plan, .. } = Tried::with(given, intent);
+    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::with(given, intent);
     let volumes =
-        all.iter().filter(|_| intent.restore.is_none()).filter_map(|known| known.claim?.volume.clone());
-    let keep = volumes.reduce(|one, other| format!("{one} {other}")).map(|volumes| {
+        mixed_up.iter().filter(|_| intent.restore.is_none()).filter_map(|known| known.claim?.volume.clone());
+    let keep = volumes.reduce(|list, volume| format!("{list} {volume}")).map(|volumes| {
         format!(r#"keep what is on the volume with `kubectl patch pv {volumes} -p '{{"spec":{{"persistentVolumeReclaimPolicy":"Retain"}}}}'`. Then "#)
     });
     let keep = keep.unwrap_or_default();
@@ -77,7 +77,7 @@ fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
     }
     // Only a member that etcd lists can be replaced.
     if given.roster.has_quorum()
-        && let Some(known) = all.iter().find(|known| known.listed.is_none())
+        && let Some(known) = mixed_up.iter().find(|known| known.listed.is_none())
         && let Some(claim) = known.claim
     {
         let (namespace, claim, pod) = (&given.desired.names.namespace, &claim.name, &known.name);
@@ -86,7 +86,7 @@ fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
         );
     }
     // The mix-up's own reason only leads back here.
-    let other = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
+    let other_reason = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
     let backup = || way_back::help(given.desired, &given.observed.live);
-    other.map(describe).or_else(backup).unwrap_or_else(|| format!("use {}", Command::restore_any()))
+    other_reason.map(describe).or_else(backup).unwrap_or_else(|| format!("use {}", Command::restore_any()))
 }

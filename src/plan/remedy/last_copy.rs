@@ -1,6 +1,6 @@
 //! Clusters that will not serve again as they are, and whose data is one mistake from being lost.
 
-use super::{Remedy, Tried, choices, describe};
+use super::{Remedy, PlannedAdvice, choices, describe};
 use crate::{
     plan::{
         Code, Intent, Restore,
@@ -43,7 +43,7 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 /// Too many members have lost their data with their pods.
 fn in_pods(given: Given<'_>) -> Option<Remedy> {
     let reason = lost_in_pods::beyond_repair(given)?;
-    let recover = Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
+    let recover = PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
     if let Some(unsaved) = lost_in_pods::unsaved(given) {
         return Some(Remedy::ByHand { what: describe(&unsaved) });
     }
@@ -76,7 +76,7 @@ fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<R
     {
         return None;
     }
-    let size = desired.stack.storage.size.max(larger(roster.members()));
+    let size = desired.stack.storage.size.max(twice_the_largest_claim(roster.members()));
     Some(Remedy::Edit {
         set: [("storage.size".to_owned(), size.to_string())].into(),
         purpose: format!(
@@ -88,7 +88,7 @@ fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<R
 }
 
 /// Twice the largest claim.
-fn larger<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
+fn twice_the_largest_claim<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
     let largest = members.filter_map(|known| known.claim?.requested).map(|size| size.bytes()).max();
     Quantity::in_mebibytes(2 * largest.unwrap_or(0))
 }

@@ -6,16 +6,16 @@ use super::{Remedy, describe};
 use crate::plan::{Command, Intent, Plan, data::restore::stalled, needed};
 
 /// `holder` is whoever has the lock.
-pub fn last_resort(plain: &Plan, holder: Option<&str>, now: Timestamp) -> Remedy {
+pub fn last_resort(plain_plan: &Plan, holder: Option<&str>, now: Timestamp) -> Remedy {
     let again = format!(
         "run `etcdctl-stack status FILE` again at {}",
         stalled::time(now + SignedDuration::from_secs(45))
     );
-    let needed = needed(plain);
-    let what = match (holder, plain.blocked.iter().find(|reason| reason.help.is_some())) {
+    let needed = needed(plain_plan);
+    let what = match (holder, plain_plan.blocked.iter().find(|reason| reason.help.is_some())) {
         (Some(holder), _) => format!("let the run of {holder} finish, and {again}"),
         (_, Some(reason)) => format!("{}. Then {again}", describe(reason)),
-        _ if plain.is_empty() || !plain.is_applicable() => {
+        _ if plain_plan.is_empty() || !plain_plan.is_applicable() => {
             format!(
                 "{again}: members may only be starting or catching up. If nothing has changed by then, fix what is shown above"
             )

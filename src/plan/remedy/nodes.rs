@@ -12,9 +12,9 @@ use crate::{
 pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
     let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
-    let all = nodes.join(" and ");
-    let silent = roster.members().filter(|known| known.is_voter() && known.unseen_on().is_some()).count();
-    let may_serve = roster.relies_on_silent_voters() || 2 * silent > roster.voters();
+    let node_list = nodes.join(" and ");
+    let silent_voters = roster.members().filter(|known| known.is_voter() && known.unseen_on().is_some()).count();
+    let may_serve = roster.relies_on_silent_voters() || 2 * silent_voters > roster.voters();
     let what = if !voting.is_empty() {
         let node = |known: &&Known<'_>| {
             known.silent_node().map_or(format!("the former node of {}", known.name), str::to_owned)
@@ -27,15 +27,15 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
         return kubectl(
             &["delete", "node"],
             &nodes,
-            format!("only if {all} will never come back; otherwise start it again"),
+            format!("only if {node_list} will never come back; otherwise start it again"),
         );
     } else if roster.has_quorum() {
         format!(
-            "bring the kubelet on {all} back. Delete no node: the cluster has a quorum, so members that do not answer still vote"
+            "bring the kubelet on {node_list} back. Delete no node: the cluster has a quorum, so members that do not answer still vote"
         )
     } else {
         format!(
-            "bring {all} back. If only a kubelet has failed, etcd may still be serving. Only for a machine that is switched off for good, run `kubectl delete node {}`",
+            "bring {node_list} back. If only a kubelet has failed, etcd may still be serving. Only for a machine that is switched off for good, run `kubectl delete node {}`",
             nodes.join(" ")
         )
     };
@@ -44,20 +44,20 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 
 /// A volume whose node may only be cordoned or full.
 pub fn closed(given: Given<'_>) -> Option<Remedy> {
-    let waits = |known: &Known<'_>| {
-        let said = known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?.essence();
+    let advice_for = |known: &Known<'_>| {
+        let scheduler_message = known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?.essence();
         let (name, node) = (&known.name, node_of_volume(given, known));
         let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
         let how = match node {
             Some(Node { schedulable: false, name, .. }) => format!(", with `kubectl uncordon {name}`"),
-            None if said.contains("were unschedulable") => ", for example with `kubectl uncordon`".to_owned(),
+            None if scheduler_message.contains("were unschedulable") => ", for example with `kubectl uncordon`".to_owned(),
             Some(Node { ready: false, .. }) => ", by bringing it back".to_owned(),
-            _ if said.contains("Insufficient") || said.contains("Too many pods") => {
+            _ if scheduler_message.contains("Insufficient") || scheduler_message.contains("Too many pods") => {
                 ", by making room there, or with a higher `placement.priority_class`".to_owned()
             }
             _ => String::new(),
         };
-        let what = format!("get the pod of {name} onto {place} with its volume{how}: {said}");
+        let what = format!("get the pod of {name} onto {place} with its volume{how}: {scheduler_message}");
         let otherwise = match node {
             Some(Node { ready: true, schedulable, .. }) if *schedulable || !given.roster.has_quorum() => {
                 return Some(what);
@@ -67,7 +67,7 @@ pub fn closed(given: Given<'_>) -> Option<Remedy> {
         };
         Some(format!("{what}. Only if that node is gone for good, run {otherwise}"))
     };
-    given.roster.members().find_map(waits).map(|what| Remedy::ByHand { what })
+    given.roster.members().find_map(advice_for).map(|what| Remedy::ByHand { what })
 }
 
 /// The node that is closest to taking the pod, of those that reach its volume.

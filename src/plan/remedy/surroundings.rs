@@ -25,8 +25,8 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
 }
 
 /// A pod that the API server refuses, unless the plan changes it.
-pub fn refused_pod(Given { desired, roster, .. }: Given<'_>, plain: &Plan) -> Option<Remedy> {
-    let is_changed = plain.changes.iter().any(|change| change.key == desired.names.stateful_set());
+pub fn refused_pod(Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
     let name = &roster.members().find(|known| known.is_refused())?.name;
     let what =
         format!("fix what refuses the pod of {name}. The StatefulSet keeps trying, at growing intervals");

@@ -1,6 +1,6 @@
 //! A fault that only the members with another pod template have.
 
-use super::{Remedy, Tried};
+use super::{Remedy, PlannedAdvice};
 use crate::{
     plan::{
         Intent, Plan,
@@ -11,15 +11,15 @@ use crate::{
 };
 
 /// Takes back a template with which members cannot dial their peers.
-pub fn of_mute_members(given @ Given { desired, roster, .. }: Given<'_>, plain: &Plan) -> Option<Remedy> {
+pub fn of_mute_members(given @ Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let cuts = links::cuts(roster.reading?);
     let is_mute = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
     let (names, fields) = set_apart(given, is_mute)?;
-    let stops = stops::all(&desired.names, plain);
+    let stops = stops::all(&desired.names, plain_plan);
     let stays = |known: &Known<'_>| is_mute(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
     if !roster.members().any(stays) {
         let purpose = format!("restarts {names} with the pod template of the stack file");
-        return Some(Tried::with(given, Intent::default()).advise(&purpose));
+        return Some(PlannedAdvice::with(given, Intent::default()).advise(&purpose));
     }
     Some(Remedy::ByHand {
         what: format!(
@@ -48,15 +48,15 @@ fn set_apart(
 ) -> Option<(String, String)> {
     let voters = roster.members().filter(|known| known.is_voter());
     let (unwell, well): (Vec<_>, Vec<_>) = voters.partition(|known| is_unwell(known));
-    let template = |all: &[&Known<'_>]| -> Option<&Revision> {
-        let has = |known: &Known<'_>, it: &Revision| {
-            known.pod.is_some_and(|pod| pod.revision.as_ref() == Some(&it.name))
+    let template = |group: &[&Known<'_>]| -> Option<&Revision> {
+        let has = |known: &Known<'_>, revision: &Revision| {
+            known.pod.is_some_and(|pod| pod.revision.as_ref() == Some(&revision.name))
         };
-        all.first()?;
-        observed.live.revisions.found()?.iter().find(|it| all.iter().all(|known| has(known, it)))
+        group.first()?;
+        observed.live.revisions.found()?.iter().find(|revision| group.iter().all(|known| has(known, revision)))
     };
     let fields = differences(&template(&well)?.template, &template(&unwell)?.template);
     let fields = fields.into_iter().take(5).map(|field| format!("`{}`", field.path));
     let names: Vec<&str> = unwell.iter().map(|known| known.name.as_str()).collect();
-    Some((names.join(" and "), fields.reduce(|one, other| format!("{one}, {other}"))?))
+    Some((names.join(" and "), fields.reduce(|list, path| format!("{list}, {path}"))?))
 }

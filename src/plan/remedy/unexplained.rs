@@ -1,7 +1,7 @@
 //! The way out of a fault that no other remedy knows: fix what the evidence shows, or else do what needs no
 //! diagnosis. With a quorum, that is a new pod or a new member. Without one, it is a recovery.
 
-use super::{Remedy, Tried, causes, describe};
+use super::{Remedy, PlannedAdvice, causes, describe};
 use crate::{
     plan::{Action, Code, Command, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
     value::object::Kind,
@@ -11,7 +11,7 @@ use crate::{
 const SHOWN: &str = "fix what is shown above";
 
 /// `None` while members may only be starting, and if a plain `apply` has something to try.
-pub fn way_out(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
+pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.stays_unready(given.now));
     let is_stuck =
         |known: &&Known<'_>| known.shown_cause().is_some() || known.evidence().is_some() && has_waited(known);
@@ -23,30 +23,30 @@ pub fn way_out(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         .min_by_key(|known| known.answer().is_some());
     let cure = explained.and_then(|known| Some(known.shown_cause()?.cure(&known.name)));
     let waits_in_vain = explained.is_some_and(|known| has_waited(known) && known.answer().is_none())
-        && only_resumes(given, plain);
-    if !given.bootstrapped || plain.is_applicable() && !plain.is_empty() && !waits_in_vain {
+        && only_resumes(given, plain_plan);
+    if !given.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
         return None;
     }
     if given.roster.has_quorum() {
-        of_a_member(given, explained.copied(), &stuck, cure)
+        advice_with_quorum(given, explained.copied(), &stuck, cure)
     } else {
-        of_the_cluster(given, cure)
+        advice_without_quorum(given, cure)
     }
 }
 
 /// Whether a plan resumes a run, and changes nothing that members need to reach each other.
-fn only_resumes(given: Given<'_>, plain: &Plan) -> bool {
+fn only_resumes(given: Given<'_>, plain_plan: &Plan) -> bool {
     let may_help = |kind: Kind| matches!(kind, Kind::Service | Kind::NetworkPolicy | Kind::Secret);
     Intent::default().unfinished_run(&given.observed.live).is_some()
-        && !plain.changes.iter().any(|change| may_help(change.key.kind))
-        && !plain
+        && !plain_plan.changes.iter().any(|change| may_help(change.key.kind))
+        && !plain_plan
             .steps
             .iter()
             .flat_map(|step| &step.actions)
             .any(|action| matches!(action, Action::StopMembers { .. }))
 }
 
-fn of_a_member(
+fn advice_with_quorum(
     given: Given<'_>,
     explained: Option<&Known<'_>>,
     stuck: &[&Known<'_>],
@@ -60,10 +60,10 @@ fn of_a_member(
         given.roster.complaint(known).is_some() && known.pod.is_some() && !known.seems_to_serve()
     };
     let down = || stuck.iter().filter(|known| is_down(known));
-    let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.runs() && has_served(pod)));
+    let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.runs() && was_ready(pod)));
     let pods: Vec<&str> = may_restart.map(|known| known.name.as_str()).collect();
     if cure.is_none() && !pods.is_empty() && !names.data_in_pods && lost.is_empty() {
-        let silent = down().filter(|known| known.evidence().is_some_and(|it| it.log_ends.is_some()));
+        let silent = down().filter(|known| known.evidence().is_some_and(|evidence| evidence.log_ends.is_some()));
         let runtime = silent.filter_map(|known| known.pod?.node.as_ref()).next().map(|node| {
             format!(". If the pod does not end, check the container runtime of {node}: etcd hangs when nobody reads its log")
         });
@@ -83,13 +83,13 @@ fn of_a_member(
     // A member that runs has its data, and a new one would meet the same cause.
     let is_elsewhere = known.pod.is_some_and(Pod::runs) && cure.is_some()
         || known.shown_cause().is_some_and(Cause::is_of_network)
-        || down().any(|one| one.is_hindered());
+        || down().any(|member| member.is_hindered());
     let may_help = is_down(known) && !is_elsewhere;
     let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
-    what += &new_pods(given);
+    what += &new_pods_offer(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
-    let Tried { intent, plan, .. } =
-        Tried::with(given, Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() });
+    let PlannedAdvice { intent, plan, .. } =
+        PlannedAdvice::with(given, Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() });
     if may_help && plan.is_applicable() {
         let replace = Command::apply(intent.clone());
         what += &format!(". Only if the volume or the data is at fault, run {replace}");
@@ -101,33 +101,33 @@ fn of_a_member(
 }
 
 /// Whether a pod has been Ready. If not, a new one would be like it. The kubelet reports a new pod within seconds.
-fn has_served(pod: &Pod) -> bool {
+fn was_ready(pod: &Pod) -> bool {
     pod.created
         .zip(pod.unready_since)
         .is_some_and(|(created, since)| since.duration_since(created).as_secs() > 10)
 }
 
-fn of_the_cluster(given: Given<'_>, cure: Option<String>) -> Option<Remedy> {
+fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Remedy> {
     let from = stalled::recoverable_from(given.roster)?;
     let recover = recovery(given);
     if cure.is_none() && recover.plan.is_applicable() {
         return Some(recover.advise(&format!(
             "continues with the newest database that the members have, as a new cluster. Only run it if you cannot \
              {SHOWN}: the cluster would then recover by itself{}",
-            new_pods(given)
+            new_pods_offer(given)
         )));
     }
     let fix = format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(SHOWN));
-    Some(Remedy::ByHand { what: fix + &new_pods(given) + &otherwise(given, from, &recover) })
+    Some(Remedy::ByHand { what: fix + &new_pods_offer(given) + &recovery_offer(given, from, &recover) })
 }
 
-fn recovery(given: Given<'_>) -> Tried {
-    Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() })
+fn recovery(given: Given<'_>) -> PlannedAdvice {
+    PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() })
 }
 
 /// A sentence about the pods that do not answer, if new ones would keep the data. A fix does not reach a pod that
 /// hangs or has no node, and reaches one that crashes only minutes later.
-fn new_pods(Given { desired, roster, .. }: Given<'_>) -> String {
+fn new_pods_offer(Given { desired, roster, .. }: Given<'_>) -> String {
     let is_silent = |known: &&Known<'_>| {
         let is_there =
             known.pod.is_some_and(|pod| !pod.ready && !pod.terminating) && known.unseen_on().is_none();
@@ -145,7 +145,7 @@ fn new_pods(Given { desired, roster, .. }: Given<'_>) -> String {
 }
 
 /// The sentence that offers a recovery after advice that may not work.
-fn otherwise(given: Given<'_>, from: jiff::Timestamp, recover: &Tried) -> String {
+fn recovery_offer(given: Given<'_>, from: jiff::Timestamp, recover: &PlannedAdvice) -> String {
     let command = Command::apply(recover.intent.clone());
     if recover.plan.is_applicable() {
         return format!(
@@ -170,5 +170,5 @@ pub fn or_recover(given: Given<'_>, remedy: Remedy) -> Remedy {
     let from = stalled::recoverable_from(given.roster).filter(|_| !given.roster.has_quorum());
     let (Remedy::ByHand { what }, Some(from)) = (&remedy, from) else { return remedy };
     let recover = recovery(given);
-    Remedy::ByHand { what: format!("{what}{}", otherwise(given, from, &recover)) }
+    Remedy::ByHand { what: format!("{what}{}", recovery_offer(given, from, &recover)) }
 }
