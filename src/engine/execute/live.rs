@@ -72,7 +72,7 @@ pub struct LiveWorld {
     credentials: Mutex<Option<Credentials>>,
     members: Mutex<BTreeMap<usize, etcd::Client>>,
     snapshots: snapshots::Places,
-    moved: std::sync::OnceLock<Result<etcd::Source, String>>,
+    move_source: std::sync::OnceLock<Result<etcd::Source, String>>,
     /// When this run was told that the source has stopped.
     pub(crate) source_stopped_at: Mutex<Option<tokio::time::Instant>>,
     /// Who stops the source of a move.
@@ -108,7 +108,7 @@ impl LiveWorld {
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
             snapshots: snapshots::Places::new(snapshots),
-            moved: Default::default(),
+            move_source: Default::default(),
             source_stopped_at: Mutex::default(),
             person: None,
         })
@@ -123,7 +123,7 @@ impl LiveWorld {
     /// An authority to sign with.
     async fn authority(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
         match self.writer.pair(key).await {
-            Lookup::Found(found) => Ok(found),
+            Lookup::Found(credentials) => Ok(credentials),
             Lookup::Absent => Err(Failure::Refused(format!("`{key}` does not exist"))),
             Lookup::Failed(reason) => Err(Failure::Unknown(reason)),
         }
@@ -133,7 +133,7 @@ impl LiveWorld {
     async fn password(&self, secret: &str, version: Option<&SecretVersion>) -> Result<String, Failure> {
         let key = ObjectKey::new(Kind::Secret, &self.names.namespace, secret);
         match self.reader.password(&key).await {
-            Lookup::Found((found, Some(password))) if Some(&found.secret) == version => Ok(password),
+            Lookup::Found((facts, Some(password))) if Some(&facts.secret) == version => Ok(password),
             Lookup::Found(_) => Err(Failure::Refused(format!("`{key}` has changed since the plan was made"))),
             Lookup::Absent => Err(Failure::Refused(format!("`{key}` does not exist"))),
             Lookup::Failed(reason) => Err(Failure::Unknown(reason)),
@@ -162,7 +162,7 @@ impl LiveWorld {
 
     /// Moves a snapshot, which changes nothing in the cluster. So it goes on while the lock cannot be
     /// renewed, and only ends if another run has taken it. The next write needs the lock again.
-    async fn while_moving<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    async fn while_renewing_lock<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
         self.holding(async || self.renew_lock().await.map(drop), work).await
     }
 
@@ -226,9 +226,9 @@ impl World for LiveWorld {
 
     async fn evidence(&self, ordinal: usize, id: Option<Id>) -> observed::Evidence {
         let pods = self.reader.pods(&self.names).await.ok().and_then(|pods| pods.found().cloned());
-        let all =
+        let by_member =
             self.reader.evidence(&self.names, &pods.unwrap_or_default(), &[(ordinal, id)], self.now()).await;
-        all.into_values().next().unwrap_or_default()
+        by_member.into_values().next().unwrap_or_default()
     }
 
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {
@@ -368,11 +368,11 @@ impl World for LiveWorld {
         if writes == Writes::First && claimed.holds_a_certificate {
             return Ok(());
         }
-        let other = match authority {
+        let named_authority = match authority {
             Some(key) => Some(self.authority(key).await?),
             None => None,
         };
-        let signer = match (writes, other) {
+        let signer = match (writes, named_authority) {
             (Writes::ByNext, Some(authority)) if request.usage != Usage::Authority => {
                 Signer::ByNext(authority)
             }
@@ -498,7 +498,7 @@ impl World for LiveWorld {
     }
 
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
-        self.while_moving(self.send(pod, file)).await
+        self.while_renewing_lock(self.send(pod, file)).await
     }
 
     async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure> {
@@ -515,16 +515,16 @@ impl World for LiveWorld {
     }
 
     async fn read_source(&self) -> Result<SourceReading, Failure> {
-        let read = self.moved()?.read(&self.names.journal(), None, None).await;
+        let read = self.move_source()?.read(&self.names.journal(), None, None).await;
         read.map_err(|why| Failure::NotNow(format!("the source cannot be read: {why}")))
     }
 
     async fn source_position(&self, cluster_id: Id) -> Result<Position, Failure> {
-        self.while_moving(async { Ok(self.moved()?.position(cluster_id).await?) }).await
+        self.while_renewing_lock(async { Ok(self.move_source()?.position(cluster_id).await?) }).await
     }
 
     async fn source_running(&self) -> Result<Vec<String>, Failure> {
-        Ok(self.moved()?.running().await)
+        Ok(self.move_source()?.running().await)
     }
 
     async fn try_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
@@ -532,7 +532,7 @@ impl World for LiveWorld {
     }
 
     async fn save_source(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
-        Ok(self.while_moving(Box::pin(self.save_fenced(cluster_id, None))).await?.0)
+        Ok(self.while_renewing_lock(Box::pin(self.save_fenced(cluster_id, None))).await?.0)
     }
 
     async fn save_and_send_source(
@@ -540,18 +540,18 @@ impl World for LiveWorld {
         cluster_id: Id,
         pod: &ObjectKey,
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
-        self.while_moving(Box::pin(self.save_fenced(cluster_id, Some(pod)))).await
+        self.while_renewing_lock(Box::pin(self.save_fenced(cluster_id, Some(pod)))).await
     }
 
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {
         self.holding(async || self.hold_lock().await, async {
-            Ok(self.moved()?.fence(fence, is_raised).await?)
+            Ok(self.move_source()?.fence(fence, is_raised).await?)
         })
         .await
     }
 
     async fn ask_person(&self, question: Question, fence: Fence) -> Result<Vec<Position>, Failure> {
-        self.while_moving(Box::pin(self.ask_and_watch(question, fence))).await
+        self.while_renewing_lock(Box::pin(self.ask_and_watch(question, fence))).await
     }
 
     async fn with_room(&self, pod: Object, file: &SnapshotFile) -> Object {
@@ -578,11 +578,11 @@ impl World for LiveWorld {
 
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure> {
         let mut version = self.journal.lock().await;
-        let new = match self.writer.write_journal(&self.names, journal, version.as_ref()).await {
+        let new_version = match self.writer.write_journal(&self.names, journal, version.as_ref()).await {
             // The answer to our own last write may have been lost. We hold the lock, so
             // if the journal says what we wrote, it is ours.
             Err(error) if error.is_stale() => match self.reader.journal(&self.names).await? {
-                Lookup::Found((found, new)) if found == *journal => new,
+                Lookup::Found((stored, new_version)) if stored == *journal => new_version,
                 _ => {
                     return Err(Failure::Stale(format!(
                         "`{}` was written by another run",
@@ -592,7 +592,7 @@ impl World for LiveWorld {
             },
             written => written?,
         };
-        *version = Some(new);
+        *version = Some(new_version);
         Ok(())
     }
 

@@ -28,12 +28,12 @@ const PAUSE: Duration = Duration::from_millis(500);
 
 impl LiveWorld {
     pub(super) async fn store_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
-        let (stack, folder) = (&self.source()?.desired.stack, self.snapshot_folder().ok());
-        let left_to_a_pod = self.while_moving(async {
-            let all = store::everywhere(stack, folder).await;
+        let (stack, folder) = (&self.pods()?.desired.stack, self.snapshot_folder().ok());
+        let left_to_a_pod = self.while_renewing_lock(async {
+            let backups = store::everywhere(stack, folder).await;
             // After the listing, so that no backup of this cluster is ahead of it.
             let (cluster_id, revision) = self.client(via).await?.revision().await?;
-            let choice = Judge::of(&all).settle(Choice {
+            let choice = Judge::of(&backups).settle(Choice {
                 at: self.now(),
                 cluster_id,
                 revision,
@@ -41,13 +41,13 @@ impl LiveWorld {
                 left: [].into(),
             });
             let Some(bucket) = Store::in_bucket(stack) else {
-                let folder = folder.filter(|_| !all.found.is_empty());
+                let folder = folder.filter(|_| !backups.found.is_empty());
                 let Some(folder) = folder.map(|folder| Store::in_folder(stack, folder.to_owned())) else {
                     return Ok(None);
                 };
                 return folder.record(&choice).await.map(|()| None).map_err(refused);
             };
-            let why = match all.unread {
+            let why = match backups.unread {
                 Some(why) => Some(why),
                 None => bucket.record(&choice).await.err().map(|error| error.to_string()),
             };
@@ -66,7 +66,7 @@ impl LiveWorld {
 
     /// Tests the backup for at most three minutes, or until `stop`, and records the result for `status`. Returns a warning.
     pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<String> {
-        let stack = &self.source().ok()?.desired.stack;
+        let stack = &self.pods().ok()?.desired.stack;
         // Without pods, `backup` may run on another machine, which has credentials.
         if stack.bucket_for_pods().is_none()
             && Store::in_bucket(stack).is_some_and(|store| !store.has_credentials())
@@ -82,7 +82,7 @@ impl LiveWorld {
         let why = tokio::select! {
             tested = self.try_backup(end - 4 * PAUSE) => tested.err().map(|why| why.to_string()),
             () = cut_short => {
-                self.source().ok()?.end(&saver(&self.names)).await;
+                self.pods().ok()?.end(&saver(&self.names)).await;
                 Some("the test did not finish".to_owned())
             }
         };
@@ -97,18 +97,18 @@ impl LiveWorld {
     }
 
     async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
-        let Desired { stack, streamer, names, .. } = self.source()?.desired;
+        let Desired { stack, streamer, names, .. } = self.pods()?.desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
         let Some(pod) = testing_pod(stack, names) else {
             let listed = async { store.list_in_passing().await.map(drop).map_err(refused) };
-            return self.while_moving(listed).await;
+            return self.while_renewing_lock(listed).await;
         };
         self.ask_pod(&pod).await?;
         let end = end.min(Instant::now() + TEST);
-        let Some(key) = streamer.as_ref().filter(|_| !stack.hibernate).map(|it| &it.key) else {
+        let Some(key) = streamer.as_ref().filter(|_| !stack.hibernate).map(|deployment| &deployment.key) else {
             return Ok(());
         };
-        while !self.reader.object(key).await.found().is_some_and(|found| is_rolled_out(&found.body)) {
+        while !self.reader.object(key).await.found().is_some_and(|deployment| is_rolled_out(&deployment.body)) {
             if Instant::now() > end {
                 return Err(refused(format!(
                     "snapshots work, but the streamer is not Ready: `kubectl -n {} logs deployment/{} --all-pods` says why",
@@ -122,7 +122,7 @@ impl LiveWorld {
     }
 
     async fn ask_pod(&self, pod: &Object) -> Result<(), Failure> {
-        let done = self.in_pod(&pod.key, self.source()?.ask_pod(pod, IDLE)).await?;
+        let done = self.in_pod(&pod.key, self.pods()?.ask_pod(pod, IDLE)).await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.in_pod(&pod.key, async {}).await?;
         match done {

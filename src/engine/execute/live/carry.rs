@@ -22,17 +22,17 @@ impl LiveWorld {
         confirmed: Confirmed,
         fallback: Fallback,
     ) -> Result<Option<Stored>, Failure> {
-        let source = self.source()?;
-        let stack = &source.desired.stack;
+        let pods = self.pods()?;
+        let stack = &pods.desired.stack;
         let bytes = u64::try_from(self.status(via).await?.db_size).unwrap_or(stack.etcd.quota);
         let has_quorum = confirmed == Confirmed::ByQuorum;
         let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
         let (pod, mut detour) = (saver(&self.names), Detour::new(stack, fallback));
         let detour =
-            match self.in_pod(&pod, source.save_by_pod(pod.clone(), saving, self.snapshots.idle)).await? {
+            match self.in_pod(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle)).await? {
                 Ok(stored) => return Ok(Some(stored)),
                 Err(backup::Error::NeedsHelp(why)) => detour
-                    .without_member(&why, Store::in_bucket(stack).is_some_and(|it| it.has_credentials())),
+                    .without_member(&why, Store::in_bucket(stack).is_some_and(|store| store.has_credentials())),
                 Err(backup::Error::NotStored(why)) => {
                     detour.pod_failed(&why);
                     detour
@@ -57,10 +57,10 @@ impl LiveWorld {
         let route = *self.snapshots.route.lock().await;
         match route {
             Route::Folder => Ok(Location::Local(saved.path.clone())),
-            Route::Uploaded => self.while_moving(self.upload_for_guard(saved)).await,
+            Route::Uploaded => self.while_renewing_lock(self.upload_for_guard(saved)).await,
             Route::ByPod(fallback) | Route::ThroughHere(fallback) => {
-                let (source, mut detour) = (self.source()?, self.snapshots.detour.lock().await);
-                self.take(detour.get_or_insert_with(|| Detour::new(&source.desired.stack, fallback)), saved)
+                let (pods, mut detour) = (self.pods()?, self.snapshots.detour.lock().await);
+                self.take_detour(detour.get_or_insert_with(|| Detour::new(&pods.desired.stack, fallback)), saved)
                     .await
             }
         }
@@ -71,14 +71,14 @@ impl LiveWorld {
         self.snapshots.detour.lock().await.as_ref()?.warning()
     }
 
-    async fn take(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
-        let (source, here) = (self.source()?, saved.path.display().to_string());
+    async fn take_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
+        let (pods, here) = (self.pods()?, saved.path.display().to_string());
         while let Some(carrier) = detour.next() {
             let stored = match carrier {
                 Carrier::Pod => {
-                    let stored = source.store_by_pod(saved, self.snapshots.idle);
+                    let stored = pods.store_by_pod(saved, self.snapshots.idle);
                     match self.in_pod(&saver(&self.names), stored).await? {
-                        Ok(there) => Ok(there),
+                        Ok(location) => Ok(location),
                         Err(backup::Error::NeedsHelp(why)) => Err(why),
                         Err(error) => {
                             detour.pod_failed(&error.to_string());
@@ -87,16 +87,16 @@ impl LiveWorld {
                     }
                 }
                 Carrier::Machine => {
-                    let stored = Box::pin(store::upload(&saved.path, &source.desired.stack));
-                    self.while_moving(async { Ok(stored.await) }).await?.map_err(|error| error.with_help())
+                    let stored = Box::pin(store::upload(&saved.path, &pods.desired.stack));
+                    self.while_renewing_lock(async { Ok(stored.await) }).await?.map_err(|error| error.with_help())
                 }
             };
             match stored {
-                Ok(there) => {
+                Ok(location) => {
                     report(Update::Note(format!(
                         "the snapshot had to go through this machine, which keeps a copy: {here}"
                     )));
-                    return Ok(there);
+                    return Ok(location);
                 }
                 Err(why) => detour.failed(carrier, &why),
             }
@@ -115,7 +115,7 @@ impl LiveWorld {
     async fn upload_for_guard(&self, saved: &Saved) -> Result<Location, Failure> {
         // Deleted however this ends: the folder only has room for one.
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
-        let stored = Box::pin(store::upload(&file, &self.source()?.desired.stack)).await;
+        let stored = Box::pin(store::upload(&file, &self.pods()?.desired.stack)).await;
         stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))
     }
 }

@@ -16,10 +16,10 @@ use crate::{
 
 impl LiveWorld {
     pub(super) async fn list_keys(&self, via: usize, asked: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
-        let (member, stack) = (self.client(via).await?, &self.source()?.desired.stack);
+        let (member, stack) = (self.client(via).await?, &self.pods()?.desired.stack);
         let sources = Sources { member: Some(&member), stack, folder: self.snapshot_folder().ok() };
         let compared =
-            self.while_moving(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
+            self.while_renewing_lock(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
         match compared.await? {
             Ok((_, writes)) => Ok(writes),
             Err(NotCompared::NoAnswer(why)) => {
@@ -34,14 +34,14 @@ impl LiveWorld {
     /// Reads all keys of a snapshot as a run would, which fails if they are too many.
     pub(super) async fn read_keys(&self, file: &SnapshotFile) -> Result<(), Failure> {
         let origin = Origin::Snapshot { sha256: file.sha256.clone(), path: file.path.clone() };
-        let all =
+        let all_keys =
             PutBack { prefix: Key::default(), overwrite: true, origin, planned_at: 0, cluster_id: None };
         let sources = Sources {
             member: None,
-            stack: &self.source()?.desired.stack,
+            stack: &self.pods()?.desired.stack,
             folder: self.snapshot_folder().ok(),
         };
-        Box::pin(keys::compare(&all, sources, Purpose::Run)).await.map(drop).map_err(|error| match error {
+        Box::pin(keys::compare(&all_keys, sources, Purpose::Run)).await.map(drop).map_err(|error| match error {
             NotCompared::Failed(why, Some(help)) => Failure::Refused(format!("{why}; {help}")),
             NotCompared::Failed(why, None) | NotCompared::NoAnswer(why) => Failure::Refused(why),
             _ => compacted(),
@@ -57,10 +57,10 @@ impl LiveWorld {
                 Ok(()) => Ok(Ok(changed)),
                 Err(Ended::Failed(error)) => Err(error),
                 Err(Ended::Compacted(_)) => Ok(Err(compacted())),
-                Err(other) => Ok(Err(Failure::Refused(other.to_string()))),
+                Err(ended) => Ok(Err(Failure::Refused(ended.to_string()))),
             }
         };
-        self.while_moving(async { self.ask(via, watch).await?? }).await
+        self.while_renewing_lock(async { self.ask(via, watch).await?? }).await
     }
 }
 

@@ -36,7 +36,7 @@ impl LiveWorld {
         ordinal: usize,
         read: impl AsyncFnOnce(etcd::Client) -> Result<T, snapshot::Error>,
     ) -> Result<T, Failure> {
-        self.while_moving(async {
+        self.while_renewing_lock(async {
             let answer = read(self.client(ordinal).await?).await;
             if let Err(snapshot::Error::Member(error)) = &answer {
                 self.forget(ordinal, error).await;
@@ -93,12 +93,12 @@ impl LiveWorld {
     }
 
     async fn credentials(&self) -> Result<Credentials, Failure> {
-        let mut known = self.credentials.lock().await;
-        if let Some(credentials) = known.as_ref() {
+        let mut cached = self.credentials.lock().await;
+        if let Some(credentials) = cached.as_ref() {
             return Ok(credentials.clone());
         }
         match self.reader.credentials(&self.names).await {
-            Lookup::Found(found) => Ok(known.insert(found).clone()),
+            Lookup::Found(credentials) => Ok(cached.insert(credentials).clone()),
             Lookup::Absent => {
                 Err(Failure::NotNow(format!("`{}` does not exist yet", self.names.operator_secret())))
             }

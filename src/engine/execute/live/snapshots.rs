@@ -88,7 +88,7 @@ impl LiveWorld {
     }
 
     /// What runs pods.
-    pub(super) fn source(&self) -> Result<Source<'_>, Failure> {
+    pub(super) fn pods(&self) -> Result<Source<'_>, Failure> {
         let desired = self.snapshots.desired.as_ref();
         let desired = desired.ok_or_else(|| refused("this run was not given its stack"))?;
         Ok(Source { reader: self.reader.clone(), writer: self.writer.clone(), desired })
@@ -102,22 +102,22 @@ impl LiveWorld {
         if let Route::ByPod(fallback) = route
             && let Some(stored) = self.save_by_pod(via, confirmed, fallback).await?
         {
-            return Ok(self.recorded(stored, saved_at).await);
+            return Ok(self.journal_entry(stored, saved_at).await);
         }
         let place = self.place()?;
         let saved = self
             .download(via, async |client| snapshot::save(&client, confirmed, place, saved_at).await)
             .await?;
-        self.carried(saved, saved_at).await
+        self.carry_and_record(saved, saved_at).await
     }
 
     /// What the journal keeps of a snapshot in the folder, once that is at the end of its route.
-    async fn carried(&self, saved: Saved, saved_at: Timestamp) -> Result<Snapshot, Failure> {
+    async fn carry_and_record(&self, saved: Saved, saved_at: Timestamp) -> Result<Snapshot, Failure> {
         let location = self.carry(&saved).await?;
-        Ok(self.recorded(Stored { location, ..saved.into() }, saved_at).await)
+        Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }
 
-    async fn recorded(&self, stored: Stored, saved_at: Timestamp) -> Snapshot {
+    async fn journal_entry(&self, stored: Stored, saved_at: Timestamp) -> Snapshot {
         self.snapshots.sizes.lock().await.insert(stored.location.to_string(), stored.bytes);
         stored.recorded(saved_at)
     }
@@ -128,15 +128,15 @@ impl LiveWorld {
         cluster: Id,
         above: i64,
     ) -> Result<OnVolume, Failure> {
-        let (source, place, saved_at) = (self.source()?, self.place()?, self.now());
+        let (pods, place, saved_at) = (self.pods()?, self.place()?, self.now());
         let keep = async |copy: &etcd::Client, revision: i64| {
             if revision <= above {
                 return Ok(Err(revision));
             }
             Ok(Ok(snapshot::save_as(copy, cluster, revision, place, saved_at).await?))
         };
-        match self.in_pod(&pod.key, source.read_volume(pod, self.snapshots.idle, keep)).await? {
-            Ok(Ok(newer)) => Ok(OnVolume::Saved(self.carried(newer, saved_at).await?)),
+        match self.in_pod(&pod.key, pods.read_volume(pod, self.snapshots.idle, keep)).await? {
+            Ok(Ok(newer)) => Ok(OnVolume::Saved(self.carry_and_record(newer, saved_at).await?)),
             Ok(Err(older)) => Ok(OnVolume::Older(older)),
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
             Err(backup::Error::Snapshot(error)) => Err(error.into()),
@@ -150,14 +150,14 @@ impl LiveWorld {
         key: &ObjectKey,
         work: impl Future<Output = T>,
     ) -> Result<T, Failure> {
-        let source = self.source()?;
+        let pods = self.pods()?;
         let gone = async {
             while matches!(self.reader.object(key).await, Lookup::Found(_)) {
-                source.end(key).await;
+                pods.end(key).await;
                 tokio::time::sleep(Duration::from_millis(500)).await;
             }
         };
-        self.while_moving(async {
+        self.while_renewing_lock(async {
             let _late = tokio::time::timeout(Duration::from_secs(60), gone).await;
             Ok(Box::pin(work).await)
         })
@@ -171,7 +171,7 @@ impl LiveWorld {
         let saved = self.snapshots.sizes.lock().await.get(&file.path).copied();
         let bytes = match (saved, Location::named(&file.path)) {
             (None, Ok(location)) => {
-                self.while_moving(async { Ok(Box::pin(location.size(stack)).await) }).await.ok().flatten()
+                self.while_renewing_lock(async { Ok(Box::pin(location.size(stack)).await) }).await.ok().flatten()
             }
             (saved, _) => saved,
         };
@@ -185,17 +185,17 @@ impl LiveWorld {
 
     /// Keys are put back by this machine. A volume gets its data from a pod, or else from here.
     pub(super) async fn read_snapshot(&self, file: &SnapshotFile) -> Result<(), Failure> {
-        let source = self.source()?;
-        let stack = &source.desired.stack;
+        let pods = self.pods()?;
+        let stack = &pods.desired.stack;
         if self.names.data_in_pods {
-            return self.while_moving(self.read_keys(file)).await;
+            return self.while_renewing_lock(self.read_keys(file)).await;
         }
         if let Some(pod) = self.fetching(&self.sized(drill_pod(stack, &self.names, "run"), file).await, file)
-            && self.in_pod(&pod.key, source.prove(&pod, None, None, self.snapshots.idle)).await?.is_ok()
+            && self.in_pod(&pod.key, pods.prove(&pod, None, None, self.snapshots.idle)).await?.is_ok()
         {
             return Ok(());
         }
-        self.while_moving(async {
+        self.while_renewing_lock(async {
             let location = Location::named(&file.path).map_err(refused)?;
             let fetched = location.fetch_as_planned(stack, self.snapshot_folder()?, &file.sha256).await;
             let (path, sha256) = fetched.map_err(|error| refused(error.with_help()))?;
@@ -222,7 +222,7 @@ impl LiveWorld {
         snapshot::send(&dial, &path, expected).await.map_err(|error| match error {
             snapshot::Error::Member(etcd::Error::Unreachable(reason)) => Failure::NotNow(reason),
             snapshot::Error::Member(error) => refused(error),
-            other => other.into(),
+            error => error.into(),
         })
     }
 }

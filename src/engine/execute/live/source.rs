@@ -35,8 +35,8 @@ const DIFFERENT_DATA: &str =
     "the members of the source have different data: `etcdctl endpoint hashkv` shows which";
 
 impl LiveWorld {
-    pub(super) fn moved(&self) -> Result<&etcd::Source, Failure> {
-        self.moved.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
+    pub(super) fn move_source(&self) -> Result<&etcd::Source, Failure> {
+        self.move_source.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
     }
 
     /// In a folder of their own: they are of another cluster, and have its fence. Says whether the pod has it too.
@@ -58,12 +58,12 @@ impl LiveWorld {
 
     /// Makes every request that the copy will make, while the source still serves.
     pub(super) async fn drill_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
-        let (pods, source) = (self.source()?, self.moved()?);
+        let (pods, source) = (self.pods()?, self.move_source()?);
         source.position(cluster_id).await?;
         let (member, _) = source.member(cluster_id).await?;
-        let (saved, _) = self.while_moving(self.snapshot_of(member, None)).await?;
+        let (saved, _) = self.while_renewing_lock(self.snapshot_of(member, None)).await?;
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
-        let hash = self.while_moving(hash_in_trial(source, saved.revision)).await?;
+        let hash = self.while_renewing_lock(hash_in_trial(source, saved.revision)).await?;
         // The next run deletes a pod of this name, should this one be killed.
         let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
         drill.key = saver(&self.names);
@@ -86,7 +86,7 @@ impl LiveWorld {
         cluster_id: Id,
         pod: Option<&ObjectKey>,
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
-        let source = self.moved()?;
+        let source = self.move_source()?;
         let (member, _) = source.member(cluster_id).await?;
         // Not both at once: while a member hashes a large database, it may not even answer for its status.
         let (saved, is_sent) = self.snapshot_of(member, pod).await?;
@@ -101,7 +101,7 @@ impl LiveWorld {
 
     /// Who answers at the source's endpoints; `None` if none is named.
     pub(crate) async fn source_answerers(&self) -> Option<Vec<Answerer>> {
-        let source = self.moved().ok().filter(|source| source.is_named())?;
+        let source = self.move_source().ok().filter(|source| source.is_named())?;
         Some(source.answerers().await)
     }
 
@@ -111,8 +111,8 @@ impl LiveWorld {
         fence: Fence,
     ) -> Result<Vec<Position>, Failure> {
         let person = self.person.as_ref().ok_or_else(|| refused("nobody is there to stop the source"))?;
-        let (source, mut seen) = (self.moved()?, Vec::new());
-        let has_changed = |seen: &[Position]| seen.len() > 1 || seen.iter().any(|it| !it.is_fenced);
+        let (source, mut seen) = (self.move_source()?, Vec::new());
+        let has_changed = |seen: &[Position]| seen.len() > 1 || seen.iter().any(|position| !position.is_fenced);
         let watch = async {
             loop {
                 if question == Question::StopSource && !has_changed(&seen) {
@@ -138,17 +138,17 @@ impl LiveWorld {
 
 /// The hash that the members have at this revision; `None` if a compaction has come between.
 async fn hash_in_trial(source: &etcd::Source, revision: i64) -> Result<Option<DataHash>, Failure> {
-    let Ok(all) = source.hashes_in_turn(revision).await else {
+    let Ok(hashes) = source.hashes_in_turn(revision).await else {
         return Ok(source.hashes_in_turn(0).await.map(|_| None)?);
     };
-    if all.iter().any(|one| all.iter().any(|other| one.contradicts(*other))) {
+    if hashes.iter().any(|hash| hashes.iter().any(|peer_hash| hash.contradicts(*peer_hash))) {
         return Err(refused(DIFFERENT_DATA));
     }
-    Ok(all.first().copied().filter(|first| all.iter().all(|other| other == first)))
+    Ok(hashes.first().copied().filter(|first| hashes.iter().all(|peer_hash| peer_hash == first)))
 }
 
 /// Says if clients have written a value that the stack would refuse.
-async fn warn_of_large_values(snapshot: PathBuf, most: u64) {
+async fn warn_of_large_values(snapshot: PathBuf, max_request: u64) {
     let scan = move || {
         let mut largest = 0;
         Records::open(&snapshot)?.each(|_, written| {
@@ -159,7 +159,7 @@ async fn warn_of_large_values(snapshot: PathBuf, most: u64) {
     };
     // The drill says if the snapshot cannot be read.
     if let Ok(Ok(largest)) = tokio::task::spawn_blocking(scan).await
-        && largest > most
+        && largest > max_request
     {
         report(Update::Note(format!(
             "the source has a value of {largest} bytes. It is moved, but clients cannot write one like it until you \
