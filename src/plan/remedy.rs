@@ -1,8 +1,21 @@
-//! The one thing to do next about a cluster that is not well.
+//! What is the one thing to do next about a cluster that is not well?
 //!
-//! A plan says everything that blocks it, and one reason's way out may be blocked by another. So an
-//! `apply` is only advised here after it was planned, with all of its flags together, and found
-//! applicable. Data on members comes before data on volumes, and that before any snapshot.
+//! A plan lists every reason that blocks it, and the way out of one reason may be blocked by another reason. So an
+//! `apply` is only advised here after it was planned, with all of its flags together, and found applicable. Data on
+//! members comes before data on volumes, and data on volumes before any snapshot.
+//!
+//! `remedy` asks a list of rules in a fixed order, and the first rule that has advice decides. These modules use
+//! four terms beyond the glossary:
+//!
+//! - A *recovery* is `--recover`: a new cluster from the newest database that a member or a volume still has.
+//! - A member is *stranded* if no node can reach its volume.
+//! - A node is *silent* if it is not Ready. etcd may still run there.
+//! - A *caveat* is a sentence about what a person should check before following the advice.
+//!
+//! For example, `orders-1` of three members has a damaged database, and someone has scaled the StatefulSet by hand.
+//! `repair` plans `--replace orders-1`, and finds that plan blocked because another manager owns the replicas.
+//! `PlannedAdvice` adds a `--take` for that field and plans again. The second plan is applicable, so the advice is
+//! one `apply` with both flags and `--allow-data-loss data-orders-1`.
 
 use std::collections::BTreeMap;
 
@@ -88,13 +101,17 @@ pub enum Remedy {
     Choose {
         /// Why this tool does not choose.
         what: String,
-        /// Each says what it leaves out.
+        /// The remedies to choose from. Each choice says which writes it leaves out.
         choices: Vec<Remedy>,
     },
 }
 
-/// `None` if nothing is wrong, nothing is known to help, or a plain `apply` is what helps.
-/// `plain` is the plan without one-time operations.
+/// Chooses the one thing to do next. `plain_plan` is the plan without one-time operations.
+///
+/// `None` if nothing is wrong, nothing is known to help, or a plain `apply` is what helps. There is also no advice
+/// while a run holds the lock, while a run that ends the stack is unfinished, for a stack that hibernates, or for a
+/// plan against a recording. Nor is there any if the PVCs, the pods or the journal could not be read: data that
+/// still exists would look lost.
 pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Timestamp) -> Option<Remedy> {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
     let is_busy = live.lease.found().is_some_and(|holder| holder.until > now);
@@ -149,7 +166,9 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Ti
         .or_else(|| Some(template::mention(given, unexplained::way_out(given, plain_plan)?)))
 }
 
-/// What takes back a stack that a backup tool has restored. Its members have their data.
+/// Advises `--adopt-restored` for a stack whose objects or claims a backup tool such as Velero has restored, if the
+/// cluster has a quorum. The claims are not the recorded ones, but the members have their data, so only the voters
+/// that cannot start again are replaced.
 fn from_a_backup(given: Given<'_>) -> Option<Remedy> {
     let (desired, live) = (given.desired, &given.observed.live);
     let is_due = restored::has_objects(desired, live) || restored::has_claims(desired, live);
@@ -166,7 +185,13 @@ fn from_a_backup(given: Given<'_>) -> Option<Remedy> {
     })
 }
 
-/// What helps if the members can never be a quorum again.
+/// Advises how to continue if the members can never be a quorum again: with a recovery if a member or a volume may
+/// still have the data, and with a backup if the data is gone or a backup has more. If a claim or a pod is in the
+/// way, the advice is to delete that first.
+///
+/// `None` if the cluster has a quorum or seems to serve, was never bootstrapped, or keeps its data in pods
+/// (`last_copy` handles that case). Also `None` if it is too early to give the cluster up, or if a plain `apply`
+/// can resume a restore or start the members again.
 fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let is_restoring = restore::pending(desired, live, &plain_plan.intended).is_some();
@@ -217,7 +242,12 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     ))
 }
 
-/// What helps if the cluster keeps its data.
+/// Advises an `apply` with which the cluster keeps its data. That `apply` replaces the members that cannot go on,
+/// frees space in a full database, or has the flags that unblock the plain plan. If the `apply` is blocked, the
+/// advice is about what blocks it.
+///
+/// `None` if there is nothing of the kind to repair, or if the cluster has no quorum and no added flag brings its
+/// members back.
 fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let (replace, maintain) = (causes::to_replace(given), causes::has_free_space(given));
     let names = replace.iter().cloned().collect::<Vec<_>>().join(", ");
@@ -255,30 +285,35 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         .then(|| without_repair.advise("brings the members back"))
 }
 
+/// A reason and its help text, as one sentence.
 fn describe(Blocked { reason, help, .. }: &Blocked) -> String {
     format!("{reason}; {}", help.as_deref().unwrap_or_default())
 }
 
-/// Whether this reason is lifted by a flag that can be combined with any operation.
+/// Whether this reason is lifted by a flag that can be combined with any operation: `--allow-new-certificates`, or
+/// a `--take` of the replicas. `PlannedAdvice::with` adds these flags.
 fn is_lifted(reason: &Blocked) -> bool {
     reason.is(Code::AuthorityLost) || causes::scaled_by(reason).is_some()
 }
 
-/// An intent with everything that it turns out to need, and its plan.
+/// An `apply` that has been planned to see whether it can be advised: its intent, with every flag that it turns out
+/// to need, and the resulting plan. The plan may still be blocked.
 struct PlannedAdvice {
     intent: Intent,
     plan: Plan,
-    /// The members whose volumes are only full, and whose data the plan gives up.
+    /// The members whose data the plan gives up, although they are only down because their volumes are full.
     only_full: Vec<String>,
 }
 
 impl PlannedAdvice {
+    /// Plans the intent, adds the flags that lift what blocks the plan (see `is_lifted`), and plans again until no
+    /// flag is added. A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet.
     fn with(given: Given<'_>, mut intent: Intent) -> Self {
         intent.adopt_restored |=
             intent.restore.is_some() && restored::has_objects(given.desired, &given.observed.live);
         loop {
             let (before, plan) = (intent.clone(), plan(given.desired, given.observed, &intent, given.now));
-            // An authority that only differs from a certificate may be the right one of the two.
+            // Only a lost CA is given up. If a CA merely differs from a certificate, the CA may be the right one.
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));
             intent.take.extend(plan.blocked.iter().filter_map::<Owned, _>(causes::scaled_by));
             if intent == before {
@@ -296,6 +331,11 @@ impl PlannedAdvice {
         self.plan.is_applicable() && self.plan.steps.iter().flat_map(|step| &step.after).any(waits)
     }
 
+    /// Turns the plan into a remedy: an `apply` with all flags and allowances, and with `purpose` followed by the
+    /// caveats.
+    ///
+    /// If the plan is blocked, the remedy says why instead. If the plan gives up the data on a volume that is only
+    /// full, the remedy is to free space first, because that data is intact.
     fn advise(self, purpose: &str) -> Remedy {
         let PlannedAdvice { intent, plan, only_full } = self;
         if !plan.is_applicable() {

@@ -1,4 +1,11 @@
-//! What is wrong with members, and what each cause calls for.
+//! What is wrong with the members, and what does each cause call for?
+//!
+//! This module has the rules for claims that are in the way, for alarms, and for limits that the stack file sets.
+//! It also decides which members to replace, and whether maintenance frees enough space.
+//!
+//! For example, a database has reached its quota of 2 GiB. If 1 GiB of the file is in use, `has_free_space` is
+//! true, and `--maintain` is advised. If 1.9 GiB is in use, maintenance is not sure to help, and `in_stack_file`
+//! advises a larger `etcd.quota`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,14 +29,16 @@ use crate::{
     },
 };
 
-/// Volumes that no node can reach.
+/// Advises deleting the claims of stranded members, on the condition that no node will ever reach their data again.
+/// `None` if no member is stranded.
 pub fn stranded_volumes(given: Given<'_>) -> Option<Remedy> {
     let claims = claims_of(given.roster.members().filter(|known| known.is_stranded()));
     delete(given, "pvc", &claims, "only if no node will ever reach that data again: it may be the newest")
 }
 
-/// Claims that keep the members from being started, because nothing says whose data they hold. They are
-/// only deleted if another claim may hold the data.
+/// Advises deleting the claims that keep members from being started, because nothing says whose data they hold.
+/// `None` if there is no such claim, and also unless another claim may hold the data: a doubtful claim could then
+/// be the last copy.
 pub fn doubtful_claims(given: Given<'_>) -> Option<Remedy> {
     given.roster.members().find(|known| known.may_hold_data())?;
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
@@ -38,24 +47,27 @@ pub fn doubtful_claims(given: Given<'_>) -> Option<Remedy> {
     delete(given, "pvc", &claims_of(doubtful), purpose)
 }
 
+/// Advises `kubectl delete` for these objects in the stack's namespace. `None` if `names` is empty.
 fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: &str) -> Option<Remedy> {
     let command = ["-n", &given.desired.names.namespace, "delete", kind];
     kubectl(&command, names, purpose.to_owned())
 }
 
-/// A command about these objects, if there are any.
+/// Advises a `kubectl` command with these names as its last arguments. `None` if `names` is empty.
 pub fn kubectl(command: &[&str], names: &[&str], purpose: String) -> Option<Remedy> {
     let arguments = command.iter().chain(names).map(|word| (*word).to_owned()).collect();
     (!names.is_empty()).then_some(Remedy::Kubectl { arguments, purpose })
 }
 
-/// Members whose claims are being deleted, and only exist for as long as their pods do.
+/// The members whose claims are being deleted, and only exist for as long as the members' pods do.
 fn keeping_their_claims(given: Given<'_>) -> Vec<&str> {
     let keeping = given.roster.members().filter(|known| known.pod.is_some() && known.claim_is_terminating());
     keeping.map(|known| known.name.as_str()).collect()
 }
 
-/// A cluster that serves, but whose members can neither restart nor be replaced.
+/// Advises a backup, and then deleting the pods, if every voter's claim is being deleted. Such a cluster serves,
+/// but its members can neither restart nor be replaced. `None` if fewer claims are being deleted than there are
+/// voters.
 pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
     let pods = keeping_their_claims(given);
     (pods.len() >= given.roster.voters()).then(|| Remedy::ByHand {
@@ -68,15 +80,21 @@ pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
     })
 }
 
-/// Pods that keep a claim which is being deleted, once an interrupted restore has saved what it could.
-/// The restore does not stop these pods by itself.
+/// Advises deleting the pods that keep a terminating claim, because an interrupted restore does not stop these pods
+/// by itself. The data goes with the pods, so this is `None` until the restore has saved what it could. Also `None`
+/// if there is no such pod.
 pub fn holding_up_a_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_saved = given.observed.live.has_snapshot || !plain_plan.steps.iter().any(Step::saves_snapshot);
     let purpose = "lets the restore go on, and deletes the data on a PVC that someone has deleted";
     if is_saved { delete(given, "pod", &keeping_their_claims(given), purpose) } else { None }
 }
 
-/// A snapshot whose open transaction has filled the database of its sender.
+/// Advises ending a snapshot that a member is sending while the NOSPACE alarm is raised. The open transaction of a
+/// snapshot keeps its sender from freeing space, so the database fills although the quota is large enough. `None`
+/// without the alarm or without a sender.
+///
+/// A restart of the sender is only advised if its database has outgrown the others, the cluster is healthy and
+/// keeps its quorum meanwhile, and the sender comes back with its data.
 pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
     let (name, reader) = (known.name.as_str(), "end the program that reads it, such as a suspended `backup`");
@@ -102,7 +120,9 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
     })
 }
 
-/// An alarm about a member that is gone. The cluster may have been restored from that member's data.
+/// Advises on a CORRUPT alarm about a member that etcd does not list; `None` without such an alarm. The cluster may
+/// have been restored from that member's data. The fence of a move looks the same, and disarming a fence would let
+/// two copies take writes, so a person has to decide.
 pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
     let what = "the CORRUPT alarm is about no member, as the fence of a move is. If this stack has been moved into \
@@ -113,7 +133,12 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     has_inherited_alarm.then(|| Remedy::ByHand { what: what.to_owned() })
 }
 
-/// What members lack that the stack file decides, unless it gives them more already.
+/// Advises raising the values in the stack file that members have run out of: the memory limit, the volume size, or
+/// the quota. A member that may not write to its volume gets advice for that instead. `None` if nothing of the kind
+/// is wrong.
+///
+/// A value is not raised again if the stack file already gives more than the member has. So a pod only counts if it
+/// has the current template and the plan keeps that template, and a volume only if it has the wanted size.
 pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed, roster, .. } = given;
     let (stack, key) = (&desired.stack, desired.names.stateful_set());
@@ -155,23 +180,32 @@ pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     (!why.is_empty()).then(|| Remedy::Edit { set, purpose: why.join(", and ") })
 }
 
-/// The size of a database that refuses writes even with the wanted quota, and how much of it is in use.
+/// For a database that refuses writes even with the wanted quota: the size of the largest file, and how much of it
+/// the keys need, both in bytes. `None` without a NOSPACE alarm, or if the database fits the wanted quota.
 fn full_database(given: Given<'_>) -> Option<(u64, u64)> {
     if !given.roster.has_space_alarm() || cluster_health::space(given) != Space::Full {
         return None;
     }
     let largest = given.roster.reading?.statuses.values().flatten().max_by_key(|status| status.db_size)?;
-    // The same keys fit into the file of another member.
+    // If one member's file has outgrown the others, the same keys are known to fit into the smaller files.
     let elsewhere = given.roster.grown().into_values().map(|(_, usual)| usual);
     Some((largest.db_size.unsigned_abs(), elsewhere.fold(largest.db_size_in_use.unsigned_abs(), u64::min)))
 }
 
-/// Whether maintenance is sure to free a quarter of a full database.
+/// Whether the database is full, and maintenance is sure to free a quarter of the quota.
 pub fn has_free_space(given: Given<'_>) -> bool {
     full_database(given).is_some_and(|(_, used)| used < given.desired.stack.etcd.quota / 4 * 3)
 }
 
-/// Members that stay and cannot go on with their data, unless an unfinished run replaces them anyway.
+/// The members to name in `--replace`: those that the stack file keeps, and that cannot go on as they are. These
+/// are
+///
+/// - a member that etcd no longer lists, although it lists a higher ordinal,
+/// - a learner while the NOSPACE alarm is raised, or a stranded learner that has never started,
+/// - a voter that has never started,
+/// - a member that has started, and for which `Known::should_be_replaced` holds.
+///
+/// A member that an unfinished run replaces anyway is left out. The set is empty if the data is in pods.
 pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
     let Given { desired, roster, intended, .. } = given;
     if desired.names.data_in_pods {
@@ -197,8 +231,8 @@ pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
         .collect()
 }
 
-/// The replicas, if the plan is blocked because someone else has set them. Other foreign fields may
-/// have been set for a reason.
+/// The field of the replicas, if this reason blocks the plan because someone else has set them. It is the only
+/// field that `PlannedAdvice` takes back by itself: other foreign fields may have been set for a reason.
 pub fn scaled_by(reason: &Blocked) -> Option<Owned> {
     super::edits::contested(reason).filter(|field| field.field == REPLICAS)
 }

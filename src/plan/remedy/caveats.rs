@@ -1,5 +1,10 @@
-//! What only people can check before they follow a remedy. Each is a sentence that follows another, or
-//! nothing.
+//! What can only a person check before following a remedy?
+//!
+//! Each function returns a caveat: a sentence that begins with ". " so that it can follow another, or an empty
+//! string if there is nothing to check.
+//!
+//! For example, the PVC of `orders-0` was deleted, the cluster has no quorum, and a restore is advised. This tool
+//! does not read volumes that have no claim, so the advice adds that a Released volume may still have the data.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +16,9 @@ use crate::{
     },
 };
 
-/// Volumes that may have the data, although no claim of this cluster leads to them.
+/// Warns of volumes that may have the data, although no claim that is known to be this cluster's leads to them: a
+/// bound claim on which no member has started, or else the Released volume of a deleted claim. Empty if the cluster
+/// has a quorum or keeps its data in pods.
 pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     if desired.names.data_in_pods || roster.has_quorum() {
         return String::new();
@@ -34,7 +41,8 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     if is_any_gone { released.to_owned() } else { String::new() }
 }
 
-/// Snapshots are found by the names of stack and namespace, which other Kubernetes clusters may have too.
+/// Warns if the snapshot is not of the recorded cluster. Snapshots are found by the names of stack and namespace,
+/// which stacks in other Kubernetes clusters may have too.
 pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
     if given.recorded == Some(snapshot.cluster_id) {
         return String::new();
@@ -45,7 +53,8 @@ pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
     )
 }
 
-/// A pool of nodes that is scaled to zero looks like one that is gone.
+/// Warns against replacing a stranded member whose node may return: a pool of nodes that is scaled to zero looks
+/// like a pool that is gone.
 pub fn stranded(given: Given<'_>, replace: &BTreeSet<String>) -> String {
     let stranded =
         given.roster.members().filter(|known| known.is_stranded() && replace.contains(&known.name));
@@ -55,7 +64,8 @@ pub fn stranded(given: Given<'_>, replace: &BTreeSet<String>) -> String {
     stranded.map(say).collect()
 }
 
-/// What the same `apply` deletes because of other changes in the stack file.
+/// Names the claims and objects that the advised `apply` also deletes, because of other changes in the stack file.
+/// The advised command has the allowances for them, so they would otherwise be easy to overlook.
 pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
     let needed = needed(plan);
     let is_repaired = |claim: &&String| {
@@ -69,7 +79,7 @@ pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
     format!(". Other changes in the stack file also make it delete {}", losses.join(", "))
 }
 
-/// What is cheaper than a new authority.
+/// If the intent allows a new CA, names the cheaper ways out, with which clients keep their certificates.
 pub fn authority(intent: &Intent) -> &'static str {
     if !intent.allow_new_certificates {
         return "";

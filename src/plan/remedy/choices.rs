@@ -1,4 +1,11 @@
-//! Advice on which data to continue with. It is one command only if that loses no write which any copy has.
+//! Which data should the cluster continue with: that of the members, or that of a backup?
+//!
+//! The advice is a single command only if that command loses no write which any copy has. Otherwise the advice is a
+//! `Remedy::Choose`, in which each choice says what it leaves out.
+//!
+//! For example, all PVCs are gone, and the bucket has snapshots of one cluster at revisions 100 and 250. The second
+//! contains the first, so the advice is to restore the snapshot at 250. If the bucket also has a snapshot of an
+//! unrelated cluster with the same names, no backup has every write, and a person has to choose.
 
 use super::{Remedy, PlannedAdvice, caveats};
 use crate::{
@@ -11,7 +18,8 @@ use crate::{
     world::{observed::KnownSnapshot, rules::way_back::only_in},
 };
 
-/// The way back if the members have nothing that the backups lack; `None` without a backup.
+/// Advises restoring a backup, for a cluster whose members have nothing that the backups lack. The advice is one
+/// restore if the judge has no doubt, and otherwise a choice among its candidates. `None` without a backup.
 pub fn going_back(given: Given<'_>) -> Option<Remedy> {
     let judge = way_back::judge(given.desired, &given.observed.live);
     let (first, volumes) = (judge.choices.first()?, caveats::unread_volumes(given));
@@ -20,7 +28,11 @@ pub fn going_back(given: Given<'_>) -> Option<Remedy> {
     Some(Remedy::Choose { what: why + &volumes, choices })
 }
 
-/// The choice that a restore has left, if it was given up after the members were pointed at its data.
+/// Offers the choice that is left after a restore was given up when the members already pointed at its folder:
+/// return to the data from before the restore, if that is possible, or start the restored data. A plain `apply`
+/// would do the latter, and leave out writes that clients were served.
+///
+/// `None` if the members serve or would start with every write, or if the plain plan is blocked.
 pub fn between_folders(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let gap = served::gap(given.desired, given.observed).filter(|_| plain_plan.is_applicable())?;
     let back = gap
@@ -31,7 +43,9 @@ pub fn between_folders(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     Some(Remedy::Choose { what, choices: back.into_iter().chain([onward]).collect() })
 }
 
-/// Advice to continue with the members' data, beside the backups that may have more.
+/// Advises `planned`, which continues with the members' data. If a backup may have writes that the members lack, or
+/// the backups could not be read, `planned` is only the last of several choices, after a restore of each such
+/// backup.
 pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Remedy {
     let (beyond, unread) = (way_back::beyond_members(given), given.observed.live.snapshots.unread.as_ref());
     if beyond.is_empty() && unread.is_none() {
@@ -49,7 +63,8 @@ pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str
     }
 }
 
-/// What the members may lack, as a sentence that follows another.
+/// A caveat that names the writes which backups may have and the members lack. Empty if the backups were read and
+/// have no such writes.
 pub fn left_out(given: Given<'_>) -> String {
     let unread = given
         .observed
@@ -62,6 +77,7 @@ pub fn left_out(given: Given<'_>) -> String {
     writes.map(|writes| format!(". It may leave out {writes}")).unwrap_or_default()
 }
 
+/// Advises restoring this backup. `caveat` ends the description of what the restore does.
 fn restore(given: Given<'_>, backup: &KnownSnapshot, caveat: &str) -> Remedy {
     let KnownSnapshot { path, bytes, .. } = backup.clone();
     let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };

@@ -1,4 +1,10 @@
-//! What others have changed. If a cluster is not well, that is the first thing to undo, whatever the symptom.
+//! Has someone else changed something that has to be undone?
+//!
+//! A change by hand or by another program can look like a different fault: an edited Service like broken DNS, and a
+//! changed peer URL like a removed member. These rules name the change instead of the symptom.
+//!
+//! For example, `kubectl edit` has changed the selector of the client Service. All members are healthy, but no
+//! client reaches them. The advice is an `apply` with a `--take` for that field.
 
 use super::{Remedy, PlannedAdvice, describe};
 use crate::{
@@ -6,14 +12,20 @@ use crate::{
     value::{field::Owned, object::Kind},
 };
 
-/// Puts back the address of a member.
+/// Advises putting back the peer URL of a member that etcd lists under its recorded ID, but at another address than
+/// its pod's. The text is that of the reason that blocks the plain plan. `None` without such a member or reason, or
+/// without a quorum.
 pub fn moved_member(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     roster.members().find_map(|known| roster.moved(known)).filter(|_| roster.has_quorum())?;
     let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::ForeignMember))?;
     Some(Remedy::ByHand { what: describe(reason) })
 }
 
-/// Takes back the fields that block the plan. Members can all serve while a Service leads no client to them.
+/// Advises taking back all fields that block the plain plan because another manager owns them.
+///
+/// If the cluster is well, that is only advised when one of the fields is in the spec of a Service: all members can
+/// serve while a Service leads no client to them. `None` if no field calls for it, or if the plan would still be
+/// blocked.
 pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let take: Vec<Owned> = plain_plan.blocked.iter().filter_map(contested).collect();
     let is_well = given.roster.has_quorum() && given.roster.members().all(|known| known.evidence().is_none());
@@ -30,7 +42,7 @@ pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     planned.plan.is_applicable().then(|| planned.advise(&purpose))
 }
 
-/// The field that a reason is about, if someone else owns it.
+/// The field that a reason is about, in the form that `--take` needs. `None` unless someone else owns that field.
 pub fn contested(reason: &Blocked) -> Option<Owned> {
     let contested = reason.contested.as_ref()?;
     let (kind, name) = (contested.object.kind, contested.object.name.clone());

@@ -1,4 +1,11 @@
-//! Pods that have data which is not their members': they stop first, and their data stays.
+//! What helps if a pod has the data of another member or another cluster?
+//!
+//! Such a pod is stopped first, because clients may be reading and writing the wrong data. The data stays on its
+//! volume.
+//!
+//! For example, `orders-0` runs on a volume of another cluster. The first advice is a `kubectl set image` that
+//! stops etcd in that pod. Once the pod is stopped, the advice is to give `orders-0` its own volume back, or else
+//! to retain the foreign volume and run `--replace orders-0`.
 
 use super::{Remedy, PlannedAdvice, causes, choices, describe};
 use crate::{
@@ -7,6 +14,8 @@ use crate::{
     world::roster::Known,
 };
 
+/// Advises stopping the pods that run on the wrong data, first those with another cluster's data. If there is no
+/// pod to stop, advises giving the members their own volumes back. `None` if no member has a mixup.
 pub fn mixups(given: Given<'_>) -> Option<Remedy> {
     let mut mixed_up: Vec<&Known<'_>> = given.roster.members().filter(|known| known.mixup().is_some()).collect();
     mixed_up.sort_by_key(|known| !known.is_foreign());
@@ -28,7 +37,11 @@ fn names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
     mixed_up.iter().map(|known| known.name.as_str()).collect()
 }
 
-/// Stops the pods that have the same data as the first one that runs.
+/// Advises stopping the first mixed-up pod that still runs, and every other pod with the same mixup. `None` if all
+/// are stopped, or the first has no pod or image.
+///
+/// The pods get an image that does not exist. Unlike a removed label, that also ends the connections that clients
+/// have open, and unlike a deleted pod, it keeps the StatefulSet from starting another.
 fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Option<Remedy> {
     let running = mixed_up.iter().copied().filter(|known| known.stopped_for().is_none());
     let first = running.clone().next()?;
@@ -48,6 +61,9 @@ fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Op
     })
 }
 
+/// Says what to do if the members cannot get their own volumes back: replace them if the cluster has a quorum, and
+/// recover otherwise. A replacement deletes the claims, so the text first says how to retain their volumes. If the
+/// plan is blocked, the text names another way out.
 fn do_without(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
     let (intent, what) = if given.roster.has_quorum() {
         let replace = mixed_up.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
@@ -85,7 +101,7 @@ fn do_without(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
             "{keep}`kubectl -n {namespace} delete pvc/{claim} pod/{pod}` deletes the PVC of {pod}, which is no longer a member"
         );
     }
-    // The mix-up's own reason only leads back here.
+    // The help for the mixup's own reason would only lead back to this advice.
     let other_reason = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
     let backup = || way_back::help(given.desired, &given.observed.live);
     other_reason.map(describe).or_else(backup).unwrap_or_else(|| format!("use {}", Command::restore_any()))

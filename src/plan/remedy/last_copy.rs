@@ -1,4 +1,11 @@
-//! Clusters that will not serve again as they are, and whose data is one mistake from being lost.
+//! Is the data of a cluster without a quorum one mistake from being lost, and what keeps it?
+//!
+//! These rules are about clusters that will not serve again as they are: their claims are being deleted, their data
+//! is only in the pods that are left, or their volumes are full and cannot grow.
+//!
+//! For example, a namespace is being deleted, its pods are gone, and only a finalizer keeps the three PVCs. The
+//! usual advice for a finalizer is to remove it, which could delete the volumes. The advice here is to set their
+//! reclaim policy to `Retain` first.
 
 use super::{Remedy, PlannedAdvice, choices, describe};
 use crate::{
@@ -11,7 +18,8 @@ use crate::{
     world::{observed::Claim, roster::Known},
 };
 
-/// What keeps the data, which comes before anything else.
+/// Advises the step that keeps the data of a cluster without a quorum. `None` if the cluster has a quorum, or none
+/// of the three dangers applies.
 pub fn to_keep(given: Given<'_>) -> Option<Remedy> {
     if given.roster.has_quorum() {
         return None;
@@ -19,7 +27,8 @@ pub fn to_keep(given: Given<'_>) -> Option<Remedy> {
     on_held_claims(given).or_else(|| in_pods(given)).or_else(|| on_full_volumes(given))
 }
 
-/// Claims that are being deleted, and that only a finalizer keeps.
+/// Advises retaining the volumes of claims that may hold the data, are being deleted, and are kept only by a
+/// finalizer because their pods are gone or terminating. `None` if there is no such claim.
 fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let going = roster.members().filter(|known| known.may_hold_data() && known.claim_is_terminating());
     let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
@@ -40,7 +49,12 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     })
 }
 
-/// Too many members have lost their data with their pods.
+/// Advises on a stack without volumes in which too many members have lost their data with their pods for a quorum
+/// to return. `None` for any other stack.
+///
+/// A pod whose member does not answer may have the newest data, so bringing that member back comes first. After
+/// that, the advice is a backup if no voter answers or a backup has more, and otherwise a recovery from the newest
+/// voter. If that recovery is blocked, the advice is to save the voter's data.
 fn in_pods(given: Given<'_>) -> Option<Remedy> {
     let reason = lost_in_pods::beyond_repair(given)?;
     let recover = PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
@@ -66,7 +80,10 @@ fn in_pods(given: Given<'_>) -> Option<Remedy> {
     }
 }
 
-/// Too many members cannot start on their full volumes, which cannot grow. A recovery can give them larger ones.
+/// Advises a larger `storage.size` if so many members cannot start on full volumes that the rest is no quorum, and
+/// those volumes cannot grow. A recovery can then move the data to larger volumes.
+///
+/// `None` if enough members are left, or if the stack file already asks for more than each full volume has.
 fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let voters = roster.members().filter(|known| known.record.is_some()).count();
     let full: Vec<&Known<'_>> = roster.members().filter(|known| known.is_full_for_good()).collect();
@@ -87,7 +104,7 @@ fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<R
     })
 }
 
-/// Twice the largest claim.
+/// Twice the size that the largest claim of these members requests.
 fn twice_the_largest_claim<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
     let largest = members.filter_map(|known| known.claim?.requested).map(|size| size.bytes()).max();
     Quantity::in_mebibytes(2 * largest.unwrap_or(0))

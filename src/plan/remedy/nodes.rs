@@ -1,4 +1,11 @@
-//! Members whose nodes do not answer, or do not take their pods.
+//! What helps a member whose node does not answer, or does not take its pod?
+//!
+//! Kubernetes cannot tell a dead machine from a dead kubelet, and deleting a Node object stops no process. So the
+//! advice depends on whether etcd may still run there.
+//!
+//! For example, `node-b` is not Ready, and `orders-1` on it does not answer. If the other two members still hear
+//! from `orders-1`, the advice is to restart the kubelet and to delete nothing. If they answer and do not hear from
+//! it, the advice is `kubectl delete node node-b`, but only if that node will never come back.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +15,11 @@ use crate::{
     world::{observed::Node, roster::Known, rules::placement},
 };
 
-/// Nodes that may still run a member, or may never come back. Deleting a node stops no process.
+/// Advises on members that do not answer and whose nodes are silent or gone. `None` if there is no such member.
+///
+/// Deleting a node stops no process. So `kubectl delete node` is only the remedy if some member answers, and the
+/// silent voters are neither a majority nor needed for the present quorum. In every other case etcd may still be
+/// serving there, and the advice is to bring the kubelet or the node back.
 pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
     let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
@@ -42,7 +53,11 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     Some(Remedy::ByHand { what })
 }
 
-/// A volume whose node may only be cordoned or full.
+/// Advises how to get a stranded member's pod back onto the node with its volume, if that node may only be
+/// cordoned, tainted or full. Such a node looks like a lost one, but the data is still there, so giving the volume
+/// up is at most mentioned as the way out for a node that is gone for good.
+///
+/// `None` if the scheduler turns no such pod away for a reason that may pass.
 pub fn closed(given: Given<'_>) -> Option<Remedy> {
     let advice_for = |known: &Known<'_>| {
         let scheduler_message = known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?.essence();
@@ -70,7 +85,8 @@ pub fn closed(given: Given<'_>) -> Option<Remedy> {
     given.roster.members().find_map(advice_for).map(|what| Remedy::ByHand { what })
 }
 
-/// The node that is closest to taking the pod, of those that reach its volume.
+/// Among the nodes that can reach the member's volume, the node that is closest to taking the pod: a Ready node
+/// first, then a schedulable one. `None` if there is no such node, or the volume or the nodes are not known.
 fn node_of_volume<'a>(Given { desired, observed, .. }: Given<'a>, known: &Known<'_>) -> Option<&'a Node> {
     let volume = placement::bound(observed.live.volumes.found()?, &desired.names.claim(known.ordinal))?;
     let nodes =

@@ -1,4 +1,10 @@
-//! What keeps a member out although nothing is wrong with it: only something around the stack can change that.
+//! Does something around the stack keep a member out, although nothing is wrong with the member?
+//!
+//! Certificates that do not fit, finalizers, admission checks and the network are such causes. No `apply` changes
+//! them, so the advice is for a person.
+//!
+//! For example, the pod of `orders-2` was deleted while an admission webhook is down, and the API server refuses
+//! the new pod. The advice is to fix what refuses the pod, and not to replace the member, whose data is intact.
 
 use super::Remedy;
 use crate::{
@@ -6,7 +12,8 @@ use crate::{
     world::rules::{certificates::Misfit, links, stopping::Obstacle},
 };
 
-/// Certificates that keep this tool from seeing anything else.
+/// Advises fixing provided certificates with which this tool cannot connect, and so cannot see any other fault.
+/// `None` if the members could be asked, or nothing shows that the certificates do not fit.
 pub fn misfit(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Remedy> {
     if roster.reading.is_some() {
         return None;
@@ -15,7 +22,8 @@ pub fn misfit(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Reme
     Some(Remedy::ByHand { what: format!("{misfit}, so this tool cannot connect: {}", Misfit::HELP) })
 }
 
-/// A finalizer on the pod of a member that is down, or on the claim of one that was removed.
+/// Advises removing a finalizer that holds the pod of a member that does not answer, or the claim of a member that
+/// was removed. `None` if there is no such finalizer.
 pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let hold = roster.members().find_map(|known| known.hold_to_lift(roster.has_quorum()))?;
     Some(Remedy::Kubectl {
@@ -24,7 +32,8 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     })
 }
 
-/// A pod that the API server refuses, unless the plan changes it.
+/// Advises fixing whatever makes the API server refuse a member's pod. `None` if no pod is refused, or if the plain
+/// plan changes the StatefulSet, which may be the fix.
 pub fn refused_pod(Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
     let name = &roster.members().find(|known| known.is_refused())?.name;
@@ -33,7 +42,7 @@ pub fn refused_pod(Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) 
     (!is_changed).then_some(Remedy::ByHand { what })
 }
 
-/// Members that cannot reach each other.
+/// Advises reconnecting the first two voters that are proven not to reach each other. `None` if no cut is known.
 pub fn cut(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let cut = links::cuts(roster.reading?).into_iter().next()?;
     let mut ends = cut.ends.clone();

@@ -1,4 +1,10 @@
-//! A fault that only the members with another pod template have.
+//! Is the pod template what sets the failing members apart from the healthy ones?
+//!
+//! A member is *mute* if it cannot dial its peers. It can look healthy all the same, because its peers dial it.
+//!
+//! For example, a proxy variable is added to the stack file. `orders-2` restarts with the new template and is mute,
+//! while `orders-0` and `orders-1` have the old template and work. The advice names the field that differs, and
+//! says to revert it. Once the stack file is reverted, the advice is the `apply` that restarts `orders-2`.
 
 use super::{Remedy, PlannedAdvice};
 use crate::{
@@ -10,7 +16,9 @@ use crate::{
     world::{observed::Revision, roster::Known, rules::links},
 };
 
-/// Takes back a template with which members cannot dial their peers.
+/// Advises taking back a pod template with which members cannot dial their peers. If the plain plan restarts all
+/// mute members, the advice is that `apply`; otherwise it is to revert the stack file. `None` unless the mute
+/// voters share one template and all other voters share another.
 pub fn of_mute_members(given @ Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let cuts = links::cuts(roster.reading?);
     let is_mute = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
@@ -29,7 +37,10 @@ pub fn of_mute_members(given @ Given { desired, roster, .. }: Given<'_>, plain_p
     })
 }
 
-/// Adds the difference to other advice. It proves little: a member that is down already restarts first.
+/// Adds to a `Remedy::ByHand` the fields in which the pods of the unhealthy voters differ from the others.
+///
+/// The difference is only mentioned, and does not replace the advice, because it proves little: a member that is
+/// down restarts first, so it alone has the new template whatever its fault is.
 pub fn mention(given: Given<'_>, remedy: Remedy) -> Remedy {
     match (remedy, set_apart(given, |known| given.roster.complaint(known).is_some())) {
         (Remedy::ByHand { what }, Some((names, fields))) => Remedy::ByHand {
@@ -41,7 +52,8 @@ pub fn mention(given: Given<'_>, remedy: Remedy) -> Remedy {
     }
 }
 
-/// The names of these voters and the fields that differ, if they have one template and all others have another.
+/// The names of the unwell voters, and up to five fields in which their pod template differs, each as text. `None`
+/// unless all unwell voters have one template, and all other voters have one that differs from it.
 fn set_apart(
     Given { observed, roster, .. }: Given<'_>,
     is_unwell: impl Fn(&Known<'_>) -> bool,

@@ -1,5 +1,16 @@
-//! The way out of a fault that no other remedy knows: fix what the evidence shows, or else do what needs no
-//! diagnosis. With a quorum, that is a new pod or a new member. Without one, it is a recovery.
+//! What is the way out of a fault that no other remedy knows?
+//!
+//! The advice is to fix what the evidence shows, or else to do what needs no diagnosis. With a quorum, that is a
+//! new pod or a new member. Without a quorum, it is a recovery.
+//!
+//! *Evidence* is what is reported about a member that does not serve, such as its log and its events. A member is
+//! *stuck* if its evidence shows a cause, or if it has evidence and has no pod or has been unready for 30 seconds.
+//! A *cure* is the text that says how to fix a cause.
+//!
+//! For example, `orders-1` was Ready for a day and has now hung for a minute, with no known cause. The other two
+//! members serve. The advice is to delete its pod, which keeps the data. If the new pod never becomes Ready, the
+//! advice is to fix what `status` shows, and to run `--replace orders-1` only if the volume or the data is at
+//! fault.
 
 use super::{Remedy, PlannedAdvice, causes, describe};
 use crate::{
@@ -10,13 +21,17 @@ use crate::{
 
 const SHOWN: &str = "fix what is shown above";
 
-/// `None` while members may only be starting, and if a plain `apply` has something to try.
+/// Advises on stuck members, or on a cluster without a quorum, if no more specific rule does.
+///
+/// `None` while members may only be starting, and before the bootstrap. Also `None` if a plain `apply` has
+/// something to try, unless that `apply` would only resume a run and wait in vain for a member that is down for a
+/// known cause.
 pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.stays_unready(given.now));
     let is_stuck =
         |known: &&Known<'_>| known.shown_cause().is_some() || known.evidence().is_some() && has_waited(known);
     let stuck: Vec<&Known<'_>> = given.roster.members().filter(is_stuck).collect();
-    // A member that answers may only be missing the one that has the fault.
+    // Prefer the cause of a member that does not answer: one that answers may only be missing a faulty peer.
     let explained = stuck
         .iter()
         .filter(|known| known.shown_cause().is_some() && !known.is_only_ready())
@@ -34,7 +49,8 @@ pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     }
 }
 
-/// Whether a plan resumes a run, and changes nothing that members need to reach each other.
+/// Whether the plain plan resumes a run, changes nothing that members need to reach each other, and has no action
+/// that stops the members.
 fn only_resumes(given: Given<'_>, plain_plan: &Plan) -> bool {
     let may_help = |kind: Kind| matches!(kind, Kind::Service | Kind::NetworkPolicy | Kind::Secret);
     Intent::default().unfinished_run(&given.observed.live).is_some()
@@ -46,6 +62,12 @@ fn only_resumes(given: Given<'_>, plain_plan: &Plan) -> bool {
             .any(|action| matches!(action, Action::StopMembers { .. }))
 }
 
+/// Advises on the stuck members of a cluster that has a quorum. `explained` is the member whose evidence shows a
+/// cause, and `cure` says how to fix that cause. `None` if no member is stuck.
+///
+/// If no cause is known, running pods that were Ready before are restarted, provided that their data is on volumes
+/// and no member has to be replaced. Otherwise the advice is to fix the fault. A replacement deletes data, so it is
+/// only added as a last step, and not if the cause is known to lie outside the member's data.
 fn advice_with_quorum(
     given: Given<'_>,
     explained: Option<&Known<'_>>,
@@ -53,7 +75,7 @@ fn advice_with_quorum(
     cure: Option<String>,
 ) -> Option<Remedy> {
     let lost = causes::to_replace(given);
-    // A member that has to be replaced anyway is not what holds that up.
+    // Prefer a member that need not be replaced anyway: it is the one that holds the replacement up.
     let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
     let names = &given.desired.names;
     let is_down = |known: &Known<'_>| {
@@ -100,13 +122,19 @@ fn advice_with_quorum(
     Some(Remedy::ByHand { what })
 }
 
-/// Whether a pod has been Ready. If not, a new one would be like it. The kubelet reports a new pod within seconds.
+/// Whether an unready pod was Ready at some time. If it never was, a new pod would fail in the same way. The
+/// kubelet reports a new pod as unready within seconds, so a later date means that the pod was Ready in between.
 fn was_ready(pod: &Pod) -> bool {
     pod.created
         .zip(pod.unready_since)
         .is_some_and(|(created, since)| since.duration_since(created).as_secs() > 10)
 }
 
+/// Advises on a cluster that has no quorum, although its members are not known to have lost their data. If no cure
+/// is known and a recovery is applicable, the recovery is the advice. Otherwise the advice is to fix the fault,
+/// with a recovery as the alternative.
+///
+/// `None` if a member may be serving, or no pod tells since when none has.
 fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Remedy> {
     let from = stalled::recoverable_from(given.roster)?;
     let recover = recovery(given);
@@ -121,12 +149,14 @@ fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Remed
     Some(Remedy::ByHand { what: fix + &new_pods_offer(given) + &recovery_offer(given, from, &recover) })
 }
 
+/// Plans `--recover`.
 fn recovery(given: Given<'_>) -> PlannedAdvice {
     PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() })
 }
 
-/// A sentence about the pods that do not answer, if new ones would keep the data. A fix does not reach a pod that
-/// hangs or has no node, and reaches one that crashes only minutes later.
+/// A sentence that offers to delete the pods of members that do not answer; empty if there is none whose data a new
+/// pod would keep. A fix does not reach a pod that hangs or has no node, and reaches a crashing pod only minutes
+/// later.
 fn new_pods_offer(Given { desired, roster, .. }: Given<'_>) -> String {
     let is_silent = |known: &&Known<'_>| {
         let is_there =
@@ -144,7 +174,11 @@ fn new_pods_offer(Given { desired, roster, .. }: Given<'_>) -> String {
     )
 }
 
-/// The sentence that offers a recovery after advice that may not work.
+/// A sentence that offers a recovery after advice that may not work. `from` is the time from which the cluster may
+/// be given up, and `recover` is the recovery as planned now.
+///
+/// If the recovery only becomes applicable at `from`, the sentence names that time. If it would be blocked even
+/// then, no recovery is promised: the sentence describes a lost claim that blocks it, or is empty.
 fn recovery_offer(given: Given<'_>, from: jiff::Timestamp, recover: &PlannedAdvice) -> String {
     let command = Command::apply(recover.intent.clone());
     if recover.plan.is_applicable() {
@@ -165,7 +199,8 @@ fn recovery_offer(given: Given<'_>, from: jiff::Timestamp, recover: &PlannedAdvi
     kept.map(|reason| format!(". If that cannot be done: {}", describe(reason))).unwrap_or_default()
 }
 
-/// Advice for the fault of a cluster, followed by that offer if it has no quorum.
+/// Adds the offer of a recovery to a `Remedy::ByHand`, if the cluster has no quorum and no member may be serving.
+/// Any other remedy is returned as it is.
 pub fn or_recover(given: Given<'_>, remedy: Remedy) -> Remedy {
     let from = stalled::recoverable_from(given.roster).filter(|_| !given.roster.has_quorum());
     let (Remedy::ByHand { what }, Some(from)) = (&remedy, from) else { return remedy };
