@@ -1,4 +1,7 @@
-//! The real world: the API server, and each member through a port-forward.
+//! The `World` of a real run: the API server, and each member through a port-forward.
+//!
+//! The trait says what each call does. Most calls go straight to a client; the modules below this one have the
+//! longer ones. This file also keeps the run's lock, which has to be renewed while a call takes long.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -55,8 +58,8 @@ pub(crate) use source::Person;
 /// How long the lock stays valid without being renewed, in seconds. The next run waits
 /// this long if a run has died.
 pub const LOCK_SECONDS: u32 = 30;
-/// How long a run continues without renewing its lock, in seconds. The rest of the lock's
-/// time is for the call that it makes last.
+/// How long a run continues without renewing its lock, in seconds. The rest of the lock's time is left for the
+/// run's last call to finish.
 pub const UNRENEWED_SECONDS: u32 = 20;
 /// How often the lock is renewed.
 const RENEW: SignedDuration = SignedDuration::from_secs(8);
@@ -67,15 +70,20 @@ pub struct LiveWorld {
     writer: Writer,
     names: Names,
     clock: fn() -> Timestamp,
+    /// The lock, and when it was taken or last renewed.
     lock: Mutex<(Lock, Timestamp)>,
+    /// The version of the journal that this run last read or wrote; `None` if it has seen no journal.
     journal: Mutex<Option<Version>>,
+    /// The operator certificate, once it has been read.
     credentials: Mutex<Option<Credentials>>,
+    /// The cached clients of the members, by ordinal.
     members: Mutex<BTreeMap<usize, etcd::Client>>,
     snapshots: snapshots::Places,
+    /// The etcd that a move copies, or why its settings in the environment cannot be used. Set on first use.
     move_source: std::sync::OnceLock<Result<etcd::Source, String>>,
     /// When this run was told that the source has stopped.
     pub(crate) source_stopped_at: Mutex<Option<tokio::time::Instant>>,
-    /// Who stops the source of a move.
+    /// Who agrees to the fence of a move, and stops its source; `None` if nobody can be asked.
     pub(crate) person: Option<Person>,
 }
 
@@ -114,13 +122,13 @@ impl LiveWorld {
         })
     }
 
-    /// Releases the lock. If that fails, it expires by itself.
+    /// Releases the lock. If the release fails, the lock expires by itself.
     pub async fn unlock(self) {
         let (lock, _) = self.lock.into_inner();
         drop(self.writer.unlock(lock).await);
     }
 
-    /// An authority to sign with.
+    /// Reads the certificate and the private key of a CA from its Secret.
     async fn authority(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
         match self.writer.pair(key).await {
             Lookup::Found(credentials) => Ok(credentials),
@@ -129,7 +137,7 @@ impl LiveWorld {
         }
     }
 
-    /// The password in a Secret that still has this version.
+    /// Reads the password in a Secret. Refuses if the Secret no longer has the version that the plan saw.
     async fn password(&self, secret: &str, version: Option<&SecretVersion>) -> Result<String, Failure> {
         let key = ObjectKey::new(Kind::Secret, &self.names.namespace, secret);
         match self.reader.password(&key).await {
@@ -140,7 +148,8 @@ impl LiveWorld {
         }
     }
 
-    /// Does something that takes long, and calls `hold` meanwhile, which can end it.
+    /// Runs `work`, which may take long, and calls `hold` every two seconds meanwhile. If `hold` fails, the work is
+    /// dropped and that failure is returned.
     async fn holding<T>(
         &self,
         hold: impl AsyncFn() -> Result<(), Failure>,
@@ -160,13 +169,19 @@ impl LiveWorld {
         }
     }
 
-    /// Moves a snapshot, which changes nothing in the cluster. So it goes on while the lock cannot be
-    /// renewed, and only ends if another run has taken it. The next write needs the lock again.
+    /// Runs long work that changes nothing in the cluster, such as the transfer of a snapshot, and renews the lock
+    /// meanwhile.
+    ///
+    /// Such work is harmless without the lock. So it goes on while the lock cannot be renewed, and only ends early
+    /// if another run has taken the lock. The next write needs the lock again.
     async fn while_renewing_lock<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
         self.holding(async || self.renew_lock().await.map(drop), work).await
     }
 
-    /// Renews the lock if it is due. Fails if another run has it, and returns why if it has run out.
+    /// Renews the lock if that is due, and fails if another run has taken the lock.
+    ///
+    /// `None` means that the run may go on writing. `Some` is the error of a failed renewal, once the lock has gone
+    /// unrenewed for `UNRENEWED_SECONDS`.
     async fn renew_lock(&self) -> Result<Option<kubernetes::Error>, Failure> {
         let mut held = self.lock.lock().await;
         let now = self.now();
@@ -198,7 +213,7 @@ impl World for LiveWorld {
         tokio::time::sleep(time).await;
     }
 
-    /// Unique, not secret: the standard library seeds its hasher randomly.
+    /// The token has to be unique, but not secret, so the random seed of a standard hasher is enough.
     fn token(&self) -> String {
         let chance = || RandomState::new().build_hasher().finish();
         format!("{}-{}-{:016x}{:016x}", self.names.namespace, self.names.stack, chance(), chance())
@@ -320,7 +335,7 @@ impl World for LiveWorld {
     }
 
     async fn neighbours(&self) -> Lookup<Neighbours> {
-        // The stack's own objects have been deleted by then.
+        // The stack's own objects have been deleted by the time a run asks this, so none is passed.
         match self.reader.neighbours(&self.names, &[]).await {
             Ok(neighbours) => Lookup::Found(neighbours),
             Err(error) => Lookup::Failed(error.to_string()),
@@ -368,6 +383,7 @@ impl World for LiveWorld {
         if writes == Writes::First && claimed.holds_a_certificate {
             return Ok(());
         }
+        // The CA that signs the certificate or, if the request is itself for a CA, the CA to copy.
         let named_authority = match authority {
             Some(key) => Some(self.authority(key).await?),
             None => None,
@@ -444,6 +460,7 @@ impl World for LiveWorld {
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
         let changing = self.ask(via, async |member| member.change(change).await);
         let changed = self.holding(async || self.hold_lock().await, changing).await?;
+        // The first three errors may mean that the change is done already, which the next read decides.
         changed.map_err(|error| match (change, error) {
             (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
             | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
@@ -579,8 +596,8 @@ impl World for LiveWorld {
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure> {
         let mut version = self.journal.lock().await;
         let new_version = match self.writer.write_journal(&self.names, journal, version.as_ref()).await {
-            // The answer to our own last write may have been lost. We hold the lock, so
-            // if the journal says what we wrote, it is ours.
+            // The answer to this run's own last write may have been lost. This run holds the lock, so a journal
+            // that already has the wanted content is its own.
             Err(error) if error.is_stale() => match self.reader.journal(&self.names).await? {
                 Lookup::Found((stored, new_version)) if stored == *journal => new_version,
                 _ => {

@@ -1,4 +1,5 @@
-//! What a run asks of the places with backups, apart from moving snapshots.
+//! What a run does in the bucket and the snapshot folder apart from transferring snapshots: it records which data a
+//! person has chosen, and tests that backups work.
 
 use std::time::Duration;
 
@@ -27,11 +28,17 @@ const TEST: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(500);
 
 impl LiveWorld {
+    /// Records beside the backups that a person has chosen the data which the member `via` has, so that later
+    /// advice does not offer the backups that were given up. `source` is the snapshot or the point that was
+    /// restored, if any.
+    ///
+    /// The record goes to the bucket, through a pod if this machine cannot list the backups or write there. For a
+    /// stack without a bucket it goes to the snapshot folder, and only if there are backups.
     pub(super) async fn store_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
         let (stack, folder) = (&self.pods()?.desired.stack, self.snapshot_folder().ok());
         let left_to_a_pod = self.while_renewing_lock(async {
             let backups = store::everywhere(stack, folder).await;
-            // After the listing, so that no backup of this cluster is ahead of it.
+            // The revision is read after the listing, so that no listed backup of this cluster is ahead of it.
             let (cluster_id, revision) = self.client(via).await?.revision().await?;
             let choice = Judge::of(&backups).settle(Choice {
                 at: self.now(),
@@ -56,7 +63,8 @@ impl LiveWorld {
         match left_to_a_pod.await? {
             None => Ok(()),
             Some((mut choice, why)) => {
-                // An argument cannot be of any length. The pod adds what the bucket has.
+                // The choice is an argument of the pod, whose length is limited. The pod adds the backups that the
+                // bucket has.
                 choice.left = choice.left.into_iter().take(500).collect();
                 let pod = recording_pod(stack, &self.names, &serde_json::json!(choice));
                 self.ask_pod(&pod.ok_or_else(|| refused(why))?).await
@@ -64,7 +72,10 @@ impl LiveWorld {
         }
     }
 
-    /// Tests the backup for at most three minutes, or until `stop`, and records the result for `status`. Returns a warning.
+    /// Tests the backup for at most three minutes, or until `stop`, and records the result for `status`.
+    ///
+    /// Returns a warning if the test has failed, or if `backup.image` is too old to run it. `None` if the test has
+    /// passed, or there is nothing to test from here.
     pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<String> {
         let stack = &self.pods().ok()?.desired.stack;
         // Without pods, `backup` may run on another machine, which has credentials.
@@ -96,6 +107,9 @@ impl LiveWorld {
         failed.as_ref().map(describe)
     }
 
+    /// The test itself. If the stack has no pods for backups, this machine lists the bucket. Otherwise a pod runs
+    /// the test with the CronJob's credentials, and then the streamer, if one should run, has to be Ready by `end`
+    /// and within `TEST`.
     async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
         let Desired { stack, streamer, names, .. } = self.pods()?.desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
@@ -121,6 +135,7 @@ impl LiveWorld {
         Ok(())
     }
 
+    /// Runs a pod that does one small task in the bucket, and refuses with its reason if the task fails.
     async fn ask_pod(&self, pod: &Object) -> Result<(), Failure> {
         let done = self.in_pod(&pod.key, self.pods()?.ask_pod(pod, IDLE)).await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.

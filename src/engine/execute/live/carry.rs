@@ -1,4 +1,7 @@
-//! Takes a snapshot to the bucket that a plan has promised: straight from a member if a pod can, or else on a detour.
+//! Takes a snapshot to the bucket that a plan has promised.
+//!
+//! If it can, a pod takes the snapshot straight from a member. Otherwise the snapshot takes a *detour*: this
+//! machine saves it in the snapshot folder, and a *carrier*, which is a pod or this machine, uploads it from there.
 
 use super::{LiveWorld, snapshots::refused};
 use crate::{
@@ -15,7 +18,8 @@ use crate::{
 };
 
 impl LiveWorld {
-    /// Lets a pod save the snapshot. `None` if this and all later ones have to go through this machine.
+    /// Lets a pod save a snapshot of the member `via` in the bucket. `None` if the pod could not, so that this
+    /// snapshot and all later ones have to go through this machine. Fails if no detour would help either.
     pub(super) async fn save_by_pod(
         &self,
         via: usize,
@@ -52,7 +56,7 @@ impl LiveWorld {
         Ok(None)
     }
 
-    /// Takes a snapshot in the folder to the end of its route, and returns where it is then.
+    /// Takes a snapshot in the folder to the end of its route, and returns where the snapshot is then.
     pub(super) async fn carry(&self, saved: &Saved) -> Result<Location, Failure> {
         let route = *self.snapshots.route.lock().await;
         match route {
@@ -66,11 +70,13 @@ impl LiveWorld {
         }
     }
 
-    /// The warning about snapshots that were promised to the bucket, and are not there.
+    /// The warning about snapshots that were promised to the bucket, and are not there; `None` if there are none.
     pub(crate) async fn stray_snapshots(&self) -> Option<String> {
         self.snapshots.detour.lock().await.as_ref()?.warning()
     }
 
+    /// Tries the detour's carriers in turn until one has stored the snapshot in the bucket. If all fail, the
+    /// route's fallback decides whether the run stops, or the snapshot stays in the folder.
     async fn take_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
         let (pods, here) = (self.pods()?, saved.path.display().to_string());
         while let Some(carrier) = detour.next() {
@@ -111,9 +117,10 @@ impl LiveWorld {
         Ok(Location::Local(saved.path.clone()))
     }
 
-    /// Moves a guard's snapshot to the bucket. One that does not arrive there does not count.
+    /// Uploads a guard's snapshot to the bucket. A guard's folder does not last, so a snapshot that does not arrive
+    /// in the bucket is a failure.
     async fn upload_for_guard(&self, saved: &Saved) -> Result<Location, Failure> {
-        // Deleted however this ends: the folder only has room for one.
+        // The file is deleted however the upload ends: the folder only has room for one snapshot.
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
         let stored = Box::pin(store::upload(&file, &self.pods()?.desired.stack)).await;
         stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))

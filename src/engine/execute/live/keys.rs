@@ -1,4 +1,4 @@
-//! The keys that a run puts back.
+//! The reads for a run that puts keys back: which keys it has to write, and which keys have changed since the plan.
 
 use std::collections::BTreeSet;
 
@@ -15,6 +15,8 @@ use crate::{
 };
 
 impl LiveWorld {
+    /// Compares the keys to put back with those that the member `via` had at the plan's revision, and returns the
+    /// writes that put them back.
     pub(super) async fn list_keys(&self, via: usize, asked: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
         let (member, stack) = (self.client(via).await?, &self.pods()?.desired.stack);
         let sources = Sources { member: Some(&member), stack, folder: self.snapshot_folder().ok() };
@@ -31,7 +33,8 @@ impl LiveWorld {
         }
     }
 
-    /// Reads all keys of a snapshot as a run would, which fails if they are too many.
+    /// Reads all keys of a snapshot as a run would, and writes nothing. Fails if the snapshot cannot be read or has
+    /// too many keys.
     pub(super) async fn read_keys(&self, file: &SnapshotFile) -> Result<(), Failure> {
         let origin = Origin::Snapshot { sha256: file.sha256.clone(), path: file.path.clone() };
         let all_keys =
@@ -48,6 +51,8 @@ impl LiveWorld {
         })
     }
 
+    /// The keys with the prefix that have been written or deleted since the plan's revision. Refuses if etcd has
+    /// compacted that part of its history.
     pub(super) async fn watch_keys(&self, via: usize, asked: &PutBack) -> Result<BTreeSet<Key>, Failure> {
         let watch = async |member: etcd::Client| {
             let (mut changed, revisions) =

@@ -1,4 +1,4 @@
-//! Connections to the members through port-forwards, one for each.
+//! The connections to the members. Each member has one cached client, which goes through a port-forward.
 
 use super::LiveWorld;
 use crate::{
@@ -16,8 +16,10 @@ use crate::{
 };
 
 impl LiveWorld {
-    /// Asks a member. If there is no answer, the next question looks at its pod again: it may
-    /// have restarted with another port, or with or without TLS.
+    /// Asks a member. The outer error means that no client could be made; the inner error is that of the request.
+    ///
+    /// If there is no answer, the next question looks at the member's pod again: the pod may have restarted with
+    /// another port, or with or without TLS.
     pub(super) async fn ask<T>(
         &self,
         ordinal: usize,
@@ -30,7 +32,8 @@ impl LiveWorld {
         Ok(answer)
     }
 
-    /// The same for a member's database, which can take long enough for the lock to need renewing.
+    /// Reads a member's database, which can take long enough for the lock to need renewing. As in `ask`, the client
+    /// is forgotten if the member does not answer.
     pub(super) async fn download<T>(
         &self,
         ordinal: usize,
@@ -46,6 +49,7 @@ impl LiveWorld {
         .await
     }
 
+    /// Drops a member's cached client if the error may be one of the connection.
     async fn forget(&self, ordinal: usize, error: &etcd::Error) {
         if matches!(error, etcd::Error::Unreachable(_) | etcd::Error::Refused(_) | etcd::Error::Ambiguous(_))
         {
@@ -53,6 +57,8 @@ impl LiveWorld {
         }
     }
 
+    /// The cached client of a member, or else a new one that fits the member's pod as it is now. It uses root's
+    /// password if the pod serves clients without TLS, and the operator certificate otherwise.
     pub(super) async fn client(&self, ordinal: usize) -> Result<etcd::Client, Failure> {
         if let Some(client) = self.members.lock().await.get(&ordinal) {
             return Ok(client.clone());
@@ -77,8 +83,8 @@ impl LiveWorld {
         Ok(client)
     }
 
-    /// Fails if our certificate is for any user but `root`: with auth enabled, this tool could
-    /// no longer do anything.
+    /// Fails if the operator certificate is for any user but `root`: with auth enabled, this tool could no longer
+    /// do anything.
     pub(super) async fn is_root(&self) -> Result<(), Failure> {
         let certificate = self.credentials().await?.certificate_pem;
         match pki::facts(certificate.as_bytes(), None, None) {
@@ -92,6 +98,8 @@ impl LiveWorld {
         }
     }
 
+    /// The operator certificate with its key. It is read from its Secret on first use, and again after this run has
+    /// issued a certificate.
     async fn credentials(&self) -> Result<Credentials, Failure> {
         let mut cached = self.credentials.lock().await;
         if let Some(credentials) = cached.as_ref() {

@@ -1,4 +1,7 @@
-//! Where a run saves its snapshots, and where it finds the one to restore.
+//! Where a run saves its snapshots, and how it reads and sends the snapshot that it restores.
+//!
+//! In these modules, the *folder* is the snapshot folder on the machine that runs this tool. A snapshot's *route*
+//! says whether it stays in that folder or goes to the bucket, and who takes it there.
 
 use std::{
     collections::BTreeMap,
@@ -28,19 +31,22 @@ use crate::{
     world::observed::{Lookup, journal::Snapshot},
 };
 
-/// The folder and the bucket.
+/// What a run knows about the folder and the bucket, and about the snapshots that it has saved there.
 pub(super) struct Places {
     folder: Option<PathBuf>,
-    /// The stack, whose file says how pods reach the bucket.
+    /// The stack, whose file says how pods reach the bucket. `None` until `with_stack` is called.
     pub(super) desired: Option<Desired>,
+    /// The route of the next snapshot.
     pub(super) route: Mutex<Route>,
-    /// What is left of the way through this machine, once a snapshot has taken it.
+    /// Who may still take a snapshot from the folder to the bucket; `None` until a snapshot has needed that.
     pub(super) detour: Mutex<Option<Detour>>,
     /// How long a pod that saves a snapshot may do nothing.
     pub(super) idle: Duration,
-    /// The sizes of what this run has saved, by address: this machine may not be able to ask.
+    /// The sizes of the snapshots that this run has saved, by address. This machine may not be able to ask the
+    /// bucket.
     sizes: Mutex<BTreeMap<String, u64>>,
-    /// A file that this run has just saved and verified, and that clients wait for. It is sent once unchecked.
+    /// The snapshot of a move's fenced source, which this run has just saved and verified. Clients cannot write
+    /// meanwhile, so the file is sent once without checking its SHA-256 again.
     pub(super) fresh: Mutex<Option<SnapshotFile>>,
 }
 
@@ -63,7 +69,7 @@ pub(super) fn refused(reason: impl ToString) -> Failure {
 }
 
 impl LiveWorld {
-    /// Lets pods move snapshots to and from this stack's bucket, and waits for each as long as for a step.
+    /// Lets pods transfer snapshots to and from this stack's bucket, and waits for each pod as long as for a step.
     #[must_use]
     pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
         let saver = Saver::Run(FolderFrom::setting(self.snapshots.folder.as_deref()), Risk::None);
@@ -72,7 +78,7 @@ impl LiveWorld {
         self
     }
 
-    /// Sends snapshots this way from now on.
+    /// Sends snapshots on this route from now on.
     pub(crate) async fn follow(&self, route: Route) {
         *self.snapshots.route.lock().await = route;
     }
@@ -82,18 +88,22 @@ impl LiveWorld {
         folder.ok_or_else(|| refused("no snapshot folder is set: choose one with --snapshot-dir"))
     }
 
+    /// The folder and the names under which a snapshot of this stack is saved on this machine.
     pub(super) fn place(&self) -> Result<Place<'_>, Failure> {
         let (namespace, stack) = (&self.names.namespace, &self.names.stack);
         Ok(Place { folder: self.snapshot_folder()?, namespace, stack })
     }
 
-    /// What runs pods.
+    /// What runs the pods that save, read and prove snapshots. Fails unless `with_stack` was called.
     pub(super) fn pods(&self) -> Result<Source<'_>, Failure> {
         let desired = self.snapshots.desired.as_ref();
         let desired = desired.ok_or_else(|| refused("this run was not given its stack"))?;
         Ok(Source { reader: self.reader.clone(), writer: self.writer.clone(), desired })
     }
 
+    /// Saves a snapshot of the member `via` on the run's route. If the route is through a pod, a pod tries first,
+    /// unless the member is closed to clients and so to that pod too. Otherwise this machine downloads the snapshot
+    /// to the folder, and takes it on from there.
     pub(super) async fn save_snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
         let (saved_at, mut route) = (self.now(), *self.snapshots.route.lock().await);
         if self.reader.object(&self.names.pod(via)).await.found().is_some_and(is_without_clients) {
@@ -111,17 +121,23 @@ impl LiveWorld {
         self.carry_and_record(saved, saved_at).await
     }
 
-    /// What the journal keeps of a snapshot in the folder, once that is at the end of its route.
+    /// Takes a snapshot in the folder to the end of its route, and returns the journal's entry for it.
     async fn carry_and_record(&self, saved: Saved, saved_at: Timestamp) -> Result<Snapshot, Failure> {
         let location = self.carry(&saved).await?;
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }
 
+    /// Remembers the size of a stored snapshot for `sized`, and returns the journal's entry for the snapshot.
     async fn journal_entry(&self, stored: Stored, saved_at: Timestamp) -> Snapshot {
         self.snapshots.sizes.lock().await.insert(stored.location.to_string(), stored.bytes);
         stored.recorded(saved_at)
     }
 
+    /// Runs `pod`, which serves a copy of the database on a volume, and saves a snapshot of that copy if its
+    /// revision is higher than `above`.
+    ///
+    /// Only a database that cannot be restored or read counts as `OnVolume::Nothing`. Any other failure of the pod
+    /// is an error: it says nothing about the volume, whose data must not be taken for lost.
     pub(super) async fn save_from_volume(
         &self,
         pod: &Object,
@@ -144,7 +160,8 @@ impl LiveWorld {
         }
     }
 
-    /// Lets a pod do this work, once the last pod of that name is gone.
+    /// Runs `work`, which creates the pod `key`, and renews the lock meanwhile. An earlier pod of that name is
+    /// deleted first. If that pod is not gone after a minute, the work begins all the same.
     pub(super) async fn in_pod<T>(
         &self,
         key: &ObjectKey,
@@ -164,8 +181,8 @@ impl LiveWorld {
         .await
     }
 
-    /// The pod with the disk for this snapshot. If its size is not known, the pod may use enough for a full
-    /// database, but reserves nothing.
+    /// Gives the pod the disk space that it needs for this snapshot. If the snapshot's size is not known, the pod
+    /// may use enough for a full database, but reserves nothing.
     pub(super) async fn sized(&self, pod: Object, file: &SnapshotFile) -> Object {
         let Some(Desired { stack, .. }) = &self.snapshots.desired else { return pod };
         let saved = self.snapshots.sizes.lock().await.get(&file.path).copied();
@@ -183,7 +200,11 @@ impl LiveWorld {
         backup::as_nodes_allow(&self.reader, &pod).await
     }
 
-    /// Keys are put back by this machine. A volume gets its data from a pod, or else from here.
+    /// Checks that a restore could read the whole snapshot, by reading it where the restore would.
+    ///
+    /// In a stack without volumes, this machine puts the keys back, so it reads them here. A volume gets its data
+    /// from a pod, so a pod tries a drill. If no pod can fetch the snapshot or the drill fails, this machine
+    /// fetches the file and checks its SHA-256.
     pub(super) async fn read_snapshot(&self, file: &SnapshotFile) -> Result<(), Failure> {
         let pods = self.pods()?;
         let stack = &pods.desired.stack;
@@ -207,7 +228,8 @@ impl LiveWorld {
         .await
     }
 
-    /// Sends a snapshot from this machine. One in a bucket is copied to the folder first.
+    /// Sends a snapshot from this machine to the pod that waits for it. A snapshot or a point in a bucket is copied
+    /// to the folder first.
     pub(super) async fn send(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
         let (path, sha256) = match (Location::named(&file.path), &self.snapshots.desired) {
             (Ok(location @ (Location::Bucket(_) | Location::Point(..))), Some(desired)) => {

@@ -1,4 +1,5 @@
-//! The snapshots of a move's source, which go through this machine, and the person who stops it.
+//! What a run does with the source of a move: it saves the source's snapshots, which go through this machine, and
+//! asks the person who stops the source.
 
 use std::{path::PathBuf, time::Duration};
 
@@ -28,18 +29,22 @@ use crate::{
     world::observed::KnownSnapshot,
 };
 
-/// Does what a move asks for, or says why not.
+/// Asks a person, or runs their command, for what a move needs. The error says why that was not done.
 pub(crate) type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
 
 const DIFFERENT_DATA: &str =
     "the members of the source have different data: `etcdctl endpoint hashkv` shows which";
 
 impl LiveWorld {
+    /// The etcd that a move copies, as `ETCDCTL_ENDPOINTS` and the related variables describe it.
     pub(super) fn move_source(&self) -> Result<&etcd::Source, Failure> {
         self.move_source.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
     }
 
-    /// In a folder of their own: they are of another cluster, and have its fence. Says whether the pod has it too.
+    /// Saves a snapshot of a member of the source, and sends it to `pod` at the same time if a pod is given. `true`
+    /// means that the pod has the whole snapshot too.
+    ///
+    /// These snapshots get a folder of their own, because they are of another cluster and contain its fence.
     async fn snapshot_of(
         &self,
         member: &etcd::Client,
@@ -56,7 +61,10 @@ impl LiveWorld {
         })
     }
 
-    /// Makes every request that the copy will make, while the source still serves.
+    /// Rehearses the copy while the source still serves, so that a failure shows before the fence stops writes.
+    /// Makes every request that the copy will make, restores a snapshot in a drill, and compares the hashes.
+    ///
+    /// Returns `pod` with enough disk space for the snapshot that is saved after the fence.
     pub(super) async fn drill_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
         let (pods, source) = (self.pods()?, self.move_source()?);
         source.position(cluster_id).await?;
@@ -64,7 +72,8 @@ impl LiveWorld {
         let (saved, _) = self.while_renewing_lock(self.snapshot_of(member, None)).await?;
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
         let hash = self.while_renewing_lock(hash_in_trial(source, saved.revision)).await?;
-        // The next run deletes a pod of this name, should this one be killed.
+        // The drill gets the name of the pod that saves snapshots: if this run is killed, the next one deletes that
+        // pod.
         let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
         drill.key = saver(&self.names);
         drill.body["metadata"]["name"] = json!(drill.key.name);
@@ -72,7 +81,7 @@ impl LiveWorld {
             pods.prove(&drill, Some(&file), Some(hash.map_or(0, |_| saved.revision)), self.snapshots.idle);
         let too_large = warn_of_large_values(saved.path.clone(), pods.desired.stack.etcd.max_request);
         let (copy, ()) = self.in_pod(&drill.key, join(proven, too_large)).await?;
-        // The source grows until it is fenced.
+        // The source grows until it is fenced, so the pod gets room for a quarter more.
         let pod = with_disk(pod.clone(), saved.bytes + saved.bytes / 4);
         match (Backup { saved, member: "the source".to_owned(), hash }).differs_from(&copy.map_err(refused)?)
         {
@@ -81,6 +90,8 @@ impl LiveWorld {
         }
     }
 
+    /// Saves a snapshot of the fenced source, and returns it with the hash of the source's data. Refuses if the
+    /// members' hashes differ. `true` means that `pod` has received the snapshot too.
     pub(super) async fn save_fenced(
         &self,
         cluster_id: Id,
@@ -88,9 +99,10 @@ impl LiveWorld {
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
         let source = self.move_source()?;
         let (member, _) = source.member(cluster_id).await?;
-        // Not both at once: while a member hashes a large database, it may not even answer for its status.
+        // The snapshot and the hashes are not requested at once: while a member hashes a large database, it may not
+        // even answer for its status.
         let (saved, is_sent) = self.snapshot_of(member, pod).await?;
-        // Asked twice, because a failure would cost another snapshot.
+        // The hashes are requested again after a failure, because giving up would cost another snapshot.
         let mut hashes = source.hashes().or_else(|_| source.hashes()).await?;
         hashes.dedup();
         let [hash] = hashes[..] else { return Err(refused(DIFFERENT_DATA)) };
@@ -99,12 +111,17 @@ impl LiveWorld {
         Ok(((file, hash), is_sent))
     }
 
-    /// Who answers at the source's endpoints; `None` if none is named.
+    /// The members that answer at the source's endpoints; `None` if the environment names no usable source.
     pub(crate) async fn source_answerers(&self) -> Option<Vec<Answerer>> {
         let source = self.move_source().ok().filter(|source| source.is_named())?;
         Some(source.answerers().await)
     }
 
+    /// Asks the person the question. While the person is to stop the source, this also watches the source, and
+    /// warns as soon as it changes or loses its fence: the copy may then lack writes.
+    ///
+    /// Returns the positions at which the source was seen. Fails if the person has not done what was asked, unless
+    /// the source has changed.
     pub(super) async fn ask_and_watch(
         &self,
         question: Question,
@@ -131,12 +148,18 @@ impl LiveWorld {
             never = watch => never,
         };
         *self.source_stopped_at.lock().await = (question == Question::StopSource).then(Instant::now);
-        // A command that fails may have stopped the source all the same, and then nothing else would tell of the change.
+        // A command that fails may have stopped the source all the same. Nothing else would then tell of the
+        // change, so the change is returned instead of the failure.
         if has_changed(&seen) { Ok(seen) } else { answer.map(|()| seen).map_err(refused) }
     }
 }
 
-/// The hash that the members have at this revision; `None` if a compaction has come between.
+/// The hash that all members of the source have at this revision, while the source still serves. Refuses if their
+/// hashes show different data.
+///
+/// `None` if there is no common hash, as after a compaction in between. If the members cannot hash that revision,
+/// they are asked to hash all their data instead, so that a source which cannot be hashed at all fails before the
+/// fence.
 async fn hash_in_trial(source: &etcd::Source, revision: i64) -> Result<Option<DataHash>, Failure> {
     let Ok(hashes) = source.hashes_in_turn(revision).await else {
         return Ok(source.hashes_in_turn(0).await.map(|_| None)?);
@@ -147,7 +170,8 @@ async fn hash_in_trial(source: &etcd::Source, revision: i64) -> Result<Option<Da
     Ok(hashes.first().copied().filter(|first| hashes.iter().all(|peer_hash| peer_hash == first)))
 }
 
-/// Says if clients have written a value that the stack would refuse.
+/// Warns if the snapshot has a key and value that are together larger than `max_request`: the stack would refuse
+/// such a write from a client.
 async fn warn_of_large_values(snapshot: PathBuf, max_request: u64) {
     let scan = move || {
         let mut largest = 0;
@@ -157,7 +181,7 @@ async fn warn_of_large_values(snapshot: PathBuf, max_request: u64) {
         })?;
         Ok::<u64, snapshot::Error>(largest as u64)
     };
-    // The drill says if the snapshot cannot be read.
+    // Errors are ignored here, because the drill reports a snapshot that cannot be read.
     if let Ok(Ok(largest)) = tokio::task::spawn_blocking(scan).await
         && largest > max_request
     {
