@@ -39,7 +39,7 @@ fn fits_once_deleted(message: &str, freed: Option<&Amounts>) -> bool {
     let Some((_, quota)) = message.split_once("exceeded quota: ") else { return false };
     let amounts = |label: &str| -> Amounts {
         let list = quota.split_once(label).and_then(|(_, rest)| rest.split(", ").next());
-        let pairs = list.into_iter().flat_map(|list| list.split(',')).filter_map(|one| one.split_once('='));
+        let pairs = list.into_iter().flat_map(|list| list.split(',')).filter_map(|pair| pair.split_once('='));
         pairs.filter_map(|(name, amount)| Some((name.to_owned(), amount.trim().parse().ok()?))).collect()
     };
     let (used, limited) = (amounts(", used: "), amounts(", limited: "));

@@ -112,10 +112,10 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
     let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     // The end of a log that Kubernetes keeps with a pod is often too short for this.
     let logged = || own().find_map(crash_log::lasting_fault).map(Cause::Logged);
-    if !running().any(|one| one == name) {
+    if !running().any(|pod_name| pod_name == name) {
         let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
         let is_missing =
-            mounts.any(|it| it.message.contains(" path ") && it.message.ends_with("does not exist"));
+            mounts.any(|event| event.message.contains(" path ") && event.message.ends_with("does not exist"));
         return is_missing
             .then_some(Cause::VolumeMissing)
             .or_else(logged)
@@ -178,12 +178,12 @@ fn is_of_tls(text: &str) -> bool {
 fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
     let Some((_, dialled)) = text.split_once("dial tcp ") else { return false };
     let address =
-        dialled.split(' ').next().and_then(|it| it.trim_end_matches(':').parse::<SocketAddr>().ok());
-    let is_running = address.is_some_and(|it| pods.iter().any(|pod| pod.runs() && pod.ip == Some(it.ip())));
+        dialled.split(' ').next().and_then(|word| word.trim_end_matches(':').parse::<SocketAddr>().ok());
+    let is_running = address.is_some_and(|address| pods.iter().any(|pod| pod.runs() && pod.ip == Some(address.ip())));
     is_running
         && ["i/o timeout", "no route to host", "network is unreachable"]
             .iter()
-            .any(|it| dialled.ends_with(it))
+            .any(|error| dialled.ends_with(error))
 }
 
 /// The namespace of a member's address that a text says was looked up, unless it is that of this URL: `MEMBER.SERVICE.NAMESPACE.svc`.

@@ -63,14 +63,14 @@ pub struct Misfit {
 /// Why this tool and the members would refuse each other. `is_mutual` says whether members check the
 /// certificates of clients.
 pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
-    let trusts = |held: &SecretFacts, key: &String| held.trusts.iter().any(|one| one.key_sha256 == *key);
+    let trusts = |held: &SecretFacts, key: &String| held.trusts.iter().any(|authority| authority.key_sha256 == *key);
     let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
         leaf(presented).and_then(|leaf| leaf.signed_by.as_ref()).is_some_and(|key| !trusts(trusting, key))
     };
     let directions = is_mutual.then_some([operator, server]).into_iter().chain([[server, operator]]);
     let [(presented, _), (trusting, _)] = directions.into_iter().find(is_refused)?;
-    let share_one = server.1.trusts.iter().any(|one| trusts(operator.1, &one.key_sha256));
-    let is_certain = !share_one && is_signed_directly(server.1) && is_signed_directly(operator.1);
+    let share_authority = server.1.trusts.iter().any(|authority| trusts(operator.1, &authority.key_sha256));
+    let is_certain = !share_authority && is_signed_directly(server.1) && is_signed_directly(operator.1);
     Some(Misfit { presented: presented.clone(), trusting: trusting.clone(), is_certain })
 }
 
@@ -81,7 +81,7 @@ fn leaf(held: &SecretFacts) -> Option<&Facts> {
 /// Whether no intermediate authority stands between the certificate and one that is stored with it.
 fn is_signed_directly(held: &SecretFacts) -> bool {
     leaf(held).is_some_and(|leaf| {
-        let mut signers = held.trusts.iter().filter(|one| leaf.signed_by.as_ref() == Some(&one.key_sha256));
+        let mut signers = held.trusts.iter().filter(|authority| leaf.signed_by.as_ref() == Some(&authority.key_sha256));
         signers.any(|signer| signer.name.contains(&leaf.issuer))
     })
 }

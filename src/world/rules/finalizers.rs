@@ -59,8 +59,8 @@ impl Hold {
 impl fmt::Display for Hold {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let what = if self.kind == "pod" { "pod" } else { "PVC" };
-        let all: Vec<String> = self.finalizers.iter().map(|one| format!("`{one}`")).collect();
-        let plural = if all.len() == 1 { "" } else { "s" };
-        write!(f, "{what} `{}` is held by the finalizer{plural} {}", self.name, all.join(", "))
+        let names: Vec<String> = self.finalizers.iter().map(|finalizer| format!("`{finalizer}`")).collect();
+        let plural = if names.len() == 1 { "" } else { "s" };
+        write!(f, "{what} `{}` is held by the finalizer{plural} {}", self.name, names.join(", "))
     }
 }

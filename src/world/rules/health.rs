@@ -88,7 +88,7 @@ impl Voter {
 
     /// Whether it takes part in decisions, as one with corrupt data still does.
     pub(crate) fn votes(&self) -> bool {
-        self.complaint.as_deref().is_none_or(|what| what == CORRUPT)
+        self.complaint.as_deref().is_none_or(|complaint| complaint == CORRUPT)
     }
 
     /// Its name, and what is wrong with it.
@@ -133,9 +133,9 @@ impl Health {
     /// Whether those that vote are a quorum with and without an unhealthy member, and one of them has
     /// the right data.
     fn can_do_without(&self, target: &Voter) -> bool {
-        let (all, voting) = (self.voters.len(), self.voters.iter().filter(|voter| voter.votes()).count());
+        let (voters, voting) = (self.voters.len(), self.voters.iter().filter(|voter| voter.votes()).count());
         let staying = voting - usize::from(target.votes());
-        !target.is_healthy() && self.healthy() > 0 && voting >= quorum(all) && staying >= quorum(all - 1)
+        !target.is_healthy() && self.healthy() > 0 && voting >= quorum(voters) && staying >= quorum(voters - 1)
     }
 
     /// The alarms that forbid the change that a precondition protects. A restart can give a full database
@@ -159,8 +159,8 @@ impl Health {
     pub fn target(&self, precondition: &Precondition) -> Option<&Voter> {
         match precondition {
             Precondition::Removable { peer_url } => {
-                let is_it = |voter: &&Voter| same_address(&voter.peer_url, peer_url);
-                self.voters.iter().find(is_it)
+                let has_url = |voter: &&Voter| same_address(&voter.peer_url, peer_url);
+                self.voters.iter().find(has_url)
             }
             Precondition::MayPause { ordinal } => {
                 self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal))

@@ -40,13 +40,13 @@ impl Gap {
 
 impl fmt::Display for Gap {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [one, other] = &self.ends;
+        let [first, second] = &self.ends;
         if self.is_one_way {
-            write!(f, "{one} cannot open a connection to {other}")?;
+            write!(f, "{first} cannot open a connection to {second}")?;
         } else if self.is_cut {
-            write!(f, "{} and {} cannot reach each other", one.min(other), one.max(other))?;
+            write!(f, "{} and {} cannot reach each other", first.min(second), first.max(second))?;
         } else {
-            write!(f, "{one} reports no connection to {other}, which {other} does not confirm")?;
+            write!(f, "{first} reports no connection to {second}, which {second} does not confirm")?;
         }
         self.error.iter().try_for_each(|error| write!(f, " ({error})"))
     }
@@ -56,7 +56,7 @@ impl fmt::Display for Gap {
 pub fn gaps(reading: &EtcdReading) -> Vec<Gap> {
     let voters: Vec<(&String, &Status)> = answering(reading).collect();
     let pairs =
-        voters.iter().enumerate().flat_map(|(at, one)| voters[..at].iter().map(move |other| [*other, *one]));
+        voters.iter().enumerate().flat_map(|(at, voter)| voters[..at].iter().map(move |earlier| [*earlier, *voter]));
     pairs.filter_map(|pair| gap(reading, pair)).collect()
 }
 
@@ -67,13 +67,13 @@ pub fn cuts(reading: &EtcdReading) -> Vec<Gap> {
 
 /// The members whose logs could prove a gap, or give its cause.
 pub fn witnesses(reading: &EtcdReading) -> Vec<String> {
-    let mut all: Vec<String> = gaps(reading)
+    let mut names: Vec<String> = gaps(reading)
         .into_iter()
-        .map(|Gap { ends: [one, other], is_one_way, .. }| if is_one_way { one } else { other })
+        .map(|Gap { ends: [first, second], is_one_way, .. }| if is_one_way { first } else { second })
         .collect();
-    all.sort();
-    all.dedup();
-    all
+    names.sort();
+    names.dedup();
+    names
 }
 
 /// Whether a voter takes part in the cluster, by what the others say.
@@ -87,44 +87,44 @@ pub fn is_heard(reading: &EtcdReading, id: Id) -> bool {
 pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Status)> {
     let answers = reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     answers.filter(|(_, status)| {
-        reading.membership.members.iter().any(|one| one.id == status.member_id && one.role == Role::Voter)
+        reading.membership.members.iter().any(|member| member.id == status.member_id && member.role == Role::Voter)
     })
 }
 
-fn gap(reading: &EtcdReading, [one, other]: [(&String, &Status); 2]) -> Option<Gap> {
+fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
     let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
     // It only has a leader because the others dial it. Two such members would not find each other.
     let is_mute = |(name, status): (&String, &Status)| {
-        status.leader != Id(0) && vitals(name).is_some_and(|it| it.dials_nobody)
+        status.leader != Id(0) && vitals(name).is_some_and(|vitals| vitals.dials_nobody)
     };
-    let [one, other] = if is_mute(other) { [other, one] } else { [one, other] };
-    if !is_mute(one) && (follows(one.1, other.1) || follows(other.1, one.1)) {
+    let [first, second] = if is_mute(second) { [second, first] } else { [first, second] };
+    if !is_mute(first) && (follows(first.1, second.1) || follows(second.1, first.1)) {
         return None;
     }
     let lacks = |from: (&String, &Status), to: (&String, &Status)| {
         vitals(from.0).is_some_and(|vitals| vitals.lacks(to.1.member_id))
     };
-    let [one, other] = if lacks(one, other) { [one, other] } else { [other, one] };
-    let misses = |lost: &Status, it: &Status| lost.leader == Id(0) && (it.leader == Id(0) || follows(it, it));
+    let [first, second] = if lacks(first, second) { [first, second] } else { [second, first] };
+    let misses = |lost: &Status, peer: &Status| lost.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer));
     let error = |from: (&String, &Status), to: (&String, &Status)| {
         vitals(from.0)?.unreached.get(&to.1.member_id).cloned()
     };
-    lacks(one, other).then(|| Gap {
-        ends: [one.0.clone(), other.0.clone()],
-        is_one_way: is_mute(one),
-        is_cut: is_mute(one) || lacks(other, one) || misses(one.1, other.1) || misses(other.1, one.1),
-        error: error(one, other).or_else(|| error(other, one)),
+    lacks(first, second).then(|| Gap {
+        ends: [first.0.clone(), second.0.clone()],
+        is_one_way: is_mute(first),
+        is_cut: is_mute(first) || lacks(second, first) || misses(first.1, second.1) || misses(second.1, first.1),
+        error: error(first, second).or_else(|| error(second, first)),
     })
 }
 
 /// How many of the healthy voters can fail, whichever they are, so that one of the rest still reaches a quorum.
 pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
-    let reaches = |one: &str, other: &str| {
-        one == other || !cuts.iter().any(|cut| cut.touches(one) && cut.touches(other))
+    let reaches = |voter: &str, peer: &str| {
+        voter == peer || !cuts.iter().any(|cut| cut.touches(voter) && cut.touches(peer))
     };
     let can_lead = |rest: &[&str]| {
-        rest.iter().any(|one| rest.iter().filter(|other| reaches(one, other)).count() >= quorum(voters))
+        rest.iter().any(|voter| rest.iter().filter(|peer| reaches(voter, peer)).count() >= quorum(voters))
     };
     let spare = healthy.len().saturating_sub(quorum(voters));
     if cuts.is_empty() {

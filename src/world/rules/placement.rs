@@ -18,8 +18,8 @@ pub fn without_its_node<'a>(live: &'a Live, claim: &ObjectKey) -> Option<&'a Vol
     let (nodes, volume) = (live.nodes.found()?, bound(live.volumes.found()?, claim)?);
     let name = volume.only_node()?;
     // A node that has just registered lacks the labels of its storage driver.
-    let is_it = |node: &Node| node.name == name || node.traits.is_none() || selects_node(&volume.nodes, node);
-    (!nodes.iter().any(is_it)).then_some(volume)
+    let may_be_its_node = |node: &Node| node.name == name || node.traits.is_none() || selects_node(&volume.nodes, node);
+    (!nodes.iter().any(may_be_its_node)).then_some(volume)
 }
 
 /// Whether the class lets a volume grow, as far as is known: without permission to list
@@ -36,8 +36,8 @@ pub fn selects_node(selector: &Value, node: &Node) -> bool {
         let mut both = items(labels).chain(items(fields));
         // A term without expressions matches nothing.
         both.next().is_some()
-            && items(labels).all(|one| agrees(one, |key| label(node, key)))
-            && items(fields).all(|one| agrees(one, |_| Some(&node.name)))
+            && items(labels).all(|expression| agrees(expression, |key| label(node, key)))
+            && items(fields).all(|expression| agrees(expression, |_| Some(&node.name)))
     };
     selector.is_null() || items(&selector["nodeSelectorTerms"]).any(holds)
 }
@@ -48,22 +48,22 @@ pub(crate) fn selects_labels(selector: &Value, labels: &Value) -> bool {
     let mut exact = selector["matchLabels"].as_object().into_iter().flatten();
     selector.is_object()
         && exact.all(|(key, value)| has(key) == value.as_str())
-        && items(&selector["matchExpressions"]).all(|one| agrees(one, has))
+        && items(&selector["matchExpressions"]).all(|expression| agrees(expression, has))
 }
 
 /// Whether one expression of a selector holds.
 pub fn agrees<'a>(expression: &Value, has: impl Fn(&str) -> Option<&'a str>) -> bool {
-    let found = has(expression["key"].as_str().unwrap_or_default());
-    let is_one = || items(&expression["values"]).any(|value| value.as_str() == found);
+    let actual = has(expression["key"].as_str().unwrap_or_default());
+    let is_listed = || items(&expression["values"]).any(|value| value.as_str() == actual);
     let number = |text: Option<&str>| text.and_then(|text| text.parse::<i64>().ok());
     let limit = number(expression["values"][0].as_str());
     match expression["operator"].as_str() {
-        Some("In") => found.is_some() && is_one(),
-        Some("NotIn") => found.is_none() || !is_one(),
-        Some("Exists") => found.is_some(),
-        Some("DoesNotExist") => found.is_none(),
-        Some("Gt") => limit.is_some() && number(found) > limit,
-        Some("Lt") => number(found).is_some_and(|found| limit.is_some_and(|limit| found < limit)),
+        Some("In") => actual.is_some() && is_listed(),
+        Some("NotIn") => actual.is_none() || !is_listed(),
+        Some("Exists") => actual.is_some(),
+        Some("DoesNotExist") => actual.is_none(),
+        Some("Gt") => limit.is_some() && number(actual) > limit,
+        Some("Lt") => number(actual).is_some_and(|actual| limit.is_some_and(|limit| actual < limit)),
         _ => false,
     }
 }

@@ -46,46 +46,46 @@ pub enum Progress {
 pub fn progress(pod: &Object) -> Progress {
     let status = &pod.body["status"];
     // A sidecar that was injected says nothing about the snapshot, and may never end.
-    let of = |name: &str| containers(pod).find(|one| one["name"] == name);
+    let named = |name: &str| containers(pod).find(|container| container["name"] == name);
     let last = items(&status["containerStatuses"])
-        .find(|one| ["restore", "serve", "store"].iter().any(|name| one["name"] == *name));
-    let has_ended_well = last.is_some_and(|one| exit_code(one) == Some(0));
+        .find(|container| ["restore", "serve", "store"].iter().any(|name| container["name"] == *name));
+    let has_ended_well = last.is_some_and(|container| exit_code(container) == Some(0));
     // etcd exits with 0 if it is asked to stop.
     if let Some(how) = eviction(pod)
-        && (!has_ended_well || last == of("serve"))
+        && (!has_ended_well || last == named("serve"))
     {
         return Progress::Evicted(how);
     }
     if has_ended_well || status["phase"] == "Succeeded" {
         return Progress::Done;
     }
-    if let Some(why) = ["fetch", "save"].into_iter().find_map(|name| cannot_get(of(name)?)) {
+    if let Some(why) = ["fetch", "save"].into_iter().find_map(|name| cannot_get(named(name)?)) {
         return why;
     }
-    if let Some(why) = of("store").and_then(cannot_run) {
+    if let Some(why) = named("store").and_then(cannot_run) {
         return Progress::NeedsHelp(why);
     }
-    let mut once = ["verify", "restore", "store"].into_iter().filter_map(of).chain(last);
-    if let Some(failed) = once.find(|one| exit_code(one).is_some_and(|code| code != 0)) {
+    let mut once = ["verify", "restore", "store"].into_iter().filter_map(named).chain(last);
+    if let Some(failed) = once.find(|container| exit_code(container).is_some_and(|code| code != 0)) {
         return full_volume::of(pod, failed).map_or_else(|| failure(failed), Progress::Evicted);
     }
     if status["phase"] == "Failed" {
-        let mut ended = containers(pod).filter(|one| last_words(one).is_some());
+        let mut ended = containers(pod).filter(|container| last_words(container).is_some());
         return ended.next_back().map_or_else(|| Progress::Failed(cause(text(&status["message"]))), failure);
     }
-    let runs = |name: &str| of(name).is_some_and(|one| one.pointer("/state/running").is_some());
-    let has_started = |name: &str| of(name).is_some_and(|one| one["started"] == true);
-    let has_ended = |name: &str| of(name).and_then(exit_code).is_some();
-    let crashes = |one: &&Value| one["state"]["waiting"]["reason"] == "CrashLoopBackOff";
-    let why = |one: &Value| cause(text(&one["lastState"]["terminated"]["message"]));
-    if let Some(receiver) = of("receive").filter(crashes) {
+    let runs = |name: &str| named(name).is_some_and(|container| container.pointer("/state/running").is_some());
+    let has_started = |name: &str| named(name).is_some_and(|container| container["started"] == true);
+    let has_ended = |name: &str| named(name).and_then(exit_code).is_some();
+    let crashes = |container: &&Value| container["state"]["waiting"]["reason"] == "CrashLoopBackOff";
+    let why = |container: &Value| cause(text(&container["lastState"]["terminated"]["message"]));
+    if let Some(receiver) = named("receive").filter(crashes) {
         Progress::Evicted(format!("cannot keep its receiver running: {}", why(receiver)))
-    } else if let Some(copy) = of("serve").filter(crashes) {
+    } else if let Some(copy) = named("serve").filter(crashes) {
         Progress::Failed(format!("etcd does not start with the copy: {}", why(copy)))
     } else if ["receive", "verify", "hold", "restore", "serve"]
         .into_iter()
-        .filter_map(of)
-        .any(|one| cannot_start(one).is_some())
+        .filter_map(named)
+        .any(|container| cannot_start(container).is_some())
     {
         waits(pod)
     } else if ["fetch", "save", "store"].into_iter().any(runs) {
@@ -109,8 +109,8 @@ pub fn progress(pod: &Object) -> Progress {
 pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
     let arguments = |pod: &Object| {
         items(&pod.body["spec"]["containers"])
-            .find(|one| one["name"] == "restore")
-            .map(|one| one["args"].clone())
+            .find(|container| container["name"] == "restore")
+            .map(|container| container["args"].clone())
     };
     left.body.pointer("/metadata/deletionTimestamp").is_none()
         && left.label(label) == wanted.label(label)
@@ -128,18 +128,18 @@ fn proves_no_database(why: &str) -> bool {
 
 /// What the container that stored a snapshot has reported.
 pub fn result(pod: &Object) -> Option<&str> {
-    last_words(containers(pod).find(|one| one["name"] == "store")?)
+    last_words(containers(pod).find(|container| container["name"] == "store")?)
 }
 
 /// What the container that fetched one has reported.
 pub(crate) fn fetched(pod: &Object) -> Option<&str> {
-    last_words(containers(pod).find(|one| one["name"] == "fetch")?)
+    last_words(containers(pod).find(|container| container["name"] == "fetch")?)
 }
 
 /// The transfers that its containers have finished, in order.
 pub fn finished_transfers(pod: &Object) -> impl Iterator<Item = Transfer> {
-    containers(pod).filter_map(|one| {
-        let mut reported: Value = serde_json::from_str(last_words(one)?).ok()?;
+    containers(pod).filter_map(|container| {
+        let mut reported: Value = serde_json::from_str(last_words(container)?).ok()?;
         serde_json::from_value(reported.get_mut("transfer")?.take()).ok()
     })
 }
@@ -163,7 +163,7 @@ fn text(value: &Value) -> &str {
 }
 
 fn condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value> {
-    items(&pod.body["status"]["conditions"]).find(|one| one["type"] == kind && one["status"] == status)
+    items(&pod.body["status"]["conditions"]).find(|condition| condition["type"] == kind && condition["status"] == status)
 }
 
 /// Only the kubelet gives a reason for a whole pod: it was evicted, rejected, or ran out of time.
@@ -221,10 +221,10 @@ fn failure(container: &Value) -> Progress {
 
 fn waits(pod: &Object) -> Progress {
     // After its first sentence, the scheduler lists what else it has tried.
-    let first = |one: &Value| text(&one["message"]).split(". ").next().map(str::to_owned);
+    let first = |condition: &Value| text(&condition["message"]).split(". ").next().map(str::to_owned);
     let unscheduled = condition(pod, "PodScheduled", "False").and_then(first);
     // The claim with the backups may be missing, or be on another node than the volume to restore to.
-    let has = |list: &str, name: &str| items(&pod.body["spec"][list]).any(|one| one["name"] == name);
+    let has = |list: &str, name: &str| items(&pod.body["spec"][list]).any(|item| item["name"] == name);
     let is_of_claim = |why: &&String| {
         why.contains("not found")
             || has("initContainers", "fetch")

@@ -32,7 +32,7 @@ pub(crate) fn senders(
     if serving.iter().any(|(.., status)| status.cluster_id != serving[0].2.cluster_id) {
         return Err(serving
             .iter()
-            .map(|(_, name, it)| format!("{name} belongs to cluster {}", it.cluster_id))
+            .map(|(_, name, status)| format!("{name} belongs to cluster {}", status.cluster_id))
             .collect());
     }
     // The leader is asked last, because it has the most to do.
@@ -41,7 +41,7 @@ pub(crate) fn senders(
     for (_, name, _) in serving.extract_if(.., |(.., status)| is_corrupt(status.member_id)) {
         complaints.push(format!("the data of {name} differs from that of the others"));
     }
-    if serving.is_empty() { Err(complaints) } else { Ok(serving.iter().map(|one| one.0).collect()) }
+    if serving.is_empty() { Err(complaints) } else { Ok(serving.iter().map(|sender| sender.0).collect()) }
 }
 
 /// Of what survivors without a quorum have saved, the one to continue with: that of the first one

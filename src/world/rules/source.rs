@@ -42,14 +42,14 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
         ));
     }
     if let Some(why) =
-        source.endpoints.iter().find_map(|(url, it)| Some(format!("{url}: {}", it.as_ref().err()?)))
+        source.endpoints.iter().find_map(|(url, answer)| Some(format!("{url}: {}", answer.as_ref().err()?)))
     {
         return Some(because(format!("not every endpoint of the source answers: {why}"), REPAIR));
     }
     let cluster = fence.map(|fence| fence.cluster_id).or(source.cluster_id())?;
     let named: BTreeSet<_> = source.statuses().map(|status| status.member_id).collect();
     let minors: BTreeSet<&str> = source.statuses().map(|status| minor_of(&status.version)).collect();
-    let is_too_old = source.statuses().any(|it| it.version.parse().is_ok_and(|it: Version| it.minor < 4));
+    let is_too_old = source.statuses().any(|status| status.version.parse().is_ok_and(|version: Version| version.minor < 4));
     Some(if let Some(reason) = misnamed(source, cluster) {
         reason
     } else if is_too_old || minors.len() > 1 {
@@ -60,7 +60,7 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
         )
     } else if let Some(status) = source.statuses().find(|status| status.leader.0 == 0) {
         because(format!("member {} of the source has no leader", status.member_id), REPAIR)
-    } else if let Some(alarm) = source.alarms.iter().find(|one| fence.is_none_or(|it| it.alarm() != **one)) {
+    } else if let Some(alarm) = source.alarms.iter().find(|alarm| fence.is_none_or(|fence| fence.alarm() != **alarm)) {
         if alarm.is_fence(|id| named.contains(&id)) {
             let id = alarm.member_id;
             because(
@@ -85,19 +85,19 @@ pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
     let answers = |id: &Id| source.statuses().any(|status| status.member_id == *id);
     let silent = source.endpoints.len() - source.statuses().count();
     let unnamed: Vec<_> = source.members.iter().filter(|(id, _)| !answers(id)).collect();
-    if let Some(other) = source.statuses().find(|status| status.cluster_id != cluster) {
-        let reason = format!("an endpoint belongs to cluster {}, not to {cluster}", other.cluster_id);
+    if let Some(foreign) = source.statuses().find(|status| status.cluster_id != cluster) {
+        let reason = format!("an endpoint belongs to cluster {}, not to {cluster}", foreign.cluster_id);
         Some(because(reason, format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}")))
     } else if !source.split.is_empty() {
-        let all = Vec::from_iter(source.split.iter().cloned()).join(", ");
+        let endpoints = Vec::from_iter(source.split.iter().cloned()).join(", ");
         Some(because(
-            format!("{all} share a member ID, but are separate clusters with different data"),
+            format!("{endpoints} share a member ID, but are separate clusters with different data"),
             SPLIT,
         ))
     } else if unnamed.len() > silent {
         let members = if unnamed.len() == 1 { "member" } else { "members" };
-        let all = Vec::from_iter(unnamed.iter().map(|(id, name)| format!("`{name}` ({id})"))).join(", ");
-        Some(because(format!("no endpoint leads to the source's {members} {all}"), every_endpoint(source)))
+        let names = Vec::from_iter(unnamed.iter().map(|(id, name)| format!("`{name}` ({id})"))).join(", ");
+        Some(because(format!("no endpoint leads to the source's {members} {names}"), every_endpoint(source)))
     } else if source.endpoints.len() != source.members.len() {
         // They may still be separate clusters, whose hashes could not be compared.
         let help = format!(
@@ -114,19 +114,19 @@ fn every_endpoint(source: &SourceReading) -> String {
     if let Some((id, _)) = source.members.iter().find(|(id, _)| !source.client_urls.contains_key(id)) {
         return format!("member {id} has never started: start it, or run `etcdctl member remove {id}`");
     }
-    let all: BTreeSet<&str> = source.client_urls.values().map(String::as_str).collect();
+    let urls: BTreeSet<&str> = source.client_urls.values().map(String::as_str).collect();
     // Such as `http://localhost:2379` on every machine.
-    if all.len() < source.members.len() {
+    if urls.len() < source.members.len() {
         return format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}");
     }
-    format!("{NO_SERVICE}: `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(all).join(",")))
+    format!("{NO_SERVICE}: `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(urls).join(",")))
 }
 
 /// Whether this is a member of the source. `read` is what the source said before it stopped, if this run has asked.
-pub(crate) fn is_old_member(one: &Answerer, cluster: Id, read: Option<&SourceReading>) -> Option<bool> {
-    if let Some(id) = one.cluster_id {
+pub(crate) fn is_old_member(answerer: &Answerer, cluster: Id, read: Option<&SourceReading>) -> Option<bool> {
+    if let Some(id) = answerer.cluster_id {
         return Some(id == cluster);
     }
-    let member_id = one.member_id?;
+    let member_id = answerer.member_id?;
     Some(read?.members.iter().any(|(id, _)| *id == member_id))
 }

@@ -65,30 +65,30 @@ pub enum Obstacle {
 
 /// Everything that stands against a stop, whether or not the member [serves](Evidence::serves).
 pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
-    let mut all = Vec::new();
+    let mut obstacles = Vec::new();
     if stop.others_serve
         && let Some(reading) = evidence.reading
     {
         let cuts = links::cuts(reading).into_iter();
-        all.extend(cuts.filter(|cut| !cut.touches(&stop.name)).map(Obstacle::Cut));
+        obstacles.extend(cuts.filter(|cut| !cut.touches(&stop.name)).map(Obstacle::Cut));
     }
     let pod = if stop.deletes_pod { evidence.pod.and_then(Hold::of_pod) } else { None };
     let claim = if stop.deletes_claim { evidence.claim.and_then(Hold::of_claim) } else { None };
-    let untrusted = |hold: Hold| hold.only(|one| !evidence.trusted_finalizers.contains(one));
-    all.extend(pod.into_iter().chain(claim).filter_map(untrusted).map(Obstacle::Held));
+    let untrusted = |hold: Hold| hold.only(|finalizer| !evidence.trusted_finalizers.contains(finalizer));
+    obstacles.extend(pod.into_iter().chain(claim).filter_map(untrusted).map(Obstacle::Held));
     if stop.needs_a_pod() {
         let freed = evidence.pod.map(|pod| &pod.counted);
         let judged = evidence.admission.map(|answer| admission::of_successor(answer, freed));
         if let Some(Admission::Refused(message)) = judged {
-            all.push(Obstacle::Refused(message.to_owned()));
+            obstacles.push(Obstacle::Refused(message.to_owned()));
         }
         for (key, held) in &evidence.mounted {
             let flaw = certificates::usable(*held, evidence.now).err();
-            all.extend(flaw.map(|flaw| Obstacle::Flawed(key.clone(), flaw)));
+            obstacles.extend(flaw.map(|flaw| Obstacle::Flawed(key.clone(), flaw)));
         }
-        all.extend(evidence.misfit.clone().map(Obstacle::Misfit));
+        obstacles.extend(evidence.misfit.clone().map(Obstacle::Misfit));
     }
-    all
+    obstacles
 }
 
 impl Stop {

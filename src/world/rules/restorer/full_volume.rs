@@ -16,12 +16,12 @@ use crate::{
 pub(super) fn of(pod: &Object, ended: &Value) -> Option<String> {
     last_words(ended).filter(|words| crash_log::meaning(words) == Some(DISK_FULL))?;
     let named =
-        |list: &'static str, name: &Value| items(&pod.body["spec"][list]).find(|one| one["name"] == *name);
+        |list: &'static str, name: &Value| items(&pod.body["spec"][list]).find(|item| item["name"] == *name);
     let container = named("containers", &ended["name"])?;
     let claim = items(&container["volumeMounts"])
         .filter(|mount| mount["readOnly"] != true)
         .find_map(|mount| named("volumes", &mount["name"])?["persistentVolumeClaim"]["claimName"].as_str())?;
-    let flag = |name: &str| items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix(name));
+    let flag = |name: &str| items(&container["args"]).find_map(|argument| argument.as_str()?.strip_prefix(name));
     let (member, folder) = (flag("--name=")?, flag("--data-dir=")?.rsplit('/').next()?);
     Some(format!(
         "cannot write, because the volume of {member} (PVC {claim}) is full. It needs room for the snapshot, and {} for \
