@@ -83,7 +83,7 @@ impl<'a> Roster<'a> {
                     }
                     _ => None,
                 },
-                node: live.nodes.found().into_iter().flatten().find(|one| Some(&one.name) == node),
+                node: live.nodes.found().into_iter().flatten().find(|candidate| Some(&candidate.name) == node),
                 claim: if is_used { live.claim(&names.claim(ordinal).name) } else { None },
                 record: journal.and_then(|journal| journal.members.get(&name)),
                 name,
@@ -121,8 +121,8 @@ impl<'a> Roster<'a> {
 
     /// Unknown members: etcd lists them, but they do not belong to this stack.
     pub fn unknown(&self) -> impl Iterator<Item = &'a Member> {
-        let all = self.reading.into_iter().flat_map(|reading| &reading.membership.members);
-        all.filter(|member| self.with_id(member.id).is_none())
+        let listed = self.reading.into_iter().flat_map(|reading| &reading.membership.members);
+        listed.filter(|member| self.with_id(member.id).is_none())
     }
 
     /// The entry of a member that etcd lists by its recorded ID, but at another address than its pod's.
@@ -142,7 +142,7 @@ impl<'a> Roster<'a> {
 
     /// Whether there is a quorum, although too few voters answer for one.
     pub(crate) fn relies_on_silent_voters(&self) -> bool {
-        self.reading.is_some_and(|it| it.linearizable && links::answering(it).count() < quorum(self.voters()))
+        self.reading.is_some_and(|reading| reading.linearizable && links::answering(reading).count() < quorum(self.voters()))
     }
 
     /// Whether at least one member answers, with or without a quorum.
@@ -177,14 +177,14 @@ impl<'a> Roster<'a> {
 }
 
 /// The names of the claims that these members have.
-pub(crate) fn claims_of<'k, 'a: 'k>(all: impl Iterator<Item = &'k Known<'a>>) -> Vec<&'k str> {
-    all.filter_map(|known| Some(known.claim?.name.as_str())).collect()
+pub(crate) fn claims_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'a>>) -> Vec<&'k str> {
+    members.filter_map(|known| Some(known.claim?.name.as_str())).collect()
 }
 
 /// Whether a member has this address and no other. While TLS between members is switched on
 /// or off, it has two URLs.
 fn is_only_at(member: &Member, url: &str) -> bool {
-    !member.peer_urls.is_empty() && member.peer_urls.iter().all(|one| same_address(one, url))
+    !member.peer_urls.is_empty() && member.peer_urls.iter().all(|peer_url| same_address(peer_url, url))
 }
 
 impl Known<'_> {

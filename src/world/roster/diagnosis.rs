@@ -65,8 +65,8 @@ impl<'a> Diagnosis<'a> {
         let cut = reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name));
         // Its peers talk to it, so a rejected certificate in the log is from before.
         let is_linked = cut.is_none()
-            && known.answer().is_some_and(|it| it.leader.0 != 0)
-            && reading.is_some_and(|it| it.linearizable);
+            && known.answer().is_some_and(|status| status.leader.0 != 0)
+            && reading.is_some_and(|reading| reading.linearizable);
         let cause = cause.filter(|cause| !(is_linked && *cause == Cause::Certificates));
         // The last words may be too short to include why etcd could not read its data.
         let mut log = evidence.into_iter().flat_map(|evidence| evidence.log.iter().flatten());
@@ -82,11 +82,11 @@ impl<'a> Diagnosis<'a> {
             cause,
             doubt: doubt(claim, record, cluster),
             are_claims_read: !matches!(live.claims, Lookup::Failed(_)),
-            is_annotated: claim.and_then(|it| it.cluster_id).is_some_and(|id| cluster.unwrap_or(id) == id),
+            is_annotated: claim.and_then(|claim| claim.cluster_id).is_some_and(|id| cluster.unwrap_or(id) == id),
             cannot_grow: claim.is_some_and(|claim| !may_grow(live, claim)),
-            volume_without_node: if names.data_in_pods { None } else { volume.map(|it| it.name.as_str()) },
+            volume_without_node: if names.data_in_pods { None } else { volume.map(|volume| volume.name.as_str()) },
             is_new_pod: names.data_in_pods
-                && pod.zip(record).is_some_and(|(pod, it)| it.claim_uid != pod.uid),
+                && pod.zip(record).is_some_and(|(pod, record)| record.claim_uid != pod.uid),
             loss,
             is_corrupt: reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id)),
             cut,
