@@ -1,14 +1,24 @@
-//! Which copies of a stack's data contain which.
+//! Which copies of a stack's data contain which?
 //!
-//! A revision does not identify data: a restored volume and an empty replacement count through the same
-//! numbers. So two copies are only compared along links, each of which says that both have the same history up
-//! to a revision.
+//! A revision does not identify data: a restored volume and an empty replacement count through the same numbers. So
+//! two copies are only compared along *links*, each of which says that both have the same history up to a revision.
+//! One copy *contains* another if links join the two up to the other's last revision. A *head* is a copy that no
+//! other contains. Links come from this evidence:
 //!
 //! ```text
 //! timeline, timeline   their segments agree; or the streamer has recorded a gap between them
-//! snapshot, timeline   its streamer has saved it; or no other timeline was running with that revision
-//! anything else        the copy before it has its cluster ID, and no higher revision
+//! snapshot, timeline   the timeline's streamer has saved the snapshot; or no other timeline was running
+//!                      with the snapshot's revision
+//! anything else        the copy before it in time has the same cluster ID, and no higher revision
 //! ```
+//!
+//! A *segment* is one stored piece of a timeline. A *branch* is a timeline that the streamer began because the
+//! cluster had other data than the earlier timelines with its ID, or might have been on several of them.
+//!
+//! For example, timeline T1 runs from revision 1 to 500, and its streamer has saved a snapshot at 300, so T1
+//! contains that snapshot. Then the volumes are rolled back to revision 400, and the streamer begins the branch T2,
+//! which reaches 600. T2 has the same cluster ID and a higher revision, but lacks T1's writes from 401 to 500. Both
+//! timelines are heads.
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
@@ -22,31 +32,40 @@ use crate::{
     },
 };
 
-/// An idle streamer stores a segment every minute.
+/// How long after its last segment a timeline may still have been running. An idle streamer stores a segment every
+/// minute.
 pub const QUIET: SignedDuration = SignedDuration::from_secs(90);
 
 /// A snapshot or a timeline.
 pub struct Copy<'a> {
+    /// The name by which choices and timelines refer to the copy.
     pub name: &'a str,
     pub cluster_id: Id,
+    /// The first revision (`.0`) and its time (`.1`). A snapshot starts and ends at the same moment.
     pub start: Moment,
+    /// The last revision (`.0`) and its time (`.1`).
     pub end: Moment,
+    /// `None` for a snapshot.
     pub timeline: Option<&'a KnownTimeline>,
-    /// `None` if it cannot be restored.
+    /// The backup that restores the copy to its end. `None` for a timeline that cannot be restored.
     pub known: Option<&'a KnownSnapshot>,
-    /// The timelines that continue a snapshot.
+    /// For a snapshot, the indices of the timelines that continue it.
     pub continued_by: Vec<usize>,
-    /// The timelines of which one has a snapshot's data, if nothing says which.
+    /// For a snapshot whose timeline is uncertain, the indices of the candidates. One of them has the snapshot's
+    /// data, but nothing says which.
     one_of: Vec<usize>,
+    /// The index of each linked copy, and the revision up to which both copies have the same history.
     links: Vec<(usize, i64)>,
 }
 
-/// The copies, which are named by their indices. The timelines come first, in their order.
+/// All copies, with their links. A copy is identified by its index. The timelines come first, so each has the same
+/// index here as in `Ancestry::timelines`.
 pub struct Lineage<'a> {
     pub copies: Vec<Copy<'a>>,
 }
 
-/// What a snapshot is called wherever it is kept.
+/// A snapshot's name without its folder and its extensions. That name is the same wherever the snapshot is kept,
+/// and whether or not it is encrypted.
 pub fn name_of(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or_default().trim_end_matches(ENCRYPTED).trim_end_matches(".db")
 }
@@ -57,11 +76,13 @@ impl<'a> Copy<'a> {
         Copy { name, cluster_id, start, end, timeline, known, continued_by, one_of, links }
     }
 
+    /// Why the timeline began. `None` for a snapshot, and for a timeline of format 1, which did not record that.
     pub fn origin(&self) -> Option<&'a Origin> {
         self.timeline?.origin.as_ref()
     }
 
-    /// Whether a timeline has the revision of a snapshot, and was running when that was saved.
+    /// Whether this timeline could be the snapshot's: it has the snapshot's cluster ID and revision, and was
+    /// running when the snapshot was saved.
     fn covers(&self, snapshot: &Copy<'_>) -> bool {
         self.cluster_id == snapshot.cluster_id
             && (self.start.0..=self.end.0).contains(&snapshot.end.0)
@@ -71,9 +92,14 @@ impl<'a> Copy<'a> {
 }
 
 impl<'a> Lineage<'a> {
-    /// Snapshots since `rescued` may be of members that lag behind, so their revisions need not grow.
+    /// Makes a copy of each timeline and snapshot, and links the copies, by the strongest evidence first.
+    ///
+    /// `rescued` is the time since which an unfinished restore has been saving the members' data. Snapshots since
+    /// then may be of members that lag behind, so a lower revision does not mean another history.
     pub fn of(backups: &'a Snapshots, rescued: Option<Timestamp>) -> Self {
         let timelines = &backups.ancestry.timelines;
+        // `found` lists the end of each restorable timeline too. Such an entry belongs to the timeline's copy, and
+        // must not become a snapshot.
         let ends = |timeline: &KnownTimeline, backup: &KnownSnapshot| {
             timeline.typed.as_ref() == Some(&backup.path) && timeline.end.0 == backup.revision
         };
@@ -100,11 +126,13 @@ impl<'a> Lineage<'a> {
         lineage
     }
 
+    /// The index of the copy with this name; the last if several have it, as when a snapshot is in two places.
     pub fn named(&self, name: &str) -> Option<usize> {
         self.copies.iter().rposition(|copy| copy.name == name)
     }
 
-    /// For each copy, whether all of its writes are among those that this one has up to a revision.
+    /// For each copy, whether all of its writes are among those that the copy at `index` has up to `revision`. Pass
+    /// `i64::MAX` for all that the copy at `index` has.
     pub fn within(&self, index: usize, revision: i64) -> Vec<bool> {
         self.shared(index, revision)
             .into_iter()
@@ -113,23 +141,29 @@ impl<'a> Lineage<'a> {
             .collect()
     }
 
-    /// Whether a streamer has seen other data under this ID.
+    /// Whether a streamer has begun a branch under this cluster ID, so that the ID may stand for several histories.
     pub fn has_branches(&self, cluster: Id) -> bool {
         self.copies.iter().any(|copy| copy.cluster_id == cluster && copy.origin() == Some(&Origin::Branch))
     }
 
-    /// Whether both have the same data at this revision.
+    /// Whether links show that the two copies have the same data at this revision. `false` means that the data
+    /// differs, that a copy ends earlier, or that nothing is known.
     pub fn agree(&self, first: usize, second: usize, revision: i64) -> bool {
         self.shared(first, revision)[second] >= revision
     }
 
-    /// Those of some copies that none of the others contains, the highest revision first.
+    /// Among the copies that `counts` accepts, returns the indices of those that no other contains, the highest
+    /// revision first. `counts` gets each copy with its index.
     pub fn heads(&self, counts: impl Fn(usize, &Copy<'_>) -> bool) -> Vec<usize> {
+        // A snapshot whose timeline is uncertain adds nothing if every candidate can be restored: one of them has
+        // its data.
         let is_logged = |copy: &Copy<'_>| {
             !copy.one_of.is_empty() && copy.one_of.iter().all(|log| self.copies[*log].known.is_some())
         };
         let counted = self.copies.iter().enumerate().filter(|(index, copy)| !is_logged(copy) && counts(*index, copy));
         let (mut remaining, mut heads) = (counted.collect::<Vec<_>>(), Vec::new());
+        // Of copies with the same data, the first in this order becomes the head. So a copy that can be restored is
+        // preferred, then a timeline, then the later copy.
         remaining.sort_by_key(|(index, copy)| {
             Reverse((copy.end.0, copy.known.is_some(), copy.timeline.is_some(), copy.end.1, *index))
         });
@@ -141,8 +175,11 @@ impl<'a> Lineage<'a> {
         heads
     }
 
-    /// The timelines that a cluster with this ID may be on, the highest revision first. A branch is one of them
-    /// even before its first write.
+    /// The indices of the timelines that a cluster with this ID may be on, the highest revision first. The streamer
+    /// picks the timeline to continue from these.
+    ///
+    /// They are the heads among the cluster's timelines, and each branch that no later head continues. A branch
+    /// counts even before its first write, when an older timeline still contains it.
     pub fn open_timelines(&self, cluster: Id) -> Vec<usize> {
         let heads = self.heads(|_, copy| copy.timeline.is_some() && copy.cluster_id == cluster);
         let is_open = |(index, copy): &(usize, &Copy<'_>)| {
@@ -160,7 +197,10 @@ impl<'a> Lineage<'a> {
         open
     }
 
-    /// For each copy, up to which revision it has the history of this one.
+    /// For each copy, the revision up to which it is known to have the same history as the copy `from`, but no
+    /// higher than `most`. That is `EMPTY_REVISION` for a copy that no links lead to.
+    ///
+    /// A path of links proves no more than its lowest link or its shortest copy, and the best path counts.
     fn shared(&self, from: usize, most: i64) -> Vec<i64> {
         let (mut shared, mut next) = (vec![EMPTY_REVISION; self.copies.len()], vec![(from, most)]);
         while let Some((index, up_to)) = next.pop() {
@@ -173,19 +213,27 @@ impl<'a> Lineage<'a> {
         shared
     }
 
+    /// Records that two copies have the same history up to this revision. `i64::MAX` means as far as both reach.
     fn link(&mut self, first: usize, second: usize, up_to: i64) {
         self.copies[first].links.push((second, up_to));
         self.copies[second].links.push((first, up_to));
     }
 
+    /// If the timeline at `index` began after a gap, the index of the timeline before the gap. `None` if it began
+    /// for another reason, or if the earlier timeline is gone.
     fn before_gap(&self, index: usize) -> Option<usize> {
         let Origin::Gap(name) = self.copies[index].origin()? else { return None };
         self.named(name)
     }
 
+    /// Links each snapshot to the timelines that it was taken from, and notes which timelines continue it.
+    ///
+    /// If the snapshot fits timelines that may have different data and none has recorded it, the candidates only go
+    /// into `one_of`: a wrong link would make one history seem to contain another.
     fn link_snapshots(&mut self, timelines: &'a [KnownTimeline]) {
         let (logs, snapshots) = self.copies.split_at(timelines.len());
-        // A streamer of format 1 has not recorded its snapshot, but saved it as soon as it began.
+        // A streamer of format 1 has not recorded its snapshot, but saved it as soon as it began. So the earliest
+        // snapshot that such a timeline covers is taken to be its own.
         let first = |log: &Copy<'_>| {
             let covered = snapshots.iter().filter(|snapshot| log.origin().is_none() && log.covers(snapshot));
             covered.min_by_key(|snapshot| snapshot.end.1).map(|snapshot| snapshot.name)
@@ -197,15 +245,21 @@ impl<'a> Lineage<'a> {
                 Vec::from_iter((0..timelines.len()).filter(|log| holds(*log)))
             };
             let covering = timelines_where(&|log| copies[log].covers(snapshot));
+            // A timeline seems to run for `QUIET` after its end. It is ruled out if a timeline of format 1 that
+            // began after that end covers the snapshot too.
             let is_over = |log: usize| {
                 covering
                     .iter()
                     .any(|next| copies[*next].origin().is_none() && copies[*next].start.1 > copies[log].end.1)
             };
+            // Twins have the same data at the snapshot's revision, so either may be the snapshot's timeline. A
+            // branch is only its own twin.
             let are_twins = |log: usize, other_log: usize| {
                 let is_branch = [log, other_log].iter().any(|twin| copies[*twin].origin() == Some(&Origin::Branch));
                 log == other_log || !is_branch && self.agree(log, other_log, snapshot.end.0)
             };
+            // The strongest evidence comes first, and the first list that is not empty counts: the streamer has
+            // recorded the snapshot; it is the first snapshot of a timeline of format 1; the timeline covers it.
             let by_evidence = [
                 timelines_where(&|log| timelines[log].saved.iter().any(|name| name == snapshot.name)),
                 timelines_where(&|log| firsts[log] == Some(snapshot.name) && !is_over(log)),
@@ -223,7 +277,11 @@ impl<'a> Lineage<'a> {
         }
     }
 
-    /// Links what nothing else accounts for to the last thing that was seen of its cluster.
+    /// Goes through the copies by time, and links each to the previous copy of its cluster if nothing speaks
+    /// against one history. Without these links, every snapshot of a stack that has no change log would be a head.
+    ///
+    /// Snapshots that a timeline accounts for are skipped. A copy with a lower revision than its predecessor is not
+    /// linked, because the cluster may have been rolled back. Only the snapshots since `rescued` may lag.
     fn link_in_order(&mut self, rescued: Option<Timestamp>) {
         let mut order: Vec<usize> = (0..self.copies.len()).collect();
         order.retain(|index| self.copies[*index].continued_by.is_empty() && self.copies[*index].one_of.is_empty());
@@ -236,15 +294,20 @@ impl<'a> Lineage<'a> {
             let lags = !grows && copy.timeline.is_none() && rescued.is_some_and(|since| since <= copy.end.1);
             let follows = match (copy.origin(), self.before_gap(index)) {
                 (Some(Origin::Branch), _) => false,
-                // A snapshot may have been saved in the gap.
+                // A timeline after a gap is already linked to its parent. It also follows a snapshot that was saved
+                // in the gap, which is one that contains the parent.
                 (_, Some(parent)) => {
                     grows && before.timeline.is_none() && self.within(previous, i64::MAX)[parent]
                 }
+                // Once a cluster has branches, the order in time does not say which timeline continues which.
                 (Some(_), _) if before.timeline.is_some() && self.has_branches(copy.cluster_id) => false,
                 _ if copy.timeline.is_none() => copy.links.is_empty() && (grows || lags),
-                // Timelines that have a revision in common were compared.
+                // Timelines that have a revision in common were compared by their segments, so the order in time
+                // only links timelines that have none.
                 _ => grows && (before.timeline.is_none() || before.end.0 < copy.start.0),
             };
+            // The next copy is compared with this copy, unless this is a snapshot that lags, or is unrelated to its
+            // predecessor and ends before it.
             if !lags && (follows || copy.end.1 >= before.end.1) {
                 *last = index;
             }
