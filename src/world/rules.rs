@@ -1,5 +1,7 @@
-//! What must hold, defined once: a plan checks it for the members as they will be by
-//! then, and the run for the members as they are.
+//! The rules that must hold, each defined once. A plan checks a rule for the members as they will be at that step,
+//! and a run checks it again for the members as they are.
+//!
+//! Each module answers one question from what was observed, and reads and writes nothing itself.
 
 pub(crate) mod admission;
 pub(crate) mod causes;

@@ -1,26 +1,34 @@
-//! Whether the API server would admit the pod that takes the place of a member's present one.
+//! Would the API server admit the pod that takes the place of a member's present one? If not, deleting the present
+//! pod would leave the member down.
+//!
+//! The new pod is the *successor*. It is tried in a dry-run while the present pod still exists, so the answer needs
+//! interpreting.
+//!
+//! For example, a quota allows 3 pods and 3 exist, so the dry-run is refused. The successor counts as admitted all
+//! the same, because deleting the present pod frees a place. With 4 pods, it counts as refused.
 
 use std::collections::BTreeMap;
 
 use crate::{value::quantity::Quantity, world::observed::Proposal};
 
-/// What the answer to a dry-run means for that pod.
+/// What the answer to a dry-run means for the successor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Admission<'a> {
     Admitted,
-    /// With the server's words.
+    /// The successor would be refused, with these words of the API server.
     Refused(&'a str),
-    /// With the reason why the dry-run says nothing.
+    /// The dry-run says nothing, for this reason.
     Unknown(&'a str),
 }
 
 /// Amounts by the names that quotas have for them.
 pub type Amounts = BTreeMap<String, Quantity>;
 
-/// Judges the answer to a dry-run of a pod that exists. `freed` is what quotas count for that pod.
+/// Judges the answer to a dry-run of a pod whose predecessor still exists. `freed` is what quotas count for the
+/// predecessor, and so get back when it is deleted.
 pub fn of_successor<'a>(answer: &'a Proposal, freed: Option<&Amounts>) -> Admission<'a> {
     match answer {
-        // Names are checked after admission.
+        // The API server checks names after admission, so a pod whose name is taken has been admitted.
         Proposal::Accepted { .. } | Proposal::Exists | Proposal::Conflict { .. } => Admission::Admitted,
         Proposal::Rejected { message, .. } if fits_once_deleted(message, freed) => Admission::Admitted,
         Proposal::Rejected { message, .. } => Admission::Refused(message),
@@ -30,7 +38,8 @@ pub fn of_successor<'a>(answer: &'a Proposal, freed: Option<&Amounts>) -> Admiss
     }
 }
 
-/// Whether a quota only refuses the pod because the present one still counts:
+/// Whether a quota only refuses the successor because the present pod still counts. Reads the amounts from the API
+/// server's message:
 ///
 /// ```text
 /// exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3

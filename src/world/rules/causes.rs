@@ -1,4 +1,11 @@
-//! The causes that evidence shows by itself. Where it shows none, none is claimed.
+//! Why does a member not serve? This module names only causes that the evidence shows by itself. Where the evidence
+//! shows none, none is claimed.
+//!
+//! The *evidence* is the events about a member, its own log, and what its peers have logged about it.
+//!
+//! For example, the log of `orders-1` ends with `dial tcp 10.0.0.7:2380: i/o timeout`, and a running pod has that
+//! address. The cause is `Unreachable`. If no running pod has the address, the line shows nothing: the peer may
+//! simply be down.
 
 use std::{fmt, net::SocketAddr};
 
@@ -9,33 +16,34 @@ use crate::{
     world::observed::{Evidence, Pod},
 };
 
-/// etcd repeats a complaint about the network every five seconds. One that it has not repeated is over.
+/// etcd repeats a complaint about the network every five seconds. A complaint that is older than this at the end of
+/// the log is over.
 const REPEATED: SignedDuration = SignedDuration::from_secs(12);
 
 /// Why a member does not serve.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// Its volume's folder or device is not on its node.
+    /// The folder or device of the member's volume is not on its node.
     VolumeMissing,
-    /// It waits for the lock on its database.
+    /// The member waits for the lock on its database.
     Locked,
-    /// Its data lists the members at addresses in this other namespace.
+    /// The member's data lists the members at addresses in this other namespace.
     LooksIn(String),
-    /// It has logged this fault.
+    /// The member has logged this fault.
     Logged(&'static str),
-    /// Its name cannot be looked up.
+    /// The member's own name cannot be looked up.
     Unresolved,
-    /// It cannot look up the names of peers that run.
+    /// The member cannot look up the names of peers that run.
     CannotResolve,
-    /// Packets between it and a peer that runs do not arrive.
+    /// Packets between the member and a peer that runs do not arrive.
     Unreachable,
-    /// TLS fails between it and a peer.
+    /// TLS fails between the member and a peer.
     Certificates,
-    /// Its peers connect, and their handshakes time out.
+    /// The member's peers connect, and their handshakes time out.
     Stalls,
-    /// Its pod is Ready, and it has not opened its client port.
+    /// The member's pod is Ready, but the member has not opened its client port.
     Unpublished,
-    /// It keeps failing to join, because peers that run do not answer it.
+    /// The member keeps failing to join, because peers that run do not answer it.
     Unanswered,
 }
 
@@ -76,7 +84,7 @@ impl Cause {
         matches!(self, CannotResolve | Certificates | Stalls | Unanswered | Unreachable | Unresolved)
     }
 
-    /// What a person has to do about it for the member with this name.
+    /// What a person has to do about this cause, for the member with this name.
     pub fn cure(&self, name: &str) -> String {
         match self {
             Cause::VolumeMissing => format!("mount the disk of {name} again"),
@@ -106,11 +114,13 @@ impl Cause {
     }
 }
 
-/// The cause that the evidence about the member with this name and peer URL shows, among these pods.
+/// The cause that the evidence shows for the member with this name and peer URL; `None` if it shows none. `pods`
+/// are the stack's pods. If several causes fit, the first in the order below counts.
 pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> Option<Cause> {
     let running = || pods.iter().filter(|pod| pod.runs()).map(|pod| pod.name.as_str());
     let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
-    // The end of a log that Kubernetes keeps with a pod is often too short for this.
+    // The whole log is searched, because the last words that Kubernetes keeps with a pod are often too short to
+    // include the fault.
     let logged = || own().find_map(crash_log::lasting_fault).map(Cause::Logged);
     if !running().any(|pod_name| pod_name == name) {
         let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
@@ -136,7 +146,8 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         .or_else(logged)
         .or_else(|| when(lasting().chain(of_peers()).any(is_of_tls), Cause::Certificates))
         .or_else(|| when(is_ready && evidence.is_unpublished, Cause::Unpublished))
-        // A peer that connects has looked the name up, whatever it has logged before.
+        // A peer that connects has looked the member's name up, whatever it has logged before. So this cause comes
+        // before those of DNS.
         .or_else(|| when(lasting().any(stalls), Cause::Stalls))
         .or_else(|| when(of_peers().chain(lasting()).any(|text| looks_up(text, name)), Cause::Unresolved))
         .or_else(|| {
@@ -148,7 +159,8 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         .or_else(|| when(lasting().any(|text| text.starts_with("slow fdatasync")), Cause::Logged(SLOW_DISK)))
 }
 
-/// Why a member exits again and again without joining the members that are Ready.
+/// Why a member exits again and again without joining the members that are Ready. `None` if it has not failed often
+/// enough yet, has not logged that it cannot join, or no member is Ready for it to join.
 fn not_joining(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
     let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     let ready = || pods.iter().filter(|pod| pod.ready);
@@ -164,17 +176,20 @@ fn not_joining(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> 
     })
 }
 
+/// Whether a log line says that looking up the member with this name has failed. A line that also shows a lasting
+/// fault does not count, because errors of the network follow from such a fault.
 fn looks_up(text: &str, name: &str) -> bool {
     text.contains(&format!("lookup {name}.")) && crash_log::lasting_fault(text).is_none()
 }
 
+/// Whether a log line reports a problem with a certificate between members. Lines about clients do not count.
 fn is_of_tls(text: &str) -> bool {
     let is_of_peer = !text.contains("client endpoint");
     is_of_peer && (text.contains("x509: ") || text.contains("tls: ") && text.contains("certificate"))
 }
 
 /// Whether an error says that a connection to the present address of a running pod was neither accepted nor
-/// refused. The kernel does one or the other even for a process that hangs.
+/// refused. The kernel does one or the other even for a process that hangs, so the network must be at fault.
 fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
     let Some((_, dialled)) = text.split_once("dial tcp ") else { return false };
     let address =
@@ -186,7 +201,8 @@ fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
             .any(|error| dialled.ends_with(error))
 }
 
-/// The namespace of a member's address that a text says was looked up, unless it is that of this URL: `MEMBER.SERVICE.NAMESPACE.svc`.
+/// The namespace in which a log line says that a member was looked up, if it differs from the namespace of
+/// `peer_url`. Both addresses have the form `MEMBER.SERVICE.NAMESPACE.svc`.
 fn other_namespace(text: &str, peer_url: &str) -> Option<String> {
     let mut parts = peer_url.split('.').skip(1);
     let (service, ours) = (parts.next()?, parts.next()?);

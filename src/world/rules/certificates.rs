@@ -1,4 +1,11 @@
-//! Whether the certificates in the Secrets would work for a member that starts now.
+//! Would the certificates in the Secrets work for a member that starts now? A running member does not show that,
+//! because it may have loaded earlier ones.
+//!
+//! A *flaw* is within one Secret. A *misfit* is between two: the members' server Secret, and the operator Secret
+//! with which this tool connects. A *leaf* is a Secret's own certificate, as opposed to the CAs that it trusts.
+//!
+//! For example, the server Secret is renewed from a new CA, while the operator Secret trusts only the old CA.
+//! Neither Secret has a flaw, but they are a misfit: this tool could not connect to a member that has restarted.
 
 use std::fmt;
 
@@ -17,13 +24,14 @@ pub enum Flaw {
     Expired,
 }
 
-/// The certificate in a Secret, or why etcd could not use it.
+/// The certificate in a Secret, or why etcd could not use it now. `held` is `None` if the Secret does not exist.
 pub fn usable(held: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Flaw> {
     let facts = whole(held.ok_or(Flaw::Missing)?)?;
     if facts.not_after < now { Err(Flaw::Expired) } else { Ok(facts) }
 }
 
-/// The certificate in a Secret, if its key and its authority are there with it.
+/// The certificate in a Secret, if the Secret also has the matching key and the CA that signed it. Unlike `usable`,
+/// this accepts a certificate that has expired.
 pub fn whole(held: &SecretFacts) -> Result<&Facts, Flaw> {
     let unusable = |why: &str| Err(Flaw::Unusable(why.to_owned()));
     match &held.certificate {
@@ -56,12 +64,12 @@ pub struct Misfit {
     pub presented: ObjectKey,
     /// The Secret whose authorities did not sign it.
     pub trusting: ObjectKey,
-    /// Whether the Secrets alone prove it. Otherwise a chain of intermediate authorities may join the two.
+    /// Whether the Secrets alone prove the misfit. If not, a chain of intermediate CAs may join the two.
     pub is_certain: bool,
 }
 
-/// Why this tool and the members would refuse each other. `is_mutual` says whether members check the
-/// certificates of clients.
+/// Why this tool and the members would refuse each other; `None` if nothing shows that they would. `is_mutual` says
+/// whether members check the certificates of clients. If they do not, only the server's certificate is checked.
 pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
     let trusts = |held: &SecretFacts, key: &String| held.trusts.iter().any(|authority| authority.key_sha256 == *key);
     let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
@@ -74,11 +82,12 @@ pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<M
     Some(Misfit { presented: presented.clone(), trusting: trusting.clone(), is_certain })
 }
 
+/// The Secret's own certificate; `None` if it has none that can be read.
 fn leaf(held: &SecretFacts) -> Option<&Facts> {
     held.certificate.as_ref()?.as_ref().ok()
 }
 
-/// Whether no intermediate authority stands between the certificate and one that is stored with it.
+/// Whether the Secret's certificate was issued by one of the CAs in that Secret, with no intermediate CA between.
 fn is_signed_directly(held: &SecretFacts) -> bool {
     leaf(held).is_some_and(|leaf| {
         let mut signers = held.trusts.iter().filter(|authority| leaf.signed_by.as_ref() == Some(&authority.key_sha256));
@@ -87,7 +96,7 @@ fn is_signed_directly(held: &SecretFacts) -> bool {
 }
 
 impl Misfit {
-    /// What to do about it.
+    /// What to do about a misfit.
     pub const HELP: &str = "give both Secrets certificates from one CA, or add each CA to the \
                             trusted ones of the other Secret. A restart does not help";
 }

@@ -1,4 +1,11 @@
-//! Whether a claim holds a member's data.
+//! Does a claim hold a member's data? Its name does not tell, because a claim can be deleted and created again.
+//!
+//! A *doubt* is a reason to think that the claim may not. Two things speak for a claim: the uid that the journal
+//! records for the member, and the cluster ID with which the claim is annotated.
+//!
+//! For example, the journal records the uid `a1` for `data-orders-0`, and the claim now has the uid `b2`. With this
+//! cluster's ID on the claim, the doubt is `Recreated`, and the data may well be there. Without it, the doubt is
+//! `Another`.
 
 use thiserror::Error;
 
@@ -10,26 +17,26 @@ use crate::{
 /// What is wrong with a member's claim, in words that follow its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum Doubt {
-    /// There is none.
+    /// There is no claim.
     #[error("is gone")]
     Absent,
-    /// It will be gone once no pod uses it.
+    /// The claim will be gone once no pod uses it.
     #[error("is being deleted")]
     Terminating,
-    /// It is not the one in the journal, but says that it holds data of this
-    /// cluster: it may have been recreated around the same volume.
+    /// The claim is not the one in the journal, but says that it holds data of this cluster: it may have been
+    /// recreated around the same volume.
     #[error("was recreated")]
     Recreated,
-    /// It is not the one in the journal, and nothing says what it holds.
+    /// The claim is not the one in the journal, and nothing says that it holds data of this cluster.
     #[error("was recreated and is not annotated with the cluster ID")]
     Another,
-    /// Nothing says what it holds.
+    /// The journal has no record of the member, and nothing says that the claim holds data of this cluster.
     #[error("is not in the journal and is not annotated with the cluster ID")]
     Unrecorded,
 }
 
-/// A claim is known by its uid, which the journal records, and by the cluster ID on
-/// it.
+/// Why the claim may not hold the member's data. `None` if the claim is not being deleted and has the uid in the
+/// member's record, or, if there is no record, is annotated with the ID of `cluster`.
 pub fn doubt(claim: Option<&Claim>, recorded: Option<&RecordedMember>, cluster: Option<Id>) -> Option<Doubt> {
     let Some(claim) = claim else { return Some(Doubt::Absent) };
     if claim.terminating {

@@ -1,4 +1,7 @@
-//! Pods and claims that are not deleted until another program lets go of them.
+//! Which pods and claims are not deleted until another program lets go of them?
+//!
+//! A *hold* is such an object with its finalizers. For example, deleting a pod with the finalizer
+//! `example.com/audit` stops its member, but no new pod can start until that finalizer is removed.
 
 use std::fmt;
 
@@ -12,28 +15,30 @@ use crate::{
 /// A pod or a claim with finalizers of other programs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hold {
-    /// Its kind, as kubectl takes it.
+    /// The object's kind, as kubectl takes it.
     kind: &'static str,
     name: String,
     pub finalizers: Vec<String>,
 }
 
 impl Hold {
+    /// The hold on a pod, whether or not it is being deleted; `None` if it has no finalizers of other programs.
     pub fn of_pod(pod: &Pod) -> Option<Self> {
         Hold { kind: "pod", name: pod.name.clone(), finalizers: pod.finalizers.clone() }.if_any()
     }
 
+    /// The hold on a claim, whether or not it is being deleted; `None` if it has no finalizers of other programs.
     pub fn of_claim(claim: &Claim) -> Option<Self> {
         Hold { kind: "pvc", name: claim.name.clone(), finalizers: claim.finalizers.clone() }.if_any()
     }
 
-    /// What holds up the deletion of a member's pod, and that of its claim.
+    /// The holds on a member's pod and claim, in that order, for whichever of the two is already being deleted.
     pub fn on_deletion(pod: Option<&Pod>, claim: Option<&Claim>) -> impl Iterator<Item = Self> {
         let pod = pod.filter(|pod| pod.terminating).and_then(Hold::of_pod);
         pod.into_iter().chain(claim.filter(|claim| claim.terminating).and_then(Hold::of_claim))
     }
 
-    /// The same with only some of the finalizers, if any is left.
+    /// This hold with only the finalizers that `counts` accepts; `None` if none is left.
     pub fn only(mut self, counts: impl Fn(&String) -> bool) -> Option<Self> {
         self.finalizers.retain(counts);
         self.if_any()
@@ -49,7 +54,7 @@ impl Hold {
         ["-n", namespace, "patch", self.kind, &self.name, "-p", &patch.to_string()].map(str::to_owned).into()
     }
 
-    /// The same as a command.
+    /// The kubectl command that removes these finalizers, quoted for a shell.
     pub fn command(&self, namespace: &str) -> String {
         let words: Vec<String> = self.removal(namespace).iter().map(|word| quoted(word)).collect();
         format!("kubectl {}", words.join(" "))

@@ -1,8 +1,15 @@
-//! How healthy the voters must be before one of them joins, leaves or restarts.
+//! Are the voters healthy enough for one of them to join, leave or restart?
 //!
-//! Members are only added or removed while every voter is healthy, except that unhealthy
-//! ones can be removed while enough others vote, whatever alarms are raised. A member that serves nothing can
-//! restart while the others do without it.
+//! Members are only added or removed while every voter is healthy. The exception is that an unhealthy voter can be
+//! removed while enough others vote, whatever alarms are raised about particular members. A member that serves
+//! nothing can restart while the others do without it.
+//!
+//! A *complaint* says what is wrong with a member, and a member without one is *healthy*. The *target* is the voter
+//! that a step removes, restarts or defragments.
+//!
+//! For example, `orders-2` of three voters does not answer. Restarting or removing `orders-0` is refused, because
+//! only one working voter would be left. Removing `orders-2` is allowed: the other two are a quorum before and
+//! after.
 
 use std::fmt;
 
@@ -15,7 +22,8 @@ use crate::{
 /// is healthy.
 pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<String> {
     match reading.statuses.get(name) {
-        // etcd counts it, but it is unknown what will start there.
+        // etcd counts a member that was added and has never started, but nobody knows what will start at its
+        // address.
         _ if member.name.is_empty() => Some("has never started".to_owned()),
         None => Some("has no pod".to_owned()),
         Some(Err(reason)) => Some(format!("does not answer: {reason}")),
@@ -27,24 +35,25 @@ pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<S
     }
 }
 
-/// The complaint about a member whose data differs from that of the others.
+/// The complaint about a member whose data differs from that of the others. `Voter::votes` recognises such a member
+/// by this exact text.
 pub const CORRUPT: &str = "has raised a CORRUPT alarm";
 
 /// A voter, and what is wrong with it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Voter {
-    /// Its name; `member 8e9e…` for an unknown member.
+    /// The voter's name; `member 8e9e…` for an unknown member.
     pub name: String,
-    /// Its ID.
+    /// The voter's member ID.
     pub id: Id,
-    /// Its ordinal, if it is this stack's.
+    /// The voter's ordinal; `None` if it does not belong to this stack.
     pub ordinal: Option<usize>,
-    /// Its peer URL.
+    /// The voter's peer URL.
     pub peer_url: String,
-    /// What is wrong, in words that follow the name.
+    /// What is wrong, in words that follow the name; `None` if the voter is healthy.
     pub complaint: Option<String>,
-    /// Whether the others already do without it: it serves nothing, or cannot keep up. A plan
-    /// is stricter than a run: to a plan, any member that answers still serves.
+    /// Whether the others already do without this voter, because it serves nothing or cannot keep up. A plan is
+    /// stricter than a run: to a plan, any member that answers still serves.
     pub is_done_without: bool,
 }
 
@@ -60,13 +69,13 @@ pub struct Health {
 /// Too few healthy voters for a change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TooFew {
-    /// How many are healthy.
+    /// How many voters are healthy.
     pub healthy: usize,
-    /// How many vote.
+    /// How many voters there are.
     pub voters: usize,
-    /// The change that needs them.
+    /// The change that is refused, such as "restarting orders-0".
     pub change: String,
-    /// How many it needs; more than there are if it can never be done.
+    /// How many healthy voters the change needs; more than `voters` if it can never be done.
     pub needs: usize,
 }
 
@@ -86,12 +95,13 @@ impl Voter {
         self.complaint.is_none()
     }
 
-    /// Whether it takes part in decisions, as one with corrupt data still does.
+    /// Whether the voter counts towards the quorum: it is healthy, or its only fault is corrupt data, with which it
+    /// still takes part in raft.
     pub(crate) fn votes(&self) -> bool {
         self.complaint.as_deref().is_none_or(|complaint| complaint == CORRUPT)
     }
 
-    /// Its name, and what is wrong with it.
+    /// The voter's name and what is wrong with it, as a sentence; `None` if it is healthy.
     pub fn complains(&self) -> Option<String> {
         Some(format!("{} {}", self.name, self.complaint.as_ref()?))
     }
@@ -108,7 +118,8 @@ impl Health {
         self.voters.iter().filter_map(Voter::complains).collect()
     }
 
-    /// Why a precondition on the voters' health does not hold.
+    /// Why too few voters are healthy for this precondition. `None` if enough are, if the precondition is not about
+    /// health, or if it has no `target`. Alarms are judged separately, by `forbidding`.
     pub fn too_few(&self, precondition: &Precondition) -> Option<TooFew> {
         let (healthy, voters) = (self.healthy(), self.voters.len());
         let target = self.target(precondition);
@@ -130,23 +141,28 @@ impl Health {
         (healthy < needs).then_some(TooFew { healthy, voters, change, needs })
     }
 
-    /// Whether those that vote are a quorum with and without an unhealthy member, and one of them has
-    /// the right data.
+    /// Whether `target` is unhealthy and can be removed safely. The members that vote must be a quorum before the
+    /// removal, to commit it, and after it, to carry on. At least one voter must be healthy, so that the right data
+    /// is still there.
     fn can_do_without(&self, target: &Voter) -> bool {
         let (voters, voting) = (self.voters.len(), self.voters.iter().filter(|voter| voter.votes()).count());
         let staying = voting - usize::from(target.votes());
         !target.is_healthy() && self.healthy() > 0 && voting >= quorum(voters) && staying >= quorum(voters - 1)
     }
 
-    /// The alarms that forbid the change that a precondition protects. A restart can give a full database
-    /// room, a removal needs none, and an unhealthy member has to leave before any other repair.
+    /// The alarms that forbid the change that a precondition protects.
+    ///
+    /// NOSPACE forbids no defragmentation, no removal, which needs no room, and no restart that gives the full
+    /// database room. An alarm about a particular member does not forbid removing an unhealthy member, which has to
+    /// leave before any other repair.
     pub fn forbidding(&self, precondition: &Precondition) -> Vec<&Alarm> {
         let target = self.target(precondition);
         let forbids = |alarm: &&Alarm| match (precondition, target) {
             (Precondition::VotersHealthy, _) => true,
             (Precondition::MayRestart { full, .. }, Some(_)) => !(*full && alarm.is_of_space()),
             (Precondition::MayPause { .. }, _) => !alarm.is_of_space(),
-            // With an alarm about nobody, etcd cannot tell who is right, and the one that is down may know.
+            // An alarm for member 0 means that etcd cannot tell whose data is right. The member that is down may be
+            // the one that knows, so it stays.
             (Precondition::Removable { .. }, Some(target)) => {
                 (target.is_healthy() || alarm.member_id == Id(0)) && !alarm.is_of_space()
             }
@@ -155,7 +171,12 @@ impl Health {
         self.alarms.iter().filter(forbids).collect()
     }
 
-    /// The voter to remove, or the voter to restart if the others need it.
+    /// The voter that the precondition is about. `None` if that member is no voter, or the precondition is about no
+    /// single member.
+    ///
+    /// Also `None` for a restart that costs nothing, so that a broken member can be repaired: the others are a
+    /// quorum, and either already do without the voter, or it is unhealthy and the plan allows it to be
+    /// `unreachable`.
     pub fn target(&self, precondition: &Precondition) -> Option<&Voter> {
         match precondition {
             Precondition::Removable { peer_url } => {

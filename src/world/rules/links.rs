@@ -1,7 +1,7 @@
-//! Which voters cannot reach each other.
+//! Which voters cannot reach each other?
 //!
-//! A member's status only shows its link to the leader. Two followers may have none, and nothing
-//! tells until the leader stops:
+//! A member's status only shows its link to the leader. Two followers may have no link, and nothing tells until the
+//! leader stops:
 //!
 //! ```text
 //!        1 (leader)
@@ -9,7 +9,9 @@
 //!      0 ✗ 2
 //! ```
 //!
-//! One member's word is [not enough](crate::value::vitals::Vitals::connected), so a cut needs two witnesses.
+//! A *gap* is one voter's report that it cannot reach another. One member's word is [not
+//! enough](crate::value::vitals::Vitals::connected), so a gap is only a *cut* if a second piece of evidence
+//! confirms it. Above, the gap is a cut once both 0 and 2 report it.
 
 use std::fmt;
 
@@ -21,13 +23,14 @@ use crate::{
 /// Two voters, of which at least the first says that it cannot reach the other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gap {
-    /// Their names.
+    /// The names of the two voters.
     pub ends: [String; 2],
-    /// Whether the second says so too, one of them lacks a leader because of it, or the first has never dialled a peer.
+    /// Whether the gap is proven: the second voter reports it too, one of the two lacks a leader because of it, or
+    /// the first has never dialled a peer with success.
     pub is_cut: bool,
-    /// Whether only the second can open a connection.
+    /// Whether only the second voter can open a connection.
     pub is_one_way: bool,
-    /// The error that one of them has logged.
+    /// The error that one of the two has logged about the other.
     pub error: Option<String>,
 }
 
@@ -76,7 +79,8 @@ pub fn witnesses(reading: &EtcdReading) -> Vec<String> {
     names
 }
 
-/// Whether a voter takes part in the cluster, by what the others say.
+/// Whether a voter takes part in the cluster by what the others say, even if it does not answer this tool: there is
+/// a quorum, and the voter leads it or is heard by a voter that answers.
 pub fn is_heard(reading: &EtcdReading, id: Id) -> bool {
     let hears =
         |name: &String| matches!(reading.vitals.get(name), Some(Ok(vitals)) if vitals.heard.contains(&id));
@@ -91,14 +95,18 @@ pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Statu
     })
 }
 
+/// The gap between two voters; `None` if neither reports one. The ends are ordered so that the first is a voter
+/// that reports the gap.
 fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
     let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
-    // It only has a leader because the others dial it. Two such members would not find each other.
+    // A mute member cannot dial, and only has a leader because the others dial it. Two such members would not find
+    // each other.
     let is_mute = |(name, status): (&String, &Status)| {
         status.leader != Id(0) && vitals(name).is_some_and(|vitals| vitals.dials_nobody)
     };
     let [first, second] = if is_mute(second) { [second, first] } else { [first, second] };
+    // A follower reaches its leader, whatever its metrics say.
     if !is_mute(first) && (follows(first.1, second.1) || follows(second.1, first.1)) {
         return None;
     }
@@ -106,6 +114,7 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
         vitals(from.0).is_some_and(|vitals| vitals.lacks(to.1.member_id))
     };
     let [first, second] = if lacks(first, second) { [first, second] } else { [second, first] };
+    // A voter without a leader confirms the gap if the peer is the leader, or has no leader either.
     let misses = |lost: &Status, peer: &Status| lost.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer));
     let error = |from: (&String, &Status), to: (&String, &Status)| {
         vitals(from.0)?.unreached.get(&to.1.member_id).cloned()
@@ -118,7 +127,8 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
     })
 }
 
-/// How many of the healthy voters can fail, whichever they are, so that one of the rest still reaches a quorum.
+/// How many of the `healthy` voters can fail, whichever they are, so that one of the rest still reaches a quorum
+/// and can lead. `voters` is the number of all voters.
 pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
     let reaches = |voter: &str, peer: &str| {
         voter == peer || !cuts.iter().any(|cut| cut.touches(voter) && cut.touches(peer))
@@ -130,6 +140,7 @@ pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
     if cuts.is_empty() {
         return spare;
     }
+    // With cuts it matters which voters fail, so every set is tried. Bit `n` of `failed` stands for `healthy[n]`.
     let without = |failed: u32| -> Vec<&str> {
         (0..).zip(healthy).filter(|(at, _)| failed >> at & 1 == 0).map(|(_, name)| *name).collect()
     };

@@ -1,18 +1,24 @@
-//! Whether a run that has ended early leaves the cluster down.
+//! Does a run that has ended early leave the cluster down? If so, the run has to tell the user.
+//!
+//! For example, a restore has the steps "snapshot", "stop the members", "start" and "record". If the run ends
+//! during the snapshot, there is no outage. If it ends while the members are being stopped, an outage is possible.
+//! From then until "start" is done, the outage is certain.
 
 use crate::world::step::{Action, Cost, Step, Wait};
 
-/// What the steps say about it.
+/// What the steps of the plan say about an outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outage {
     /// A restore has stopped the members, and none has started again.
     Certain,
-    /// Only the members can tell.
+    /// The steps do not say, so the members have to be asked.
     Possible,
 }
 
-/// `done` steps are done, and `acted` actions of the next one, if those have begun. `replaces` says
-/// whether the plan restores other data into a cluster that existed.
+/// Judges by where the run has ended. `None` means that the run has caused no outage, or one that was wanted.
+///
+/// The first `done` steps are done. `acted` is how many actions of the next step are done, and `None` if its
+/// actions have not begun. `replaces` says whether the plan restores other data into a cluster that existed.
 pub fn outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool) -> Option<Outage> {
     let stops = |step: &Step| step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. }));
     let starts = |step: &Step| {
@@ -22,7 +28,7 @@ pub fn outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool)
     };
     let is_to_start = steps.iter().position(starts).is_some_and(|start| done <= start);
     match steps.iter().position(stops) {
-        // Whoever else stops all members wants them stopped.
+        // Any other plan that stops all members, such as a hibernation, wants them stopped.
         Some(_) if !replaces => None,
         Some(stop) if done < stop || done == stop && acted.is_none() => None,
         Some(stop) if done == stop && acted == Some(0) => Some(Outage::Possible),

@@ -1,4 +1,20 @@
-//! How far a pod is that saves, proves or restores a snapshot.
+//! How far has a pod got that saves, proves or restores a snapshot? The answer comes from the states of its
+//! containers, which are known by their names. Each pod has only some of them:
+//!
+//! ```text
+//! receive   takes a snapshot that this tool sends
+//! fetch     reads a snapshot from the backups
+//! save      takes a snapshot from a member
+//! verify    restores the snapshot as a trial
+//! hold      waits until the members have stopped
+//! restore   restores the snapshot
+//! serve     runs etcd on the restored copy
+//! store     writes the snapshot to the backups
+//! ```
+//!
+//! A failure of the snapshot must be told apart from a failure of the pod, or a good snapshot would pass for
+//! damaged. For example, if `fetch` exits with the code `DAMAGED`, the progress is `Failed`. With code 1 it is
+//! `NeedsHelp`, and if the node has evicted the pod, it is `Evicted`.
 
 use serde_json::Value;
 
@@ -15,42 +31,45 @@ pub(crate) use next::{Next, Task};
 
 pub use crate::value::transfer::DAMAGED;
 
-/// Why a container does not know its arguments.
+/// The reason that is given if this tool, in a container, does not know its arguments.
 pub(crate) const OLDER_IMAGE: &str = "`backup.image` is of an earlier release";
 
-/// How far such a pod is.
+/// How far a pod has got with a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// It cannot take the snapshot yet, for this reason.
+    /// The pod cannot take the snapshot yet. The text is empty, or a space and the reason in parentheses.
     Waits(String),
-    /// It takes the snapshot.
+    /// The pod is ready for the snapshot to be sent, or is receiving it.
     Receives,
-    /// It reads the snapshot from a bucket or a member, or writes it to a bucket.
+    /// The pod reads the snapshot from a bucket or a member, or writes it to a bucket.
     Moves,
-    /// It cannot move the snapshot by itself, for this reason.
+    /// The pod cannot transfer the snapshot by itself, for this reason.
     NeedsHelp(String),
-    /// It has verified the snapshot, and waits for the members to stop.
+    /// The pod has verified the snapshot, and waits for the members to stop.
     Holds,
-    /// It has the whole snapshot, and restores it.
+    /// The pod has the whole snapshot, and restores it or serves the restored copy.
     Restores,
     /// All is done.
     Done,
-    /// It failed, for this reason.
+    /// The pod has failed, for this reason.
     Failed(String),
-    /// Its node took it away or had no room, which says nothing about the snapshot. The words follow
-    /// its name.
+    /// The pod was taken away or had no room, which says nothing about the snapshot. The words follow the pod's
+    /// name.
     Evicted(String),
 }
 
-/// Reads it from the pod's status.
+/// Reads the progress from the pod's status. Evictions are checked before failures, because an eviction also makes
+/// containers fail.
 pub fn progress(pod: &Object) -> Progress {
     let status = &pod.body["status"];
-    // A sidecar that was injected says nothing about the snapshot, and may never end.
+    // Containers are looked up by name, because an injected sidecar says nothing about the snapshot, and may never
+    // end.
     let named = |name: &str| containers(pod).find(|container| container["name"] == name);
     let last = items(&status["containerStatuses"])
         .find(|container| ["restore", "serve", "store"].iter().any(|name| container["name"] == *name));
     let has_ended_well = last.is_some_and(|container| exit_code(container) == Some(0));
-    // etcd exits with 0 if it is asked to stop.
+    // An eviction after the work has ended well does not matter. But etcd also exits with 0 if it is asked to stop,
+    // so that exit code proves nothing for `serve`.
     if let Some(how) = eviction(pod)
         && (!has_ended_well || last == named("serve"))
     {
@@ -104,8 +123,9 @@ pub fn progress(pod: &Object) -> Progress {
     }
 }
 
-/// Whether a pod that an earlier run has left can go on in place of this one: it is for the snapshot
-/// that this label names, restores it in the same way, and needs nothing to be sent.
+/// Whether the pod that an earlier run has `left` can go on in place of the `wanted` pod. It must not be on its way
+/// out, must have the same value for `label`, which names the snapshot, must restore in the same way, and must need
+/// nothing to be sent.
 pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
     let arguments = |pod: &Object| {
         items(&pod.body["spec"]["containers"])
@@ -126,17 +146,17 @@ fn proves_no_database(why: &str) -> bool {
     crash_log::loss(why).is_some() || is_known
 }
 
-/// What the container that stored a snapshot has reported.
+/// What the container `store` has reported when it ended; `None` if it has reported nothing yet.
 pub fn result(pod: &Object) -> Option<&str> {
     last_words(containers(pod).find(|container| container["name"] == "store")?)
 }
 
-/// What the container that fetched one has reported.
+/// What the container `fetch` has reported when it ended; `None` if it has reported nothing yet.
 pub(crate) fn fetched(pod: &Object) -> Option<&str> {
     last_words(containers(pod).find(|container| container["name"] == "fetch")?)
 }
 
-/// The transfers that its containers have finished, in order.
+/// The transfers that the pod's containers have reported as finished, in the order of the containers.
 pub fn finished_transfers(pod: &Object) -> impl Iterator<Item = Transfer> {
     containers(pod).filter_map(|container| {
         let mut reported: Value = serde_json::from_str(last_words(container)?).ok()?;
@@ -144,6 +164,7 @@ pub fn finished_transfers(pod: &Object) -> impl Iterator<Item = Transfer> {
     })
 }
 
+/// The statuses of the pod's containers, the init containers first.
 fn containers(pod: &Object) -> impl DoubleEndedIterator<Item = &Value> {
     let lists =
         ["initContainerStatuses", "containerStatuses"].map(|list| pod.body["status"][list].as_array());
@@ -154,10 +175,12 @@ fn exit_code(container: &Value) -> Option<i64> {
     container["state"]["terminated"]["exitCode"].as_i64()
 }
 
+/// The termination message of a container; `None` if it has not ended, or the message is blank.
 fn last_words(container: &Value) -> Option<&str> {
     container["state"]["terminated"]["message"].as_str().filter(|message| !message.trim().is_empty())
 }
 
+/// A JSON string without surrounding space and final full stops, to be quoted in a sentence.
 fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default().trim().trim_end_matches('.')
 }
@@ -166,7 +189,8 @@ fn condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value>
     items(&pod.body["status"]["conditions"]).find(|condition| condition["type"] == kind && condition["status"] == status)
 }
 
-/// Only the kubelet gives a reason for a whole pod: it was evicted, rejected, or ran out of time.
+/// How the pod was taken away, in words that follow its name; `None` if it was not. Only the kubelet gives a reason
+/// for a whole pod, and does so if the pod was evicted, was rejected, or ran out of time.
 fn eviction(pod: &Object) -> Option<String> {
     let status = &pod.body["status"];
     match (text(&status["reason"]), condition(pod, "DisruptionTarget", "True")) {
@@ -177,7 +201,9 @@ fn eviction(pod: &Object) -> Option<String> {
     }
 }
 
-/// Why the container that gets the snapshot does not.
+/// The progress if the container `fetch` or `save` cannot get the snapshot; `None` if nothing is wrong with it.
+/// Only the exit code `DAMAGED` counts as `Failed`. After another failure, the snapshot may still be had in another
+/// way.
 fn cannot_get(container: &Value) -> Option<Progress> {
     let failed = || match (exit_code(container).filter(|code| *code != 0)?, failure(container)) {
         (code, Progress::Failed(why)) if code != i64::from(DAMAGED) => Some(Progress::NeedsHelp(why)),
@@ -186,13 +212,14 @@ fn cannot_get(container: &Value) -> Option<Progress> {
     cannot_run(container).map(Progress::NeedsHelp).or_else(failed)
 }
 
-/// Why a container with this tool does not even begin its work.
+/// Why a container that runs this tool does not even begin its work; `None` if nothing shows that.
 fn cannot_run(container: &Value) -> Option<String> {
     // An older image complains about an argument that it does not know.
     let is_older = last_words(container).is_some_and(|message| message.contains("Usage:"));
     cannot_start(container).or_else(|| is_older.then(|| OLDER_IMAGE.to_owned()))
 }
 
+/// Why the kubelet cannot start a container, such as an image that cannot be pulled; `None` if it reports no error.
 fn cannot_start(container: &Value) -> Option<String> {
     let waiting = &container["state"]["waiting"];
     match text(&waiting["reason"]) {
@@ -202,6 +229,8 @@ fn cannot_start(container: &Value) -> Option<String> {
     }
 }
 
+/// The progress for a container that has failed: `Failed` with the reason, or `Evicted` if the disk was full, which
+/// says nothing about the snapshot.
 fn failure(container: &Value) -> Progress {
     if container["state"]["terminated"]["reason"] == "OOMKilled" {
         return Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned());
@@ -219,6 +248,8 @@ fn failure(container: &Value) -> Progress {
     Progress::Failed(why)
 }
 
+/// The progress of a pod that has not begun to work: `Waits`, or `NeedsHelp` if the claim with the backups keeps it
+/// from being scheduled, because waiting would not change that.
 fn waits(pod: &Object) -> Progress {
     // After its first sentence, the scheduler lists what else it has tried.
     let first = |condition: &Value| text(&condition["message"]).split(". ").next().map(str::to_owned);
@@ -238,7 +269,8 @@ fn waits(pod: &Object) -> Progress {
     Progress::Waits(why.map(|why| format!(" ({why})")).unwrap_or_default())
 }
 
-/// The most telling line. It keeps what the system has refused, or the rest would pass for damage.
+/// The most telling line of a container's output. If the operating system has refused something, its words are kept
+/// too, because without them the line could pass for a damaged database.
 fn cause(text: &str) -> String {
     let said = crash_log::said(text);
     match crash_log::hindrance(text).filter(|refusal| !said.contains(refusal)) {

@@ -1,11 +1,16 @@
-//! Whether a member's volume has room for another copy of its database. etcd ends if the volume fills up.
+//! Does a member's volume have room for another copy of its database? etcd exits if the volume fills up.
+//!
+//! For example, defragmenting a database with 900 MiB in use writes a new file of up to 900 MiB before it deletes
+//! the old one. With 500 MiB free, that is refused.
 
 use crate::value::{member::Status, quantity::Quantity};
 
-/// What a new folder takes besides its database: etcd allocates a file of 64 MB for its log, and the next one.
+/// The bytes that a new folder takes besides its database: etcd allocates a file of 64 MB for its write-ahead log,
+/// and the next such file in advance.
 pub(crate) const NEW_LOG: u64 = 128_000_000;
 
-/// Why a member cannot be defragmented, in words that follow its name, and what helps. `free` is the room on its volume.
+/// Why a member cannot be defragmented, in words that follow its name, and what helps. `free` is the room on its
+/// volume in bytes. `None` if that room is enough.
 pub fn against_defragmenting(status: &Status, free: u64) -> Option<(String, String)> {
     let needs = status.db_size_in_use.unsigned_abs();
     let [free, needs] = [Some(free).filter(|free| *free < needs)?, needs].map(Quantity::in_mebibytes);

@@ -1,4 +1,11 @@
-//! Which member a snapshot is taken from, whoever takes it: a run, `backup`, or the CronJob.
+//! Which member is a snapshot taken from, and which member's data does a recovery continue with? The answer is the
+//! same whoever takes the snapshot: a run, `backup`, or the CronJob.
+//!
+//! A *sender* is a voter that may be asked for a snapshot. A *survivor* is a member that still has data after the
+//! quorum was lost.
+//!
+//! For example, `orders-0` leads, `orders-1` follows it, and `orders-2` has no leader. `orders-1` is asked first,
+//! and `orders-0` if that fails. `orders-2` is not asked, because its data may be out of date.
 
 use crate::value::member::{Alarm, Id, Status};
 
@@ -6,13 +13,17 @@ use crate::value::member::{Alarm, Id, Status};
 pub(crate) struct Candidate {
     pub ordinal: usize,
     pub name: String,
-    /// Its status, or a complaint that begins with its name. `backup` has read the whole cluster, so it also
-    /// complains about a member that lags, reports errors or follows another leader.
+    /// The voter's status, or a complaint that begins with its name. `backup` has read the whole cluster, so it
+    /// also complains about a member that lags, reports errors or follows another leader.
     pub status: Result<Status, String>,
 }
 
-/// The ordinals of the voters that may send a snapshot, in the order in which they are asked: at least one,
-/// or else what is wrong with each. A pod does not know which ID the `cluster` has, so it needs all to agree.
+/// The ordinals of the voters that may send a snapshot, in the order in which they are asked. Returns at least one
+/// ordinal, or else what is wrong with each voter. A voter may send if it has a leader, belongs to the cluster, and
+/// has no CORRUPT alarm.
+///
+/// `cluster` is `None` in a pod, which does not know the cluster's ID. All voters with a leader must then agree on
+/// the ID, or the snapshot could be of the wrong cluster.
 pub(crate) fn senders(
     voters: &[Candidate],
     cluster: Option<Id>,
@@ -44,8 +55,8 @@ pub(crate) fn senders(
     if serving.is_empty() { Err(complaints) } else { Ok(serving.iter().map(|sender| sender.0).collect()) }
 }
 
-/// Of what survivors without a quorum have saved, the one to continue with: that of the first one
-/// that has applied the most entries.
+/// Picks what to continue with, from what survivors without a quorum have saved: the data of the survivor that has
+/// applied the most raft entries, and of the first if several tie. `None` if nothing was saved.
 pub fn newest<T>(saved: Vec<(Status, T)>) -> Option<T> {
     let newest = saved.into_iter().rev().max_by_key(|(status, _)| status.raft_applied_index);
     newest.map(|(_, saved)| saved)
@@ -54,13 +65,15 @@ pub fn newest<T>(saved: Vec<(Status, T)>) -> Option<T> {
 /// Why a recovery does not go on with the best data that members and volumes have.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wanting {
-    /// There is none.
+    /// No member or volume has any data.
     Nothing,
-    /// A snapshot has more than this revision.
+    /// The best data has this revision, and a snapshot has a higher one.
     Older(i64),
 }
 
-/// Judges that data by its revision, and that of the cluster's newest snapshot.
+/// Judges whether a recovery may continue with the `best` revision that members and volumes have, given the
+/// revision of the cluster's newest `snapshot`. `None` means that it may: no snapshot has writes that would be
+/// lost.
 pub fn wanting(best: Option<i64>, snapshot: Option<i64>) -> Option<Wanting> {
     match best {
         None => Some(Wanting::Nothing),

@@ -1,4 +1,10 @@
-//! Whether an etcd may be fenced for a move, and whether it stays stopped. A plan asks, and its run asks again.
+//! May an etcd be fenced for a move, and does it stay stopped afterwards? A plan asks, and its run asks again.
+//!
+//! The *endpoints* are the URLs in `ETCDCTL_ENDPOINTS`. They must lead to each member of the source exactly once,
+//! so that every member's data can be compared with the copy.
+//!
+//! For example, the source has the members `a`, `b` and `c`, and the endpoints lead to `a` and `b`. The source is
+//! unfit, and the help gives the value of `ETCDCTL_ENDPOINTS` that names all three.
 
 use std::collections::BTreeSet;
 
@@ -28,7 +34,10 @@ fn because(reason: impl Into<String>, help: impl Into<String>) -> Unfit {
     Unfit { reason: reason.into(), help: help.into() }
 }
 
-/// `fence` is that of a move which has begun.
+/// The first reason why the source must not be fenced and copied; `None` if there is none.
+///
+/// `fence` is the fence of a move that has begun, and `None` before that. The source must then still be the fence's
+/// cluster, and that one alarm is not held against it.
 pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     // A learner answers hardly any request, so it also looks like a broken endpoint.
     if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
@@ -80,7 +89,8 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     })
 }
 
-/// Why the endpoints are not the members of this cluster. One that does not answer may be any of them.
+/// Why the endpoints do not lead to each member of this cluster exactly once; `None` if they may. An endpoint that
+/// does not answer may be any of the members.
 pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
     let answers = |id: &Id| source.statuses().any(|status| status.member_id == *id);
     let silent = source.endpoints.len() - source.statuses().count();
@@ -99,7 +109,7 @@ pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
         let names = Vec::from_iter(unnamed.iter().map(|(id, name)| format!("`{name}` ({id})"))).join(", ");
         Some(because(format!("no endpoint leads to the source's {members} {names}"), every_endpoint(source)))
     } else if source.endpoints.len() != source.members.len() {
-        // They may still be separate clusters, whose hashes could not be compared.
+        // The extra endpoints may still be separate clusters, whose hashes could not be compared.
         let help = format!(
             "make sure with `etcdctl endpoint hashkv` that all have the same data. Then, in ETCDCTL_ENDPOINTS, {NO_SERVICE}"
         );
@@ -109,20 +119,26 @@ pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
     }
 }
 
-/// The variable with the URL that each member advertises. An endpoint that has answered might be a Service.
+/// The help for endpoints that miss a member. If possible, it gives `ETCDCTL_ENDPOINTS` with the URL that each
+/// member advertises. It does not reuse the endpoints that have answered, because those might be Services.
 fn every_endpoint(source: &SourceReading) -> String {
     if let Some((id, _)) = source.members.iter().find(|(id, _)| !source.client_urls.contains_key(id)) {
         return format!("member {id} has never started: start it, or run `etcdctl member remove {id}`");
     }
     let urls: BTreeSet<&str> = source.client_urls.values().map(String::as_str).collect();
-    // Such as `http://localhost:2379` on every machine.
+    // Members that advertise the same URL, such as `http://localhost:2379`, cannot be told apart by it.
     if urls.len() < source.members.len() {
         return format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}");
     }
     format!("{NO_SERVICE}: `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(urls).join(",")))
 }
 
-/// Whether this is a member of the source. `read` is what the source said before it stopped, if this run has asked.
+/// Whether the etcd that answers at an endpoint after the move is a member of the source, whose ID is `cluster`.
+/// `Some(false)` means another cluster, such as the stack, to which the address may lead by now. `None` means that
+/// the answer does not tell.
+///
+/// `read` is what the source said before it stopped, if this run has asked. Its member list decides if the answer
+/// has no cluster ID.
 pub(crate) fn is_old_member(answerer: &Answerer, cluster: Id, read: Option<&SourceReading>) -> Option<bool> {
     if let Some(id) = answerer.cluster_id {
         return Some(id == cluster);

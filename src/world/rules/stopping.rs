@@ -4,6 +4,9 @@
 //! A plan asks it for all its steps, and a run again before each one. `health` asks whether the others
 //! are well now; this asks what would go wrong next. A member that is down has nothing to lose, so
 //! nothing here holds up its repair.
+//!
+//! For example, a step is to restart `orders-1`, the leader of three healthy voters. If `orders-0` and `orders-2`
+//! cannot reach each other, they could not elect a new leader, so that cut is an *obstacle*.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -28,7 +31,7 @@ pub struct Stop {
     pub name: String,
     pub deletes_pod: bool,
     pub deletes_claim: bool,
-    /// Whether it is to start again.
+    /// Whether the member is to start again.
     pub returns: bool,
     /// Whether the others are to serve meanwhile.
     pub others_serve: bool,
@@ -42,7 +45,8 @@ pub struct Evidence<'a> {
     pub claim: Option<&'a Claim>,
     /// The answer to a dry-run of the next pod.
     pub admission: Option<&'a Proposal>,
-    /// The Secrets that the next pod mounts, except those of which nothing is known. `None` if it does not exist.
+    /// The Secrets that the next pod mounts, except those of which nothing is known. A Secret that does not exist
+    /// has `None`.
     pub mounted: Vec<(ObjectKey, Option<&'a SecretFacts>)>,
     /// Why this tool could not connect to the next pod.
     pub misfit: Option<Misfit>,
@@ -54,12 +58,15 @@ pub struct Evidence<'a> {
 /// Why the answer is no.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
-    /// Between members that stay.
+    /// Two of the members that stay cannot reach each other.
     Cut(Gap),
     /// The API server's words about the next pod.
     Refused(String),
+    /// Another program's finalizer would keep the pod or the claim from being deleted.
     Held(Hold),
+    /// A Secret that the next pod mounts cannot be used.
     Flawed(ObjectKey, Flaw),
+    /// This tool and the next pod would refuse each other's certificates.
     Misfit(Misfit),
 }
 
@@ -92,7 +99,8 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
 }
 
 impl Stop {
-    /// Whether anything depends on its outcome. Nothing does if the whole cluster stops for good, or sleeps.
+    /// Whether anything depends on the outcome of the stop. Nothing does if the whole cluster stops for good, or
+    /// sleeps.
     pub fn is_binding(&self) -> bool {
         self.returns || self.others_serve
     }
@@ -133,7 +141,7 @@ impl Obstacle {
         }
     }
 
-    /// What to do about it.
+    /// What to do about the obstacle.
     pub fn help(&self) -> &'static str {
         match self {
             Obstacle::Cut(Gap { is_one_way: true, .. }) => {
@@ -150,7 +158,7 @@ impl Obstacle {
         }
     }
 
-    /// The command that removes it, if there is one.
+    /// The command that removes the obstacle, if there is one.
     pub fn command(&self, namespace: &str) -> Option<String> {
         let Obstacle::Held(hold) = self else { return None };
         Some(hold.command(namespace))

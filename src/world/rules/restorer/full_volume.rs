@@ -1,4 +1,4 @@
-//! A restore that has filled a member's volume, as opposed to its own pod's disk.
+//! Has a restore filled a member's volume, as opposed to its own pod's disk? The two need different advice.
 
 use serde_json::Value;
 
@@ -12,7 +12,8 @@ use crate::{
     world::rules::room::NEW_LOG,
 };
 
-/// What has happened and what helps, in words that follow the pod's name. `ended` is the status of its container.
+/// What has happened and what helps, in words that follow the pod's name. `ended` is the status of the container
+/// that has failed. `None` unless that container reports a full disk and restores onto a claim.
 pub(super) fn of(pod: &Object, ended: &Value) -> Option<String> {
     last_words(ended).filter(|words| crash_log::meaning(words) == Some(DISK_FULL))?;
     let named =

@@ -1,4 +1,8 @@
-//! What to do next about a pod that works on a snapshot, whoever follows it: a run, `backup` or `drill`.
+//! What is to be done next about a pod that works on a snapshot? The answer is the same whoever follows the pod: a
+//! run, `backup` or `drill`.
+//!
+//! It depends on the pod's progress and on its task. For example, a pod that is `Done` has succeeded if it was to
+//! store a snapshot. If it was to serve a copy, it has failed, because its etcd should still be running.
 
 use super::{Progress, proves_no_database};
 
@@ -34,18 +38,19 @@ pub enum Next {
     MarkStopped,
     /// Let the pod work.
     Wait,
-    /// Take the result. A copy may not answer yet.
+    /// Take the result. If the pod serves a copy, its etcd may not answer yet.
     Finish,
     /// Do without the pod, for this reason.
     DoWithout(String),
-    /// Give up: the pod was taken away, which says nothing about the snapshot. The message follows its name.
+    /// Give up: the pod was taken away, which says nothing about the snapshot. The message follows the pod's name.
     Evicted(String),
     /// Give up: the task failed for this reason.
     Failed(String),
 }
 
 impl Task {
-    /// Decides for the pod with this name. `is_unsent` while this machine has a snapshot to send to it.
+    /// Decides what to do about the pod with this name. `is_unsent` is `true` while this machine still has a
+    /// snapshot to send to the pod.
     pub fn next(self, name: &str, progress: Progress, is_unsent: bool) -> Next {
         match (progress, self) {
             (Progress::Evicted(how), _) => Next::Evicted(how),
@@ -54,6 +59,7 @@ impl Task {
             (Progress::Moves, Task::Ask) => Next::Wait,
             (Progress::Moves, _) => Next::Watch,
             (Progress::Receives, _) if is_unsent => Next::Send,
+            // A volume must not count as having no data just because the pod could not read it.
             (Progress::Failed(reason), Task::ReadVolume) if !proves_no_database(&reason) => {
                 Next::DoWithout(reason)
             }
@@ -69,7 +75,7 @@ impl Task {
         }
     }
 
-    /// What is waited for while the pod with this name works.
+    /// What is waited for while the pod with this name works, in words that follow "waiting for".
     pub fn awaited(self, name: &str) -> String {
         let work = match self {
             Task::Save { is_proven: true } | Task::Prove => "restore a copy and read all of it",
