@@ -1,8 +1,11 @@
 //! Every member of a stack, with everything that is known about it.
 //!
-//! Kubernetes knows its pod and claim, etcd its list entry and status, and the
-//! journal what earlier runs verified. All of that is joined here, once, for
-//! plans and for `status`. What is wrong with a member is judged in `diagnosis`.
+//! Kubernetes knows a member's pod and claim, etcd its list entry and status, and the journal what earlier runs
+//! verified. All of that is joined here, once, for plans and for `status`. What is wrong with a member is judged in
+//! `diagnosis`.
+//!
+//! A member *answers* if it has returned its own status. An *unknown member* is in etcd's list, but not at the
+//! address of any of this stack's pods.
 
 use crate::{
     desired::{Names, ORDINALS},
@@ -25,30 +28,32 @@ pub(crate) use diagnosis::Proof;
 #[derive(Debug)]
 pub struct Roster<'a> {
     members: Vec<Known<'a>>,
-    /// What the members answered, if any did.
+    /// What the members answered. `None` if none runs, or none could be asked.
     pub reading: Option<&'a EtcdReading>,
 }
 
 /// What is known about one member; nothing, if it has never existed.
 #[derive(Debug)]
 pub struct Known<'a> {
-    /// Its ordinal.
+    /// The number at the end of the member's name; `usize::MAX` for an unknown member.
     pub ordinal: usize,
-    /// Its name, which is its pod's.
+    /// The member's name, which is also its pod's.
     pub name: String,
-    /// Its entry in etcd's member list.
+    /// The member's entry in etcd's member list, found by its peer URL. `None` if there is none, or no list was
+    /// read.
     pub listed: Option<&'a Member>,
-    /// Its own status, or why it does not answer.
+    /// The member's own status, or why it does not answer. `None` if it was not asked.
     pub status: Option<&'a Result<Status, String>>,
-    /// Its pod.
+    /// The member's pod.
     pub pod: Option<&'a Pod>,
-    /// Why the API server last refused to create its pod, if it has none.
+    /// Why the API server refuses to create the member's pod, if the StatefulSet wants that pod and it is missing.
     pub refusal: Option<&'a str>,
-    /// The node of its pod.
+    /// The node of the member's pod. `None` if the pod has none, or the node was not found.
     pub node: Option<&'a Node>,
-    /// The claim with its data.
+    /// The claim with the member's data. `None` if there is none, claims could not be read, or the pod mounts none
+    /// although the stack keeps its data on volumes.
     pub claim: Option<&'a Claim>,
-    /// Its record in the journal.
+    /// The member's record in the journal.
     pub record: Option<&'a RecordedMember>,
     /// Opaque. A private field would keep other programs from writing `..Known::named(name)`.
     #[doc(hidden)]
@@ -56,7 +61,7 @@ pub struct Known<'a> {
 }
 
 impl<'a> Roster<'a> {
-    /// Joins what was observed.
+    /// Joins what was observed into one `Known` for every possible ordinal, and diagnoses each.
     pub fn of(names: &Names, observed: &'a Observed) -> Self {
         let live = &observed.live;
         let reading = match &observed.members {
@@ -125,22 +130,24 @@ impl<'a> Roster<'a> {
         listed.filter(|member| self.with_id(member.id).is_none())
     }
 
-    /// The entry of a member that etcd lists by its recorded ID, but at another address than its pod's.
+    /// The list entry of a member whose address has changed: etcd lists the ID that the journal records for the
+    /// member, but at another address than its pod's. `None` if there is no such entry.
     pub(crate) fn moved(&self, known: &Known<'_>) -> Option<&'a Member> {
         self.unknown().find(|member| known.record.is_some_and(|record| record.id == member.id))
     }
 
-    /// How many members vote, as far as is known.
+    /// How many voters etcd lists; 0 if no list was read.
     pub fn voters(&self) -> usize {
         self.reading.map_or(0, |reading| reading.membership.voters())
     }
 
-    /// Whether a quorum confirmed the list.
+    /// Whether a quorum confirmed the member list. `false` does not prove an outage: see `serves_unseen`.
     pub fn has_quorum(&self) -> bool {
         self.reading.is_some_and(|reading| reading.linearizable)
     }
 
-    /// Whether there is a quorum, although too few voters answer for one.
+    /// Whether there is a quorum although too few voters answer this tool to form one. Some voter that does not
+    /// answer must then still be voting.
     pub(crate) fn relies_on_silent_voters(&self) -> bool {
         self.reading.is_some_and(|reading| reading.linearizable && links::answering(reading).count() < quorum(self.voters()))
     }
@@ -150,26 +157,28 @@ impl<'a> Roster<'a> {
         self.members().any(|known| known.answer().is_some())
     }
 
-    /// Whether a member seems to serve clients, although none can be asked from here.
+    /// Whether a member seems to serve clients, although none can be asked from here. Such a cluster must not be
+    /// treated as down: only this tool's connection may be at fault.
     pub fn serves_unseen(&self) -> bool {
         let serves =
             |known: &Known<'_>| known.seems_to_serve() && known.pod.is_some_and(|pod| !pod.terminating);
         self.reading.is_none() && self.members().any(serves)
     }
 
-    /// The leader, if it is this stack's.
+    /// The leader. `None` if none is known, or if it is not one of this stack's members.
     pub fn leader(&self) -> Option<&Known<'a>> {
         self.with_id(self.reading?.leader()?)
     }
 
-    /// The voter that answers and has applied the most.
+    /// Of the voters that answer, the one that has applied the most raft entries.
     pub(crate) fn newest_voter(&self) -> Option<&Known<'a>> {
         let (_, status) =
             links::answering(self.reading?).max_by_key(|(_, status)| status.raft_applied_index)?;
         self.with_id(status.member_id)
     }
 
-    /// What is wrong with a listed member, in words that follow its name.
+    /// What is wrong with a listed member, in words that follow its name. A mixup is named in place of the symptom
+    /// that it causes. `None` if the member is healthy, but also if it is not listed or no list was read.
     pub fn complaint(&self, known: &Known<'_>) -> Option<String> {
         let complaint = health::complaint(self.reading?, known.listed?, &known.name)?;
         known.describe_mixup().or(Some(complaint))
@@ -181,14 +190,14 @@ pub(crate) fn claims_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'a>>
     members.filter_map(|known| Some(known.claim?.name.as_str())).collect()
 }
 
-/// Whether a member has this address and no other. While TLS between members is switched on
-/// or off, it has two URLs.
+/// Whether all peer URLs of a member lead to this address. A member has two URLs while TLS between members is
+/// switched on or off.
 fn is_only_at(member: &Member, url: &str) -> bool {
     !member.peer_urls.is_empty() && member.peer_urls.iter().all(|peer_url| same_address(peer_url, url))
 }
 
 impl Known<'_> {
-    /// An unknown member, about which nothing else is known.
+    /// An unknown member, about which nothing but its name is known.
     pub fn named(name: &str) -> Self {
         let name = name.to_owned();
         let (listed, status, pod, node, claim, record) = (None, None, None, None, None, None);
@@ -196,37 +205,38 @@ impl Known<'_> {
         Known { ordinal: usize::MAX, name, listed, status, pod, refusal, node, claim, record, diagnosis }
     }
 
-    /// Its ID in etcd's list.
+    /// The member's ID in etcd's list; `None` if it is not listed.
     pub fn id(&self) -> Option<Id> {
         self.listed.map(|member| member.id)
     }
 
-    /// Whether etcd lists it as a voter.
+    /// Whether etcd lists the member as a voter.
     pub(crate) fn is_voter(&self) -> bool {
         self.listed.is_some_and(|member| member.role == Role::Voter)
     }
 
-    /// Whether etcd lists it with a name, which a member gets when it first starts.
+    /// Whether etcd lists the member with a name, which a member gets when it first starts.
     pub(crate) fn has_started(&self) -> bool {
         self.listed.is_some_and(|member| !member.name.is_empty())
     }
 
-    /// Its node, if that does not answer: no kubelet would confirm that its pod has stopped.
+    /// The name of the member's node, if that node is not Ready. No kubelet would then confirm that the pod has
+    /// stopped.
     pub fn silent_node(&self) -> Option<&str> {
         self.node.filter(|node| !node.ready).map(|node| node.name.as_str())
     }
 
-    /// Why its pod is not running.
+    /// Why the member's pod is not running. `None` if there is no pod, or nothing is wrong with it.
     pub(crate) fn trouble(&self) -> Option<&Trouble> {
         self.pod?.trouble.as_ref()
     }
 
-    /// What its process logged before it died, while its pod does not run.
+    /// What the member's process logged before it died, while its pod does not run.
     pub(crate) fn last_words(&self) -> Option<&str> {
         self.trouble()?.last_words.as_deref()
     }
 
-    /// Its own status, if it answers.
+    /// The member's own status; `None` if it does not answer or was not asked.
     pub fn answer(&self) -> Option<&Status> {
         self.status?.as_ref().ok()
     }

@@ -3,6 +3,19 @@
 //! The thresholds differ on purpose: a guard that deletes a claim needs more than a person who is
 //! advised to. `tests/diagnosis/table.txt` shows them for each combination of evidence. Pod, claim
 //! and answer are read at different moments, so no state of one rules out a state of another.
+//!
+//! Terms:
+//!
+//! - A member *answers* if it has returned its own status to this tool.
+//! - Its *last words* are what its process logged before it died.
+//! - It is *unseen* if it may be running although this tool or Kubernetes cannot see it. `Mixup::Unseen` is
+//!   something else: etcd has found no data of its own, on a volume that may have someone else's.
+//! - It is *stranded* if no node can reach its volume.
+//! - `Evidence` is the events and logs that are read about a member that does not serve.
+//!
+//! For example, `orders-2` does not answer, and its pod is Pending because no node can reach its volume. If the
+//! other members no longer hear it, `should_be_replaced` advises a person to replace it. But the node may come
+//! back, so `proof_of_loss` gives a guard nothing until the volume's only node has been deleted.
 
 use super::Known;
 use crate::{
@@ -24,30 +37,37 @@ use crate::{
 /// file draw conclusions from it.
 #[derive(Debug, Default)]
 pub struct Diagnosis<'a> {
-    /// What is wrong with the claim. One that could not be read looks absent.
+    /// What is wrong with the claim. A claim that could not be read looks absent, so check `are_claims_read` too.
     doubt: Option<Doubt>,
+    /// `false` if listing the claims has failed.
     are_claims_read: bool,
     /// Whether the claim names this cluster, or any cluster if the journal names none.
     is_annotated: bool,
+    /// Whether the claim's storage class is known not to allow a larger volume.
     cannot_grow: bool,
     /// The volume of the claim, if its only node does not exist.
     volume_without_node: Option<&'a str>,
     /// Whether the data was in a pod, and the journal records another pod than the present one.
     is_new_pod: bool,
-    /// What the last words of the process say about its data.
+    /// The loss that the last words of the process report. `None` also if the log shows that the operating system
+    /// has refused something, because the last words then prove nothing about the data.
     loss: Option<Loss>,
+    /// Whether etcd has a CORRUPT alarm for the member.
     is_corrupt: bool,
+    /// Whether the other voters say that the member takes part in the cluster.
     is_heard: bool,
+    /// Whose data the pod has, if not its own.
     mixup: Option<Mixup>,
     /// A proven gap between the member and another voter.
     cut: Option<Gap>,
     /// What is reported about the member, if it does not serve.
     evidence: Option<&'a Evidence>,
-    /// The cause that this shows.
+    /// The cause that `evidence` shows.
     cause: Option<Cause>,
 }
 
 impl<'a> Diagnosis<'a> {
+    /// Gathers the facts about one member. `known` has no diagnosis yet.
     pub(super) fn of(
         known: &Known<'_>,
         names: &Names,
@@ -63,7 +83,8 @@ impl<'a> Diagnosis<'a> {
             causes::shown(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
         });
         let cut = reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name));
-        // Its peers talk to it, so a rejected certificate in the log is from before.
+        // If the member's peers talk to it, a rejected certificate in the log is from before, and no longer a
+        // cause.
         let is_linked = cut.is_none()
             && known.answer().is_some_and(|status| status.leader.0 != 0)
             && reading.is_some_and(|reading| reading.linearizable);
@@ -72,6 +93,8 @@ impl<'a> Diagnosis<'a> {
         let mut log = evidence.into_iter().flat_map(|evidence| evidence.log.iter().flatten());
         let is_hindered = log.any(|line| crash_log::hindrance(&line.text).is_some());
         let loss = known.last_words().and_then(crash_log::loss).filter(|_| !is_hindered);
+        // If each member has its own folder on its volume, another member's volume looks empty to etcd. So an empty
+        // folder on a volume that may be someone else's counts as a mixup.
         let is_unseen =
             names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_another_volume();
         let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for());
@@ -98,7 +121,7 @@ impl<'a> Diagnosis<'a> {
 pub enum Proof<'a> {
     /// The data was in a pod, and another pod has started.
     NewPod,
-    /// etcd has exited, with this meaning.
+    /// etcd has exited because its data is lost. The text says what its last words mean.
     Exit(&'static str),
     /// The only node of this volume does not exist.
     NodeDeleted(&'a str),
@@ -106,11 +129,13 @@ pub enum Proof<'a> {
 
 /// Whose data the pod has.
 impl Known<'_> {
+    /// Whose data the pod has instead of its own; `None` if nothing shows a mixup.
     pub(crate) fn mixup(&self) -> Option<&Mixup> {
         self.diagnosis.mixup.as_ref()
     }
 
-    /// The same once a person has stopped the pod for it, or if etcd has stopped by itself.
+    /// The mixup for which the member was stopped: by a person, who gave the pod an image that names the mixup, or
+    /// by etcd itself, which found none of its own data. `None` if the member was not stopped for a mixup.
     pub(crate) fn stopped_for(&self) -> Option<Mixup> {
         let by_itself = self.mixup().filter(|mixup| **mixup == Mixup::Unseen).cloned();
         by_itself.or_else(|| Mixup::stopped_by(self.pod?.image.as_deref()?))
@@ -126,6 +151,7 @@ impl Known<'_> {
         })
     }
 
+    /// Whether the pod has the data of another cluster.
     pub(crate) fn is_foreign(&self) -> bool {
         matches!(self.mixup(), Some(Mixup::Foreign(_)))
     }
@@ -135,12 +161,13 @@ impl Known<'_> {
         self.pod.is_some_and(|pod| pod.ready) && self.stopped_for().is_none() && !self.is_only_ready()
     }
 
-    /// Whether the pod is Ready, although its member shows that it serves nobody.
+    /// Whether the pod is Ready although the member serves nobody: it does not answer, and its log shows that it
+    /// has not opened its client port.
     pub(crate) fn is_only_ready(&self) -> bool {
         self.answer().is_none() && self.shown_cause() == Some(&Cause::Unpublished)
     }
 
-    /// The mixup, in words that follow the member's name.
+    /// The mixup, in words that follow the member's name; `None` if there is none.
     pub(crate) fn describe_mixup(&self) -> Option<String> {
         let volume = self.claim.map(|claim| {
             let volume = claim.volume.as_ref().map(|name| format!(" (volume {name})"));
@@ -163,7 +190,8 @@ impl Known<'_> {
 
 /// Whether the member's data is lost, from the most evidence to the least.
 impl Known<'_> {
-    /// What lets a guard give the data up without asking. A member that may be up has no proof.
+    /// The proof that lets a guard give the member's data up without asking; `None` if there is none. A member that
+    /// may be up has no proof, and neither has one with a mixup, whose data may be intact on another volume.
     pub(crate) fn proof_of_loss(&self) -> Option<Proof<'_>> {
         let is_down = self.answer().is_none() && !self.votes_unseen() && self.mixup().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
@@ -178,13 +206,15 @@ impl Known<'_> {
         }
     }
 
-    /// The loss that the process has logged, even if it was killed then or answers again.
+    /// What the last words of the process mean, if they report lost data, even if the process was killed then or
+    /// answers again. Having been removed from the cluster does not count as lost data.
     pub(crate) fn logged_loss(&self) -> Option<&'static str> {
         self.diagnosis.loss.filter(|loss| *loss != Loss::RemovedFromCluster)?;
         crash_log::meaning(self.last_words()?)
     }
 
-    /// Whether the member can never start again. It [may hold data](Self::may_hold_data) all the same.
+    /// Whether the member is down and can never start again: its claim or volume is gone, its last words report a
+    /// loss, or it has another cluster's data. It [may hold data](Self::may_hold_data) all the same.
     pub(crate) fn cannot_start_again(&self) -> bool {
         let lacks_its_claim = match self.diagnosis.doubt {
             Some(Doubt::Absent) => self.diagnosis.are_claims_read,
@@ -199,20 +229,23 @@ impl Known<'_> {
                 || self.is_foreign())
     }
 
-    /// The same, or the member may start but can never join the others as it is.
+    /// Whether the member cannot start again, or can never join the others as it is: its volume is full and cannot
+    /// grow, or its data lists the members in another namespace. Such a member is no help towards a future quorum.
     pub(crate) fn cannot_serve_again(&self) -> bool {
         self.cannot_start_again()
             || self.is_full_for_good()
             || matches!(self.shown_cause(), Some(Cause::LooksIn(_)))
     }
 
-    /// Whether a person is advised to replace the member.
+    /// Whether a person is advised to replace the member. This needs less evidence than `proof_of_loss`, because
+    /// the person still decides.
     pub(crate) fn should_be_replaced(&self) -> bool {
         let is_stuck = self.is_stranded() || self.is_full_for_good();
         self.cannot_start_again() || self.lost_claim().is_some() || is_stuck || self.is_corrupt()
     }
 
-    /// Whether the claim is the one that the member had its data on. Only reading it shows what is left.
+    /// Whether the member's claim is bound and may have this cluster's data: the journal records the claim, or the
+    /// claim is annotated with the cluster's ID. Only reading the volume shows what is left.
     pub(crate) fn may_hold_data(&self) -> bool {
         let Some(claim) = self.claim.filter(|claim| claim.phase == "Bound" && !self.is_foreign()) else {
             return false;
@@ -239,14 +272,20 @@ impl Known<'_> {
 
 /// Whether the member would come back on its claim. A running member does not show that it would not.
 impl Known<'_> {
-    /// What happened to the claim with which this very member was recorded. `apply` does not restart it.
+    /// What has happened to the claim with which this very member was recorded. `apply` does not restart such a
+    /// member, because it might not come back.
+    ///
+    /// `None` if the claim is in order, claims could not be read, or the journal has no record with this member's
+    /// ID. A claim that is being deleted is always reported.
     pub(crate) fn lost_claim(&self) -> Option<Doubt> {
         let is_recorded = self.record.is_some_and(|record| self.id().is_none_or(|id| id == record.id));
         let is_known = is_recorded && self.diagnosis.are_claims_read;
         self.diagnosis.doubt.filter(|doubt| is_known || *doubt == Doubt::Terminating)
     }
 
-    /// The same for `destroy`, which also minds a claim that is unread, or recorded for a former member.
+    /// Why a member with a pod might not come back when `destroy` restarts it to disconnect clients; `None` if
+    /// nothing says so. Unlike `lost_claim`, this also reports a claim that could not be read, or that was recorded
+    /// for a former member.
     pub(crate) fn doubt_before_last_restart(&self) -> Option<Doubt> {
         self.diagnosis.doubt.filter(|doubt| self.pod.is_some() && *doubt != Doubt::Unrecorded)
     }
@@ -269,7 +308,8 @@ impl Known<'_> {
 
 /// Why the member is down, and whether it really is.
 impl Known<'_> {
-    /// Whether the member answers, or its pod is Ready, or on a node that is unknown or not Ready.
+    /// Whether nothing rules out that the member serves: it answers, the others hear it vote, its pod is Ready, or
+    /// its pod is on a node that is unknown or not Ready, so that the pod's state may be out of date.
     pub(crate) fn may_be_serving(&self) -> bool {
         let is_cut_off = !self.node.is_some_and(|node| node.ready);
         self.answer().is_some()
@@ -277,20 +317,25 @@ impl Known<'_> {
             || self.pod.is_some_and(|pod| pod.ready || pod.node.is_some() && is_cut_off)
     }
 
-    /// Whether the member may be serving clients without this tool seeing it. A kubelet that has just sent
-    /// a log would also report that the pod is Ready.
+    /// Whether the member may be serving clients without this tool seeing it. While any member may, a cluster that
+    /// seems to have no quorum is not given up.
+    ///
+    /// If the pod is not Ready and its log could be read, the member does not count: a kubelet that has just sent a
+    /// log would also report that the pod is Ready.
     pub(crate) fn may_serve_unseen(&self) -> bool {
         let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
         self.seems_to_serve()
             || self.answer().is_none() && self.mixup().is_none() && self.may_be_serving() && !has_sent_log
     }
 
-    /// The node of the member, if neither answers: the member may still be running there.
+    /// The name of the member's node, if neither the member nor the node answers. The member may still be running
+    /// there.
     pub(crate) fn unseen_on(&self) -> Option<&str> {
         if self.answer().is_none() { self.silent_node() } else { None }
     }
 
-    /// Whether the member votes, although Kubernetes has lost sight of it.
+    /// Whether the other voters still hear the member, although it does not answer this tool and Kubernetes has
+    /// lost sight of its node or its volume.
     pub(crate) fn votes_unseen(&self) -> bool {
         let is_unseen = self.silent_node().is_some() || self.is_stranded();
         self.diagnosis.is_heard && self.answer().is_none() && self.mixup().is_none() && is_unseen
@@ -307,7 +352,7 @@ impl Known<'_> {
         self.answer().is_none() && (is_logged || self.trouble().and_then(Trouble::meaning) == Some(DISK_FULL))
     }
 
-    /// The same, on a volume that cannot grow.
+    /// Whether the member does not answer because its volume is full, and that volume cannot grow.
     pub(crate) fn is_full_for_good(&self) -> bool {
         self.is_out_of_disk() && self.diagnosis.cannot_grow
     }
@@ -323,25 +368,29 @@ impl Known<'_> {
         self.refusal.is_some() && !self.claim_is_terminating()
     }
 
-    /// The finalizers that keep the pod of a member that is down, or the claim of one that was removed.
+    /// The finalizers that a person is advised to remove: those that keep the pod of a member that does not answer,
+    /// or the claim of a member that was removed. Only a member list that a quorum has confirmed shows a removal.
     pub(crate) fn hold_to_lift(&self, has_quorum: bool) -> Option<Hold> {
         let pod = if self.answer().is_none() { self.pod } else { None };
         Hold::on_deletion(pod, if has_quorum && self.listed.is_none() { self.claim } else { None }).next()
     }
 
-    /// What keeps the pod from going or coming, if that is another program or the API server.
+    /// Describes what keeps the member's pod or claim from being deleted, or its pod from being created: another
+    /// program's finalizer, or the API server's refusal. `None` if neither does.
     pub(crate) fn held_up(&self) -> Option<String> {
         let hold = Hold::on_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
         hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
     }
 
-    /// The same, or else a voter that the member cannot reach, or what the evidence shows.
+    /// Describes a cause that the state of the pod does not show. The first that applies counts: what holds the pod
+    /// up, a voter that the member cannot reach, or what the evidence shows.
     pub(crate) fn outside_cause(&self) -> Option<String> {
         let cut = || self.diagnosis.cut.as_ref().map(Gap::to_string);
         self.held_up().or_else(cut).or_else(|| self.shown_cause().map(Cause::to_string))
     }
 
-    /// What holds the pod up, why it is not running, or what the evidence shows.
+    /// Describes why the member is down. The first that applies counts: what holds the pod up, why the pod is not
+    /// running, or what the evidence shows. `None` if no reason is known.
     pub(crate) fn why_down(&self) -> Option<String> {
         let shown = || self.shown_cause().map(Cause::to_string);
         self.held_up().or_else(|| Some(self.trouble()?.describe())).or_else(shown)
@@ -355,18 +404,22 @@ impl Known<'_> {
         self.diagnosis.evidence
     }
 
-    /// As much of it as is shown.
+    /// The part of the evidence that is shown to the user.
     pub(crate) fn clues(&self) -> Vec<Clue> {
         self.evidence().map(|evidence| evidence.clues(self.pod)).unwrap_or_default()
     }
 
-    /// The cause that it shows.
+    /// The cause that the evidence shows; `None` if it shows none.
     pub(crate) fn shown_cause(&self) -> Option<&Cause> {
         self.diagnosis.cause.as_ref()
     }
 
-    /// What to say about the cause, unless the pod's state or a cut says it. A member that answers may
-    /// only lack the others.
+    /// What to tell the user about the cause: the cause that the evidence shows, unless the description of the
+    /// pod's state already includes it.
+    ///
+    /// If evidence was read and nothing explains why the member is down, says that the cause is not known. That is
+    /// not said of a member that answers, which may only lack the others, nor if its pod is being deleted or its
+    /// node is silent. `None` if there is nothing to add.
     pub(crate) fn verdict(&self) -> Option<String> {
         let is_open = self.outside_cause().or_else(|| self.why_down()).is_none()
             && self.answer().is_none()
