@@ -136,10 +136,7 @@ enum Halt {
     /// The run has lost its lock, so it may write nothing more.
     LockLost(String),
     /// Something failed or did not hold. `details` are further lines for the user, such as evidence and help.
-    Stopped {
-        reason: String,
-        details: Vec<String>,
-    },
+    Stopped { reason: String, details: Vec<String> },
 }
 
 impl Halt {

@@ -206,7 +206,13 @@ impl Decision {
     ///   certificates are renewed.
     /// - The unfinished repairs, together with the other needs that are due.
     /// - Those other needs alone.
-    fn choose_task(&mut self, context: GuardContext<'_>, waits: &mut Waits, due: &[&Need], mut begun: Proofs) {
+    fn choose_task(
+        &mut self,
+        context: GuardContext<'_>,
+        waits: &mut Waits,
+        due: &[&Need],
+        mut begun: Proofs,
+    ) {
         let (renewals, others): (Vec<&Need>, Vec<&Need>) =
             due.iter().partition(|need| need.repair == Repair::Certificates);
         if !renewals.is_empty() {

@@ -140,7 +140,9 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Ti
         return Some(remedy);
     }
     if intended.restore.is_none() {
-        if let Some(remedy) = choices::between_folders(given, plain_plan).or_else(|| last_copy::to_keep(given)) {
+        if let Some(remedy) =
+            choices::between_folders(given, plain_plan).or_else(|| last_copy::to_keep(given))
+        {
             return Some(remedy);
         }
         if vanished::snapshot(desired, live).is_some() {
@@ -233,7 +235,8 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
             None => Remedy::NoCopy { what: what() },
         });
     }
-    let planned = PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
+    let planned =
+        PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
     let lost = restore::only_in_logs(roster).map(|lost| format!(". {lost}")).unwrap_or_default();
     Some(choices::or_backups(
         given,
@@ -270,8 +273,11 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     if given.roster.has_quorum() {
         // Another fault may be what blocks this repair.
         let other_fault = || surroundings::cut(given).or_else(|| unexplained::way_out(given, plain_plan));
-        let is_unhealthy =
-            planned.plan.blocked.iter().any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
+        let is_unhealthy = planned
+            .plan
+            .blocked
+            .iter()
+            .any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
         return causes::only_kept_by_pods(given)
             .or_else(|| is_unhealthy.then(other_fault)?)
             .or_else(|| Some(planned.advise(&purpose)));
@@ -320,7 +326,11 @@ impl PlannedAdvice {
                 let loses_data =
                     |known: &&Known<'_>| intent.restore.is_some() || intent.replace.contains(&known.name);
                 let full = given.roster.members().filter(|known| known.is_out_of_disk()).filter(loses_data);
-                return PlannedAdvice { only_full: full.map(|known| known.name.clone()).collect(), intent, plan };
+                return PlannedAdvice {
+                    only_full: full.map(|known| known.name.clone()).collect(),
+                    intent,
+                    plan,
+                };
             }
         }
     }

@@ -88,7 +88,12 @@ impl<'a> Roster<'a> {
                     }
                     _ => None,
                 },
-                node: live.nodes.found().into_iter().flatten().find(|candidate| Some(&candidate.name) == node),
+                node: live
+                    .nodes
+                    .found()
+                    .into_iter()
+                    .flatten()
+                    .find(|candidate| Some(&candidate.name) == node),
                 claim: if is_used { live.claim(&names.claim(ordinal).name) } else { None },
                 record: journal.and_then(|journal| journal.members.get(&name)),
                 name,
@@ -149,7 +154,9 @@ impl<'a> Roster<'a> {
     /// Whether there is a quorum although too few voters answer this tool to form one. Some voter that does not
     /// answer must then still be voting.
     pub(crate) fn relies_on_silent_voters(&self) -> bool {
-        self.reading.is_some_and(|reading| reading.linearizable && links::answering(reading).count() < quorum(self.voters()))
+        self.reading.is_some_and(|reading| {
+            reading.linearizable && links::answering(reading).count() < quorum(self.voters())
+        })
     }
 
     /// Whether at least one member answers, with or without a quorum.

@@ -211,8 +211,11 @@ impl<W: World> Run<'_, W> {
             }
             run.replicas_may_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
-            let version =
-                if needs_same_version(object.key.kind) { live.as_ref().and_then(Object::resource_version) } else { None };
+            let version = if needs_same_version(object.key.kind) {
+                live.as_ref().and_then(Object::resource_version)
+            } else {
+                None
+            };
             Ok(run.world.apply(&body, uid, version, take).await)
         })
         .await?;

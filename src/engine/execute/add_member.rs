@@ -128,7 +128,8 @@ impl<W: World> Run<'_, W> {
             Ok(if has_grown { Probe::Progress(leader_index) } else { Probe::NotYet(leader_index) })
         });
         let Err(leader_index) = caught_up.await? else { return Ok(()) };
-        let reason = format!("{name} has made no progress for {} s: entry {best} of {leader_index}", STALL.as_secs());
+        let reason =
+            format!("{name} has made no progress for {} s: entry {best} of {leader_index}", STALL.as_secs());
         Err(self.gave_up(ordinal, reason).await)
     }
 
@@ -137,7 +138,9 @@ impl<W: World> Run<'_, W> {
     fn leader(&self, membership: &Membership, status: &Status) -> Result<usize, Halt> {
         let leader = membership.members.iter().find(|member| member.id == status.leader);
         let ordinal = leader.and_then(|member| self.names.ordinal(member));
-        ordinal.or(self.answered).ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
+        ordinal
+            .or(self.answered)
+            .ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
     }
 
     /// Writes one entry and checks that the learner applies it, because the learner's own status does not prove a

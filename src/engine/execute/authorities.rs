@@ -29,7 +29,8 @@ impl<W: World> Run<'_, W> {
     /// The first member that does not answer, or presents a certificate that another authority signed. `None` if
     /// there is no such member.
     pub(super) async fn not_presented(&mut self, side: Side, authority: &str) -> Result<Missing, Halt> {
-        let presents = |handshake: &Handshake| handshake.issuer.as_deref().is_none_or(|issuer| issuer == authority);
+        let presents =
+            |handshake: &Handshake| handshake.issuer.as_deref().is_none_or(|issuer| issuer == authority);
         let Some(ordinal) = self.first_that_lacks(side, presents).await? else { return Ok(None) };
         self.pause(SELDOM).await?;
         let name = self.names.member(ordinal);

@@ -239,7 +239,9 @@ impl<W: World> Run<'_, W> {
         let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
         let mut leader = None;
         // A learner is never Ready, and an unlisted member does not serve.
-        for ordinal in ordinals.iter().filter(|ordinal| listed.as_ref().is_none_or(|list| list.contains(ordinal))) {
+        for ordinal in
+            ordinals.iter().filter(|ordinal| listed.as_ref().is_none_or(|list| list.contains(ordinal)))
+        {
             let name = self.names.member(*ordinal);
             let missing = |what: &str| Ok(Some((*ordinal, format!("{name} {what}"))));
             let Ok(status) = self.world.status(*ordinal).await else { return missing("to answer") };

@@ -25,7 +25,10 @@ impl<W: World> Run<'_, W> {
         if let (None, Some(name)) = (password, change.password_secret()) {
             let secret = self.look(&ObjectKey::new(Kind::Secret, &self.names.namespace, name)).await?;
             generated = secret.and_then(|secret| {
-                Some(SecretVersion { uid: secret.uid()?.to_owned(), version: secret.resource_version()?.to_owned() })
+                Some(SecretVersion {
+                    uid: secret.uid()?.to_owned(),
+                    version: secret.resource_version()?.to_owned(),
+                })
             });
         }
         let password = password.or(generated.as_ref());

@@ -53,7 +53,8 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn require_no_foreign_objects(&mut self) -> Result<(), Halt> {
         let key = self.names.namespace_key();
         let what = format!("the contents of `{key}`");
-        let neighbours = self.patiently(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
+        let neighbours =
+            self.patiently(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
         let unread = neighbours
             .describe_unread()
             .map(|kinds| format!("it is unclear what else is in it: {kinds} cannot be listed"));

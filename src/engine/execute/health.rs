@@ -69,7 +69,11 @@ impl<W: World> Run<'_, W> {
     /// Asks every voter, and objects if too few are healthy or if an alarm forbids the change. Alarms that cannot
     /// be read are an objection too, if the precondition has a target or needs every voter healthy. `None` if the
     /// precondition holds.
-    async fn objection_from_voters(&mut self, precondition: &Precondition, membership: &Membership) -> Option<Objection> {
+    async fn objection_from_voters(
+        &mut self,
+        precondition: &Precondition,
+        membership: &Membership,
+    ) -> Option<Objection> {
         let alarms = self.raised().await;
         let unread = alarms.as_ref().err().map(|reason| format!("alarms cannot be read: {reason}"));
         let health = self.health(membership, alarms.unwrap_or_default()).await;

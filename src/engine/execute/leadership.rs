@@ -79,7 +79,8 @@ impl<W: World> Run<'_, W> {
 
     /// Asks these members concurrently, and returns the ordinal and status of each member that answers.
     async fn statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
-        let asked = ordinals.iter().map(async |ordinal| Some((*ordinal, self.world.status(*ordinal).await.ok()?)));
+        let asked =
+            ordinals.iter().map(async |ordinal| Some((*ordinal, self.world.status(*ordinal).await.ok()?)));
         join_all(asked).await.into_iter().flatten().collect()
     }
 
@@ -98,9 +99,13 @@ impl<W: World> Run<'_, W> {
             let leader = statuses.iter().find(|(_, status)| status.leader == status.member_id);
             let follows = |ordinal: &usize| {
                 let follower = statuses.iter().find(|(answering, _)| answering == ordinal);
-                follower.zip(leader).is_some_and(|((_, follower), (_, leader))| follower.leader == leader.member_id)
+                follower
+                    .zip(leader)
+                    .is_some_and(|((_, follower), (_, leader))| follower.leader == leader.member_id)
             };
-            let Some(lost) = followers.iter().find(|ordinal| !follows(ordinal)) else { return Ok(Probe::Done(())) };
+            let Some(lost) = followers.iter().find(|ordinal| !follows(ordinal)) else {
+                return Ok(Probe::Done(()));
+            };
             run.say(format!("{} to follow the new leader", run.names.member(*lost)));
             Ok(Probe::NotYet((*lost, leader.map(|(ordinal, _)| *ordinal))))
         });
@@ -162,8 +167,9 @@ impl<W: World> Run<'_, W> {
         let alarms = self.world.alarms(self.answered?).await.ok()?;
         let has_alarm = |id: Id| alarms.iter().any(|alarm| alarm.member_id == id && !alarm.is_of_space());
         for ordinal in to {
-            let can_lead =
-                |member: &&Member| member.role == Role::Voter && member.id != leader_id && !has_alarm(member.id);
+            let can_lead = |member: &&Member| {
+                member.role == Role::Voter && member.id != leader_id && !has_alarm(member.id)
+            };
             let Some(member) = membership.at(&self.names.peer_url(*ordinal)).filter(can_lead) else {
                 continue;
             };

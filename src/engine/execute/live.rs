@@ -174,7 +174,10 @@ impl LiveWorld {
     ///
     /// Such work is harmless without the lock. So it goes on while the lock cannot be renewed, and only ends early
     /// if another run has taken the lock. The next write needs the lock again.
-    async fn while_renewing_lock<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    async fn while_renewing_lock<T>(
+        &self,
+        work: impl Future<Output = Result<T, Failure>>,
+    ) -> Result<T, Failure> {
         self.holding(async || self.renew_lock().await.map(drop), work).await
     }
 

@@ -72,9 +72,11 @@ impl<W: World> Run<'_, W> {
             join_all(keys.iter().filter(|_| returning.is_some()).map(|key| self.world.secret(key))).await;
         let secret_at = |index: usize| Some((&keys[index], secrets.get(index)?.found()?));
         let uses_tls = returning.is_some_and(|(_, pod, _)| !pod.plain.contains(&Side::Client));
-        let misfit =
-            secret_at(0).zip(secret_at(2)).and_then(|(server, operator)| certificates::misfit(server, operator, true));
-        let mounted = keys[..2].iter().zip(&secrets).filter(|(_, secret)| !matches!(secret, Lookup::Failed(_)));
+        let misfit = secret_at(0)
+            .zip(secret_at(2))
+            .and_then(|(server, operator)| certificates::misfit(server, operator, true));
+        let mounted =
+            keys[..2].iter().zip(&secrets).filter(|(_, secret)| !matches!(secret, Lookup::Failed(_)));
         let mut evidence = Evidence {
             reading: reading.as_ref(),
             pod: None,

@@ -203,11 +203,14 @@ impl<W: World> Run<'_, W> {
             Phase::Stopping => or_later(self.world.source_position(fence.cluster_id).await)?.ok(),
             _ => Some(self.position(fence).await?),
         };
-        if position_before.is_some_and(|position| position != copied.position) || self.restored(&copied.sha256).await?.is_none() {
+        if position_before.is_some_and(|position| position != copied.position)
+            || self.restored(&copied.sha256).await?.is_none()
+        {
             return Ok(false);
         }
         self.record_move(fence, Phase::Stopping, Some(copied.clone())).await?;
-        let seen_positions = self.moving(async |world| world.ask_person(Question::StopSource, fence).await).await??;
+        let seen_positions =
+            self.moving(async |world| world.ask_person(Question::StopSource, fence).await).await??;
         if seen_positions.iter().any(|position| *position != copied.position) {
             return Ok(false);
         }
@@ -215,7 +218,11 @@ impl<W: World> Run<'_, W> {
             let running = run.world.source_running().await?;
             Ok(if running.is_empty() {
                 Probe::Done(true)
-            } else if run.world.source_position(fence.cluster_id).await.is_ok_and(|position| position != copied.position)
+            } else if run
+                .world
+                .source_position(fence.cluster_id)
+                .await
+                .is_ok_and(|position| position != copied.position)
             {
                 Probe::Done(false)
             } else {

@@ -95,8 +95,10 @@ impl<W: World> Run<'_, W> {
                 || ["ErrImageNeverPull", "InvalidImageName"].contains(&trouble.reason.as_str())
         };
         let pods = futures::future::join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
-        let pod =
-            pods.iter().filter_map(Lookup::found).find(|pod| pod.trouble.as_ref().is_some_and(lacks_image))?;
+        let pod = pods
+            .iter()
+            .filter_map(Lookup::found)
+            .find(|pod| pod.trouble.as_ref().is_some_and(lacks_image))?;
         Some(format!(
             "{} cannot get its image. If the stack file or a shared file names the wrong one, correct or revert \
              that file before you apply again",

@@ -66,7 +66,8 @@ impl<W: World> Run<'_, W> {
     /// Fails if etcd lists a learner at another peer URL, because etcd allows only one learner at a time.
     async fn no_other_learner(&mut self, peer_url: &str) -> Result<(), Halt> {
         let mut members = self.list().await?.members.into_iter();
-        let Some(learner) = members.find(|member| member.role == Role::Learner && !member.is_at(peer_url)) else {
+        let Some(learner) = members.find(|member| member.role == Role::Learner && !member.is_at(peer_url))
+        else {
             return Ok(());
         };
         let (id, urls) = (learner.id, learner.peer_urls.join(", "));

@@ -51,16 +51,17 @@ impl<W: World> Run<'_, W> {
         for (name, pod) in pods {
             let above = best.as_ref().map_or(EMPTY_REVISION, |best| best.revision);
             let on_volume = self.moving(async |world| world.read_volume(pod, cluster, above).await).await?;
-            let (revision, what) = match on_volume.map_err(|failure| self.explain_unread_volume(name, failure.into()))? {
-                OnVolume::Nothing(why) => (None, format!("no usable database: {why}")),
-                OnVolume::Older(..=EMPTY_REVISION) => (None, "an empty database".to_owned()),
-                OnVolume::Older(revision) => (Some(revision), format!("revision {revision}")),
-                OnVolume::Saved(saved) => {
-                    (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
-                    let revision = best.insert(saved).revision;
-                    (Some(revision), format!("revision {revision}"))
-                }
-            };
+            let (revision, what) =
+                match on_volume.map_err(|failure| self.explain_unread_volume(name, failure.into()))? {
+                    OnVolume::Nothing(why) => (None, format!("no usable database: {why}")),
+                    OnVolume::Older(..=EMPTY_REVISION) => (None, "an empty database".to_owned()),
+                    OnVolume::Older(revision) => (Some(revision), format!("revision {revision}")),
+                    OnVolume::Saved(saved) => {
+                        (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
+                        let revision = best.insert(saved).revision;
+                        (Some(revision), format!("revision {revision}"))
+                    }
+                };
             self.note(format!("the volume of {name} has {what}"));
             read.insert(name.clone(), revision);
         }
@@ -74,7 +75,11 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if no usable database was found (`best` is `None`), or if an existing snapshot has a higher revision
     /// than `best`: continuing would lose the writes in between.
-    fn require_newest_data(&mut self, best: Option<i64>, newest: Option<&NewestSnapshot>) -> Result<(), Halt> {
+    fn require_newest_data(
+        &mut self,
+        best: Option<i64>,
+        newest: Option<&NewestSnapshot>,
+    ) -> Result<(), Halt> {
         let snapshot = newest.map_or("no snapshot of this cluster was found".to_owned(), |newest| {
             format!("the newest snapshot has revision {}", newest.revision)
         });

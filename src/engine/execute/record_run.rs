@@ -138,10 +138,16 @@ impl<W: World> Run<'_, W> {
         let none_recorded = self.journal.members.is_empty();
         let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
         if ordinal == 0 && none_recorded && bootstrapped_on.is_some_and(|uid| *uid != live_claim.uid) {
-            return Err(Halt::because(format!("PVC `{}` was recreated after the bootstrap", live_claim.name)));
+            return Err(Halt::because(format!(
+                "PVC `{}` was recreated after the bootstrap",
+                live_claim.name
+            )));
         }
-        let recorded =
-            RecordedMember { peer_url: peer_url.to_owned(), id: listed.id, claim_uid: live_claim.uid.clone() };
+        let recorded = RecordedMember {
+            peer_url: peer_url.to_owned(),
+            id: listed.id,
+            claim_uid: live_claim.uid.clone(),
+        };
         self.journal.members.insert(name.to_owned(), recorded);
         self.write_journal().await?;
         let Some(mut claim) = claim.cloned() else { return Ok(()) };

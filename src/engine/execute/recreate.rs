@@ -49,7 +49,8 @@ impl<W: World> Run<'_, W> {
         planned_managers: &[Predecessor],
     ) -> Result<(), Halt> {
         let managers = self.look(key).await?.map(|live| takeover::others(&live.body)).unwrap_or_default();
-        match managers.iter().find(|current| !planned_managers.iter().any(|planned| planned.covers(current))) {
+        match managers.iter().find(|current| !planned_managers.iter().any(|planned| planned.covers(current)))
+        {
             None => Ok(()),
             Some(unplanned) => Err(Halt::because(format!(
                 "`{key}` was not recreated, because {} set fields in it after the plan was made: plan again",

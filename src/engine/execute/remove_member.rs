@@ -106,7 +106,9 @@ impl<W: World> Run<'_, W> {
                 run.list().await?;
             }
             is_retry = true;
-            let Err(reason) = or_later(run.lower_now(&is_to_clear).await)? else { return Ok(Probe::Done(())) };
+            let Err(reason) = or_later(run.lower_now(&is_to_clear).await)? else {
+                return Ok(Probe::Done(()));
+            };
             run.say(format!("etcd to clear alarms ({which}): {reason}"));
             Ok(Probe::NotYet(reason))
         });

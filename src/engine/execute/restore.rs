@@ -234,7 +234,12 @@ impl<W: World> Run<'_, W> {
     /// The folder that members are to use: a restored folder that no member has used yet, or else the folder that
     /// the `live` bootstrap ConfigMap names. `None` if there is neither.
     pub(super) fn folder(&self, live: Option<&Object>) -> Option<String> {
-        let new = self.journal.set_aside.iter().find(|(_, dormant)| dormant.is_new).map(|(folder, _)| folder.clone());
+        let new = self
+            .journal
+            .set_aside
+            .iter()
+            .find(|(_, dormant)| dormant.is_new)
+            .map(|(folder, _)| folder.clone());
         new.or_else(|| live.and_then(data_folder).map(str::to_owned))
     }
 

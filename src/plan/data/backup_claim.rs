@@ -15,8 +15,10 @@ use crate::{
 /// namespace.
 pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
     let Some(name) = desired.stack.backup_claim() else { return };
-    let (namespace, is_resumed) =
-        (&desired.names.namespace, live.journal.found().is_some_and(|journal| journal.unfinished().is_some()));
+    let (namespace, is_resumed) = (
+        &desired.names.namespace,
+        live.journal.found().is_some_and(|journal| journal.unfinished().is_some()),
+    );
     let is_new = is_due(desired, live, plan)
         && live.failed_backup_test.is_none()
         && !is_resumed

@@ -38,8 +38,10 @@ pub fn failure<'a>(
     let streamer = live.object(&desired.names.streamer(Kind::Deployment)).map(|deployment| &deployment.body);
     let conditions =
         streamer.filter(|body| is_rolled_out(body)).map(|body| items(&body["status"]["conditions"]));
-    let changes =
-        conditions.into_iter().flatten().filter_map(|condition| condition["lastUpdateTime"].as_str()?.parse().ok());
+    let changes = conditions
+        .into_iter()
+        .flatten()
+        .filter_map(|condition| condition["lastUpdateTime"].as_str()?.parse().ok());
     let last_worked = changes.chain(last_backup).max();
     live.failed_backup_test.as_ref().filter(|failed| last_worked < Some(failed.at))
 }

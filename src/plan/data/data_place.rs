@@ -73,9 +73,11 @@ fn own_folder(path: &str) -> Option<&str> {
 /// Refuses a stack file whose `cluster.data_folder` differs from `actual`, the own folder that the members use.
 fn other_own_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> {
     (actual != desired.names.own_folder.as_deref()).then(|| match actual {
-        Some(own) => {
-            cannot_change("cluster.data_folder", &format!("below the folder `{own}`"), Some(format!("\"{own}\"")))
-        }
+        Some(own) => cannot_change(
+            "cluster.data_folder",
+            &format!("below the folder `{own}`"),
+            Some(format!("\"{own}\"")),
+        ),
         None => cannot_change("cluster.data_folder", "in the same place on every volume", None),
     })
 }

@@ -163,7 +163,8 @@ pub fn plan(given: Given<'_>, saves: bool) -> Planned {
 
 /// The title of the step. `changes` is `None` if the keys were not compared, and the title then has no numbers.
 fn title(asked: &PutBack, changes: Option<&KeyChanges>) -> String {
-    let (back, deleted) = changes.map_or((None, 0), |changes| (Some(changes.create + changes.reset), changes.delete));
+    let (back, deleted) =
+        changes.map_or((None, 0), |changes| (Some(changes.create + changes.reset), changes.delete));
     let back = back.map_or("the keys".to_owned(), |back| count(back, "key"));
     let deleted =
         if deleted > 0 { format!(" and delete {}", count(deleted, "newer key")) } else { String::new() };

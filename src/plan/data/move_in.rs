@@ -146,7 +146,8 @@ fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Block
         return Err(cannot("members without volumes cannot keep revisions", "remove `storage.kind`")
             .about("storage.kind"));
     }
-    let (source, begun) = (source(live)?, moving(live).filter(|moving| moving.phase > Phase::Open || is_begun(live)));
+    let (source, begun) =
+        (source(live)?, moving(live).filter(|moving| moving.phase > Phase::Open || is_begun(live)));
     match unfit(source, begun.map(|moving| moving.fence)) {
         Some(Unfit { reason, help }) => Err(cannot(reason, help)),
         None => has_room_for(desired, source.demands()),
@@ -188,7 +189,11 @@ fn may_continue(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> R
         return Err(cannot(reason, help));
     }
     let recorded = || folders::record(desired, live).ok()?.demands;
-    unfinished.source.map(SourceReading::demands).or_else(recorded).map_or(Ok(()), |demands| has_room_for(desired, demands))
+    unfinished
+        .source
+        .map(SourceReading::demands)
+        .or_else(recorded)
+        .map_or(Ok(()), |demands| has_room_for(desired, demands))
 }
 
 /// Warns that a plan starts the copy of a move whose run is gone. The source may have accepted writes in between,

@@ -148,7 +148,8 @@ fn requested(
     let restored = match begun.filter(|begun| is_same(begun) && continues(begun)) {
         Some(begun) => Restored { source, ..begun },
         None => {
-            let old_version = version_for_data(desired, live, roster.reading).map(|version| version.to_string());
+            let old_version =
+                version_for_data(desired, live, roster.reading).map(|version| version.to_string());
             Restored { source, instead_of: folder, old_version }
         }
     };
@@ -305,7 +306,9 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) 
         ));
     }
     let mut terminating = live.claims.found().into_iter().flatten().filter(|claim| claim.terminating);
-    if let Some(claim) = terminating.find(|claim| previous.members.values().any(|member| member.claim_uid == claim.uid)) {
+    if let Some(claim) =
+        terminating.find(|claim| previous.members.values().any(|member| member.claim_uid == claim.uid))
+    {
         return Some(format!(
             "PVC `{}`, which has data from before the last restore, is being deleted",
             claim.name
@@ -405,7 +408,8 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
 
 /// Refuses a one-time operation that was typed together with a restore, and that the restore would silently drop.
 fn dropped(intent: &Intent) -> Option<Blocked> {
-    let flag = OPERATIONS.iter().find(|operation| operation.waits_for_restore && operation.is_in(intent))?.flag();
+    let flag =
+        OPERATIONS.iter().find(|operation| operation.waits_for_restore && operation.is_in(intent))?.flag();
     let help = format!("finish the restore first, then apply again with `{flag}`");
     Some(cannot(format!("`{flag}` cannot be combined with a restore"), help))
 }

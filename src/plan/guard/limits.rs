@@ -102,7 +102,10 @@ fn used_up(
         more > 0 && journal.guard.within(time, now).filter(|entry| is_limited(entry)).count() + more > most
     };
     let lost_again = new.iter().find(|lost| {
-        journal.guard.within(DAY, now).any(|earlier| earlier.repair == repair && earlier.subject == lost.subject)
+        journal
+            .guard
+            .within(DAY, now)
+            .any(|earlier| earlier.repair == repair && earlier.subject == lost.subject)
     });
     let most = desired.stack.guard.as_ref()?.max_replacements;
     let gives_up_a_claim = |entry: &Counted| entry.repair.deletes_claims(false) && !entry.subject.is_empty();

@@ -95,8 +95,11 @@ impl Notice {
             (true, 0) => "The guard repairs it".to_owned(),
             (true, seconds) => format!("The guard repairs it if that lasts for {seconds} s"),
         };
-        let reason =
-            if may_repair && need.repair == Repair::Replicas { Reason::ScaleRefused } else { Reason::RepairNeeded };
+        let reason = if may_repair && need.repair == Repair::Replicas {
+            Reason::ScaleRefused
+        } else {
+            Reason::RepairNeeded
+        };
         Notice::about(reason, need.repair, &format!("{}. {who}. By hand: {}", need.proof, need.command))
     }
 

@@ -164,7 +164,8 @@ fn full_database(context: GuardContext<'_>) -> Option<Need> {
     if !context.roster.has_space_alarm() {
         return None;
     }
-    let used = context.roster.reading?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
+    let used =
+        context.roster.reading?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
     let quota = context.desired.stack.etcd.quota;
     let is_mostly_free = u64::try_from(used).ok()?.saturating_mul(100) < quota.saturating_mul(MOSTLY_FREE);
     let (repair, than) =
@@ -184,10 +185,12 @@ fn too_frail(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<St
     let is_other = |known: &&Known<'_>| except.is_none_or(|except| except.ordinal != known.ordinal);
     let others = || context.roster.members().filter(is_other).filter(|known| known.is_voter());
     let sick = || others().find(|known| context.roster.complaint(known).is_some());
-    no_quorum(context).or_else(|| sick().map(|known| format!("{} is not healthy", known.name))).or_else(|| {
-        (others().count() + usize::from(except.is_some()) < 3)
-            .then(|| "there are fewer than three voters".to_owned())
-    })
+    no_quorum(context).or_else(|| sick().map(|known| format!("{} is not healthy", known.name))).or_else(
+        || {
+            (others().count() + usize::from(except.is_some()) < 3)
+                .then(|| "there are fewer than three voters".to_owned())
+        },
+    )
 }
 
 /// The obstacle that there is no quorum; `None` if there is a quorum.
@@ -200,8 +203,12 @@ fn no_quorum(context: GuardContext<'_>) -> Option<String> {
 /// certificates that the guard cannot renew.
 pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     let GuardContext { desired, observed, roster, now, .. } = context;
-    let concern =
-        |key: String, message: String| Concern { key, message, wait: wait_capped_at(context, 60), is_of_access: false };
+    let concern = |key: String, message: String| Concern {
+        key,
+        message,
+        wait: wait_capped_at(context, 60),
+        is_of_access: false,
+    };
     let (live, mut concerns) = (&observed.live, Vec::new());
     match &observed.members {
         Members::Failed(why) => {
@@ -211,22 +218,23 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
             let message = "there is no quorum, and the guard replaces no member without one".to_owned();
             concerns.push(concern("quorum".to_owned(), message));
         }
-        _ => {
-            concerns.extend(members::unproven(context).map(|(known, message)| concern(known.name.clone(), message)))
-        }
+        _ => concerns
+            .extend(members::unproven(context).map(|(known, message)| concern(known.name.clone(), message))),
     }
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
     concerns.extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} is left to a person"))));
     for (key, trouble) in bindings::states(desired, live) {
         let Some(trouble) = trouble else { continue };
-        concerns.push(match bindings::grant_for_guard(desired, &key).filter(|_| trouble.contains("forbidden")) {
-            Some(grant) => {
-                let message = format!("the guard may not renew `{key}`. To allow that, run {grant}");
-                Concern { is_of_access: true, ..concern(key.to_string(), message) }
-            }
-            None => concern(key.to_string(), trouble),
-        });
+        concerns.push(
+            match bindings::grant_for_guard(desired, &key).filter(|_| trouble.contains("forbidden")) {
+                Some(grant) => {
+                    let message = format!("the guard may not renew `{key}`. To allow that, run {grant}");
+                    Concern { is_of_access: true, ..concern(key.to_string(), message) }
+                }
+                None => concern(key.to_string(), trouble),
+            },
+        );
     }
     let renewed = due_leaves(desired, live, now);
     for (key, facts) in expiring(desired, live, now).filter(|(key, _)| !renewed.contains_key(key)) {

@@ -22,21 +22,28 @@ use crate::{
 /// - The plan has no steps, although the repair is not finished.
 pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
     let is_allowed = |step: &Step| {
-        let is_listed = |action: &Action| scope.any(|repair| repair_allows(context, scope, plan, repair, action));
+        let is_listed =
+            |action: &Action| scope.any(|repair| repair_allows(context, scope, plan, repair, action));
         let is_allowed_cost = |cost: &Cost| matches!(cost, Cost::Restart { .. } | Cost::DataLoss { .. });
         step.actions.iter().all(is_listed) && step.costs.iter().all(is_allowed_cost)
     };
     let forbidden_step = || plan.steps.iter().find(|step| !is_allowed(step));
     (plan.blocked.first().map(|blocked| blocked.reason.clone()))
         .or_else(|| plan.unread.first().map(ToString::to_string))
-        .or_else(|| forbidden_step().map(|step| format!("only a person may approve this step: {}", step.title)))
+        .or_else(|| {
+            forbidden_step().map(|step| format!("only a person may approve this step: {}", step.title))
+        })
         .or_else(|| room_is_unknown(context, scope, plan))
         .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| why_no_steps(context).to_owned()))
 }
 
 /// Why a plan has no steps, although something is left.
 fn why_no_steps(context: GuardContext<'_>) -> &'static str {
-    if context.roster.has_quorum() { "a member that was removed cannot join yet" } else { "there is no quorum" }
+    if context.roster.has_quorum() {
+        "a member that was removed cannot join yet"
+    } else {
+        "there is no quorum"
+    }
 }
 
 /// Objects to a plan that removes a member in order to replace it, if the nodes or volumes could not be checked. A
@@ -58,7 +65,13 @@ fn room_is_unknown(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Opt
 
 /// Whether the plan of `repair` may contain `action`. Any action that is not listed here is refused, so a new kind
 /// of action is not open to guards until someone adds it.
-fn repair_allows(context: GuardContext<'_>, scope: &Scope, plan: &Plan, repair: Repair, action: &Action) -> bool {
+fn repair_allows(
+    context: GuardContext<'_>,
+    scope: &Scope,
+    plan: &Plan,
+    repair: Repair,
+    action: &Action,
+) -> bool {
     let GuardContext { desired, roster, .. } = context;
     let names = &desired.names;
     let joins = repair.replaces() || matches!(repair, Repair::LostPod | Repair::Sizes);
@@ -78,7 +91,8 @@ fn repair_allows(context: GuardContext<'_>, scope: &Scope, plan: &Plan, repair: 
             leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(Known::answer).is_none()
         }),
         Action::Empty { ordinal, .. } | Action::DeleteClaim { ordinal, .. } => {
-            is_replaced(*ordinal) || repair == Repair::Sizes && is_unrecorded(*ordinal) && has_old_claim_at(context, *ordinal)
+            is_replaced(*ordinal)
+                || repair == Repair::Sizes && is_unrecorded(*ordinal) && has_old_claim_at(context, *ordinal)
         }
         Action::AddLearner { ordinal, .. } => is_replaced(*ordinal) || repair == Repair::Sizes,
         Action::StartAgain { .. } | Action::Promote { .. } | Action::RecordMember { .. } => joins,

@@ -29,7 +29,8 @@ use crate::{
 pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
     let Given { desired, observed, .. } = given;
     let Some(last) = desired.onward.last().filter(|_| plan.is_applicable()) else { return };
-    let keeps_members = plan.complete && plan.voters.before == plan.voters.after && plan.counts().recreate == 0;
+    let keeps_members =
+        plan.complete && plan.voters.before == plan.voters.after && plan.counts().recreate == 0;
     let Some(mut state) = state.filter(|state| keeps_members && state.sick.is_empty()) else {
         let reason = format!(
             "an upgrade over several minor versions to {last} needs healthy members, and a plan that does not change them"
@@ -43,8 +44,10 @@ pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Sn
         let wanted = settled_later(desired, *version, &observed.live);
         let inputs = Inputs::of(Given { desired: &wanted, ..given }, &Comparison::default(), snapshot);
         let (old, upgrade) = (before.objects(), Upgrade::later(given, *version, &mut plan.warnings));
-        let changed: Vec<&Object> = wanted.objects().into_iter().filter(|object| !old.contains(object)).collect();
-        let applied = changed.iter().map(|object| apply(&inputs, &as_between_moves(&inputs, object), Vec::new()));
+        let changed: Vec<&Object> =
+            wanted.objects().into_iter().filter(|object| !old.contains(object)).collect();
+        let applied =
+            changed.iter().map(|object| apply(&inputs, &as_between_moves(&inputs, object), Vec::new()));
         let keys = Vec::from_iter(changed.iter().map(|object| object.key.to_string())).join(", ");
         let actions =
             [Action::RecordVersion { version: version.to_string() }].into_iter().chain(applied).collect();

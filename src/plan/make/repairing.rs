@@ -89,8 +89,9 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     // Two kinds of repairs outside the scope stay on record, to be finished later. One is a repair that has removed
     // a member. The other is a resize, unless its breaker is open: the journal has the new size already, so nothing
     // else would prove that the resize is needed.
-    let is_stopped =
-        |repair| observed.live.journal.found().is_some_and(|journal| journal.guard.breakers.contains_key(&repair));
+    let is_stopped = |repair| {
+        observed.live.journal.found().is_some_and(|journal| journal.guard.breakers.contains_key(&repair))
+    };
     let is_owed = |repair: Repair| match repair {
         Repair::Sizes => !is_stopped(repair),
         _ => repair.replaces() && !intended.replace.is_empty(),
@@ -153,7 +154,13 @@ fn removed_by_others(change: &Change) -> Option<Blocked> {
 
 /// Fills `plan` with the steps and checks of a repair that concerns the members. The usual procedures choose the
 /// moves, within a `Remit`: whether the number of members may change, and which members may not join yet.
-fn plan_members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>, comparison: &mut Comparison) {
+fn plan_members(
+    plan: &mut Plan,
+    given: Given<'_>,
+    scope: &Scope,
+    inputs: &Inputs<'_>,
+    comparison: &mut Comparison,
+) {
     let state = match member_state::state(given, comparison, inputs.snapshot) {
         MemberState::Known(mut state) => {
             if scope.has(Repair::Sizes) {
@@ -177,8 +184,11 @@ fn plan_members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Input
     }
     // Only a resize changes the PodDisruptionBudget. A member that is down does not count for the budget, whether
     // or not etcd lists it.
-    let budget =
-        if scope.has(Repair::Sizes) { budget::schedule(given, &moves, comparison) } else { Default::default() };
+    let budget = if scope.has(Repair::Sizes) {
+        budget::schedule(given, &moves, comparison)
+    } else {
+        Default::default()
+    };
     let mut steps = order::of_a_repair(inputs, &budget, &moves);
     let compacts = steps.iter().position(|step| step.actions.contains(&Action::Compact));
     if inputs.snapshot.is_owed()
@@ -212,8 +222,9 @@ fn unused_claims(given: Given<'_>) -> BTreeSet<usize> {
 fn unplaced(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
     let replica_count = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
     let waits = |known: &Known<'_>| {
-        let is_out =
-            |old: &Replaced| known.listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()));
+        let is_out = |old: &Replaced| {
+            known.listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()))
+        };
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
         desired.names.data_in_pods && !runs && intended.replace.get(&known.name).is_some_and(is_out)
     };

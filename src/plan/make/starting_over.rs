@@ -188,7 +188,8 @@ fn first_steps(
     saved: Option<i64>,
 ) -> Vec<Step> {
     let (live, names) = (&observed.live, &desired.names);
-    let members = |ordinals: &[usize]| ordinals.iter().map(|ordinal| names.member(*ordinal)).collect::<Vec<_>>();
+    let members =
+        |ordinals: &[usize]| ordinals.iter().map(|ordinal| names.member(*ordinal)).collect::<Vec<_>>();
     let delete =
         |key: &ObjectKey| Some(Action::Delete { key: key.clone(), uid: live.object(key)?.uid()?.to_owned() });
     let [service, set, bootstrap] = recreated_objects(desired);

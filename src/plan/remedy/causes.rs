@@ -98,7 +98,8 @@ pub fn holding_up_a_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remed
 pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
     let (name, reader) = (known.name.as_str(), "end the program that reads it, such as a suspended `backup`");
-    let can_be_spared = roster.voters() > 2 && roster.members().all(|member| roster.complaint(member).is_none());
+    let can_be_spared =
+        roster.voters() > 2 && roster.members().all(|member| roster.complaint(member).is_none());
     if can_be_spared
         && roster.grown().contains_key(name)
         && !desired.names.data_in_pods
@@ -149,7 +150,10 @@ pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let down = || roster.members().filter(|known| known.answer().is_none());
     let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
     let pod_with_trouble = |is_sought: fn(&Trouble) -> bool| {
-        down().filter_map(|known| known.pod).filter(keeps_its_template).find(|pod| pod.trouble.as_ref().is_some_and(is_sought))
+        down()
+            .filter_map(|known| known.pod)
+            .filter(keeps_its_template)
+            .find(|pod| pod.trouble.as_ref().is_some_and(is_sought))
     };
     if let Some(pod) = pod_with_trouble(|trouble| trouble.meaning() == Some(NOT_WRITABLE)) {
         return Some(Remedy::ByHand { what: format!("let {} write: {NOT_WRITABLE}", pod.name) });

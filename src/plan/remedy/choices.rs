@@ -7,7 +7,7 @@
 //! contains the first, so the advice is to restore the snapshot at 250. If the bucket also has a snapshot of an
 //! unrelated cluster with the same names, no backup has every write, and a person has to choose.
 
-use super::{Remedy, PlannedAdvice, caveats};
+use super::{PlannedAdvice, Remedy, caveats};
 use crate::{
     plan::{
         Intent, Plan, Restore,
@@ -35,10 +35,11 @@ pub fn going_back(given: Given<'_>) -> Option<Remedy> {
 /// `None` if the members serve or would start with every write, or if the plain plan is blocked.
 pub fn between_folders(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let gap = served::gap(given.desired, given.observed).filter(|_| plain_plan.is_applicable())?;
-    let back = gap
-        .way_back
-        .map(|intent| PlannedAdvice::with(given, intent).advise("returns to the data from before the restore"));
-    let onward = PlannedAdvice::with(given, Intent::default()).advise("starts the data that the members point at");
+    let back = gap.way_back.map(|intent| {
+        PlannedAdvice::with(given, intent).advise("returns to the data from before the restore")
+    });
+    let onward =
+        PlannedAdvice::with(given, Intent::default()).advise("starts the data that the members point at");
     let what = "a restore was given up half way".to_owned();
     Some(Remedy::Choose { what, choices: back.into_iter().chain([onward]).collect() })
 }
@@ -52,8 +53,9 @@ pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str
         return planned.advise(purpose);
     }
     let unread = unread.map(|why| format!(", as {why}")).unwrap_or_default();
-    let backups =
-        beyond.iter().map(|backup| restore(given, backup, ". Writes that only the members have are left out"));
+    let backups = beyond
+        .iter()
+        .map(|backup| restore(given, backup, ". Writes that only the members have are left out"));
     Remedy::Choose {
         what: format!(
             "a backup may have writes that the members lack{unread}{}",

@@ -6,7 +6,7 @@
 //! For example, `kubectl edit` has changed the selector of the client Service. All members are healthy, but no
 //! client reaches them. The advice is an `apply` with a `--take` for that field.
 
-use super::{Remedy, PlannedAdvice, describe};
+use super::{PlannedAdvice, Remedy, describe};
 use crate::{
     plan::{Blocked, Code, Intent, Plan, model::given::Given},
     value::{field::Owned, object::Kind},
@@ -38,7 +38,8 @@ pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         first.name,
         if is_well { "keep clients from the members" } else { "be the cause" }
     );
-    let planned = PlannedAdvice::with(given, Intent { take: take.iter().cloned().collect(), ..Intent::default() });
+    let planned =
+        PlannedAdvice::with(given, Intent { take: take.iter().cloned().collect(), ..Intent::default() });
     planned.plan.is_applicable().then(|| planned.advise(&purpose))
 }
 

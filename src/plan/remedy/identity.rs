@@ -7,7 +7,7 @@
 //! stops etcd in that pod. Once the pod is stopped, the advice is to give `orders-0` its own volume back, or else
 //! to retain the foreign volume and run `--replace orders-0`.
 
-use super::{Remedy, PlannedAdvice, causes, choices, describe};
+use super::{PlannedAdvice, Remedy, causes, choices, describe};
 use crate::{
     plan::{Code, Command, Intent, Restore, data::way_back, model::given::Given},
     value::object::CONTAINER,
@@ -17,7 +17,8 @@ use crate::{
 /// Advises stopping the pods that run on the wrong data, first those with another cluster's data. If there is no
 /// pod to stop, advises giving the members their own volumes back. `None` if no member has a mixup.
 pub fn mixups(given: Given<'_>) -> Option<Remedy> {
-    let mut mixed_up: Vec<&Known<'_>> = given.roster.members().filter(|known| known.mixup().is_some()).collect();
+    let mut mixed_up: Vec<&Known<'_>> =
+        given.roster.members().filter(|known| known.mixup().is_some()).collect();
     mixed_up.sort_by_key(|known| !known.is_foreign());
     mixed_up.first()?;
     stop(given, &mixed_up).or_else(|| {
@@ -66,7 +67,8 @@ fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Op
 /// plan is blocked, the text names another way out.
 fn do_without(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
     let (intent, what) = if given.roster.has_quorum() {
-        let replace = mixed_up.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
+        let replace =
+            mixed_up.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
         let maintain = causes::has_free_space(given);
         let space = if maintain { ". To free space, it also deletes the old values of keys" } else { "" };
         let what = format!(

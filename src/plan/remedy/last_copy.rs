@@ -7,7 +7,7 @@
 //! usual advice for a finalizer is to remove it, which could delete the volumes. The advice here is to set their
 //! reclaim policy to `Retain` first.
 
-use super::{Remedy, PlannedAdvice, choices, describe};
+use super::{PlannedAdvice, Remedy, choices, describe};
 use crate::{
     plan::{
         Code, Intent, Restore,
@@ -57,7 +57,8 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 /// voter. If that recovery is blocked, the advice is to save the voter's data.
 fn in_pods(given: Given<'_>) -> Option<Remedy> {
     let reason = lost_in_pods::beyond_repair(given)?;
-    let recover = PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
+    let recover =
+        PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
     if let Some(unsaved) = lost_in_pods::unsaved(given) {
         return Some(Remedy::ByHand { what: describe(&unsaved) });
     }

@@ -24,7 +24,8 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
     let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
     let node_list = nodes.join(" and ");
-    let silent_voters = roster.members().filter(|known| known.is_voter() && known.unseen_on().is_some()).count();
+    let silent_voters =
+        roster.members().filter(|known| known.is_voter() && known.unseen_on().is_some()).count();
     let may_serve = roster.relies_on_silent_voters() || 2 * silent_voters > roster.voters();
     let what = if !voting.is_empty() {
         let node = |known: &&Known<'_>| {
@@ -60,14 +61,19 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 /// `None` if the scheduler turns no such pod away for a reason that may pass.
 pub fn closed(given: Given<'_>) -> Option<Remedy> {
     let advice_for = |known: &Known<'_>| {
-        let scheduler_message = known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?.essence();
+        let scheduler_message =
+            known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?.essence();
         let (name, node) = (&known.name, node_of_volume(given, known));
         let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
         let how = match node {
             Some(Node { schedulable: false, name, .. }) => format!(", with `kubectl uncordon {name}`"),
-            None if scheduler_message.contains("were unschedulable") => ", for example with `kubectl uncordon`".to_owned(),
+            None if scheduler_message.contains("were unschedulable") => {
+                ", for example with `kubectl uncordon`".to_owned()
+            }
             Some(Node { ready: false, .. }) => ", by bringing it back".to_owned(),
-            _ if scheduler_message.contains("Insufficient") || scheduler_message.contains("Too many pods") => {
+            _ if scheduler_message.contains("Insufficient")
+                || scheduler_message.contains("Too many pods") =>
+            {
                 ", by making room there, or with a higher `placement.priority_class`".to_owned()
             }
             _ => String::new(),

@@ -6,7 +6,7 @@
 //! while `orders-0` and `orders-1` have the old template and work. The advice names the field that differs, and
 //! says to revert it. Once the stack file is reverted, the advice is the `apply` that restarts `orders-2`.
 
-use super::{Remedy, PlannedAdvice};
+use super::{PlannedAdvice, Remedy};
 use crate::{
     plan::{
         Intent, Plan,
@@ -19,7 +19,10 @@ use crate::{
 /// Advises taking back a pod template with which members cannot dial their peers. If the plain plan restarts all
 /// mute members, the advice is that `apply`; otherwise it is to revert the stack file. `None` unless the mute
 /// voters share one template and all other voters share another.
-pub fn of_mute_members(given @ Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn of_mute_members(
+    given @ Given { desired, roster, .. }: Given<'_>,
+    plain_plan: &Plan,
+) -> Option<Remedy> {
     let cuts = links::cuts(roster.reading?);
     let is_mute = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
     let (names, fields) = set_apart(given, is_mute)?;
@@ -65,7 +68,12 @@ fn set_apart(
             known.pod.is_some_and(|pod| pod.revision.as_ref() == Some(&revision.name))
         };
         group.first()?;
-        observed.live.revisions.found()?.iter().find(|revision| group.iter().all(|known| has(known, revision)))
+        observed
+            .live
+            .revisions
+            .found()?
+            .iter()
+            .find(|revision| group.iter().all(|known| has(known, revision)))
     };
     let fields = differences(&template(&well)?.template, &template(&unwell)?.template);
     let fields = fields.into_iter().take(5).map(|field| format!("`{}`", field.path));

@@ -12,7 +12,7 @@
 //! advice is to fix what `status` shows, and to run `--replace orders-1` only if the volume or the data is at
 //! fault.
 
-use super::{Remedy, PlannedAdvice, causes, describe};
+use super::{PlannedAdvice, Remedy, causes, describe};
 use crate::{
     plan::{Action, Code, Command, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
     value::object::Kind,
@@ -85,7 +85,8 @@ fn advice_with_quorum(
     let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.runs() && was_ready(pod)));
     let pods: Vec<&str> = may_restart.map(|known| known.name.as_str()).collect();
     if cure.is_none() && !pods.is_empty() && !names.data_in_pods && lost.is_empty() {
-        let silent = down().filter(|known| known.evidence().is_some_and(|evidence| evidence.log_ends.is_some()));
+        let silent =
+            down().filter(|known| known.evidence().is_some_and(|evidence| evidence.log_ends.is_some()));
         let runtime = silent.filter_map(|known| known.pod?.node.as_ref()).next().map(|node| {
             format!(". If the pod does not end, check the container runtime of {node}: etcd hangs when nobody reads its log")
         });
@@ -110,8 +111,10 @@ fn advice_with_quorum(
     let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
     what += &new_pods_offer(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
-    let PlannedAdvice { intent, plan, .. } =
-        PlannedAdvice::with(given, Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() });
+    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::with(
+        given,
+        Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() },
+    );
     if may_help && plan.is_applicable() {
         let replace = Command::apply(intent.clone());
         what += &format!(". Only if the volume or the data is at fault, run {replace}");

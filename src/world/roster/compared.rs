@@ -29,7 +29,8 @@ impl Roster<'_> {
     ) -> BTreeMap<&str, (u64, u64)> {
         let healthy = self.members().filter(|known| known.is_voter() && self.complaint(known).is_none());
         let usual = healthy.filter_map(&figure).min();
-        let figures = self.members().filter_map(|known| Some((known.name.as_str(), (figure(known)?, usual?))));
+        let figures =
+            self.members().filter_map(|known| Some((known.name.as_str(), (figure(known)?, usual?))));
         figures.filter(|(_, (own, usual))| *own > usual + margin.max(usual / 2)).collect()
     }
 

@@ -105,9 +105,15 @@ impl<'a> Diagnosis<'a> {
             cause,
             doubt: doubt(claim, record, cluster),
             are_claims_read: !matches!(live.claims, Lookup::Failed(_)),
-            is_annotated: claim.and_then(|claim| claim.cluster_id).is_some_and(|id| cluster.unwrap_or(id) == id),
+            is_annotated: claim
+                .and_then(|claim| claim.cluster_id)
+                .is_some_and(|id| cluster.unwrap_or(id) == id),
             cannot_grow: claim.is_some_and(|claim| !may_grow(live, claim)),
-            volume_without_node: if names.data_in_pods { None } else { volume.map(|volume| volume.name.as_str()) },
+            volume_without_node: if names.data_in_pods {
+                None
+            } else {
+                volume.map(|volume| volume.name.as_str())
+            },
             is_new_pod: names.data_in_pods
                 && pod.zip(record).is_some_and(|(pod, record)| record.claim_uid != pod.uid),
             loss,

@@ -194,7 +194,8 @@ fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
     let Some((_, dialled)) = text.split_once("dial tcp ") else { return false };
     let address =
         dialled.split(' ').next().and_then(|word| word.trim_end_matches(':').parse::<SocketAddr>().ok());
-    let is_running = address.is_some_and(|address| pods.iter().any(|pod| pod.runs() && pod.ip == Some(address.ip())));
+    let is_running =
+        address.is_some_and(|address| pods.iter().any(|pod| pod.runs() && pod.ip == Some(address.ip())));
     is_running
         && ["i/o timeout", "no route to host", "network is unreachable"]
             .iter()

@@ -71,7 +71,8 @@ pub struct Misfit {
 /// Why this tool and the members would refuse each other; `None` if nothing shows that they would. `is_mutual` says
 /// whether members check the certificates of clients. If they do not, only the server's certificate is checked.
 pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
-    let trusts = |held: &SecretFacts, key: &String| held.trusts.iter().any(|authority| authority.key_sha256 == *key);
+    let trusts =
+        |held: &SecretFacts, key: &String| held.trusts.iter().any(|authority| authority.key_sha256 == *key);
     let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
         leaf(presented).and_then(|leaf| leaf.signed_by.as_ref()).is_some_and(|key| !trusts(trusting, key))
     };
@@ -90,7 +91,8 @@ fn leaf(held: &SecretFacts) -> Option<&Facts> {
 /// Whether the Secret's certificate was issued by one of the CAs in that Secret, with no intermediate CA between.
 fn is_signed_directly(held: &SecretFacts) -> bool {
     leaf(held).is_some_and(|leaf| {
-        let mut signers = held.trusts.iter().filter(|authority| leaf.signed_by.as_ref() == Some(&authority.key_sha256));
+        let mut signers =
+            held.trusts.iter().filter(|authority| leaf.signed_by.as_ref() == Some(&authority.key_sha256));
         signers.any(|signer| signer.name.contains(&leaf.issuer))
     })
 }

@@ -147,7 +147,10 @@ impl Health {
     fn can_do_without(&self, target: &Voter) -> bool {
         let (voters, voting) = (self.voters.len(), self.voters.iter().filter(|voter| voter.votes()).count());
         let staying = voting - usize::from(target.votes());
-        !target.is_healthy() && self.healthy() > 0 && voting >= quorum(voters) && staying >= quorum(voters - 1)
+        !target.is_healthy()
+            && self.healthy() > 0
+            && voting >= quorum(voters)
+            && staying >= quorum(voters - 1)
     }
 
     /// The alarms that forbid the change that a precondition protects.

@@ -58,8 +58,10 @@ impl fmt::Display for Gap {
 /// Every gap between voters that answer.
 pub fn gaps(reading: &EtcdReading) -> Vec<Gap> {
     let voters: Vec<(&String, &Status)> = answering(reading).collect();
-    let pairs =
-        voters.iter().enumerate().flat_map(|(at, voter)| voters[..at].iter().map(move |earlier| [*earlier, *voter]));
+    let pairs = voters
+        .iter()
+        .enumerate()
+        .flat_map(|(at, voter)| voters[..at].iter().map(move |earlier| [*earlier, *voter]));
     pairs.filter_map(|pair| gap(reading, pair)).collect()
 }
 
@@ -91,7 +93,11 @@ pub fn is_heard(reading: &EtcdReading, id: Id) -> bool {
 pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Status)> {
     let answers = reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     answers.filter(|(_, status)| {
-        reading.membership.members.iter().any(|member| member.id == status.member_id && member.role == Role::Voter)
+        reading
+            .membership
+            .members
+            .iter()
+            .any(|member| member.id == status.member_id && member.role == Role::Voter)
     })
 }
 
@@ -115,14 +121,18 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
     };
     let [first, second] = if lacks(first, second) { [first, second] } else { [second, first] };
     // A voter without a leader confirms the gap if the peer is the leader, or has no leader either.
-    let misses = |lost: &Status, peer: &Status| lost.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer));
+    let misses =
+        |lost: &Status, peer: &Status| lost.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer));
     let error = |from: (&String, &Status), to: (&String, &Status)| {
         vitals(from.0)?.unreached.get(&to.1.member_id).cloned()
     };
     lacks(first, second).then(|| Gap {
         ends: [first.0.clone(), second.0.clone()],
         is_one_way: is_mute(first),
-        is_cut: is_mute(first) || lacks(second, first) || misses(first.1, second.1) || misses(second.1, first.1),
+        is_cut: is_mute(first)
+            || lacks(second, first)
+            || misses(first.1, second.1)
+            || misses(second.1, first.1),
         error: error(first, second).or_else(|| error(second, first)),
     })
 }

@@ -24,7 +24,8 @@ pub fn without_its_node<'a>(live: &'a Live, claim: &ObjectKey) -> Option<&'a Vol
     let name = volume.only_node()?;
     // A node that has just registered lacks the labels of its storage driver, so its name counts too. A node whose
     // labels are unknown may be the volume's as well.
-    let may_be_its_node = |node: &Node| node.name == name || node.traits.is_none() || selects_node(&volume.nodes, node);
+    let may_be_its_node =
+        |node: &Node| node.name == name || node.traits.is_none() || selects_node(&volume.nodes, node);
     (!nodes.iter().any(may_be_its_node)).then_some(volume)
 }
 

@@ -92,7 +92,8 @@ pub fn progress(pod: &Object) -> Progress {
         let mut ended = containers(pod).filter(|container| last_words(container).is_some());
         return ended.next_back().map_or_else(|| Progress::Failed(cause(text(&status["message"]))), failure);
     }
-    let runs = |name: &str| named(name).is_some_and(|container| container.pointer("/state/running").is_some());
+    let runs =
+        |name: &str| named(name).is_some_and(|container| container.pointer("/state/running").is_some());
     let has_started = |name: &str| named(name).is_some_and(|container| container["started"] == true);
     let has_ended = |name: &str| named(name).and_then(exit_code).is_some();
     let crashes = |container: &&Value| container["state"]["waiting"]["reason"] == "CrashLoopBackOff";
@@ -186,7 +187,8 @@ fn text(value: &Value) -> &str {
 }
 
 fn condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value> {
-    items(&pod.body["status"]["conditions"]).find(|condition| condition["type"] == kind && condition["status"] == status)
+    items(&pod.body["status"]["conditions"])
+        .find(|condition| condition["type"] == kind && condition["status"] == status)
 }
 
 /// How the pod was taken away, in words that follow its name; `None` if it was not. Only the kubelet gives a reason

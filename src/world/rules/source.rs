@@ -58,7 +58,9 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     let cluster = fence.map(|fence| fence.cluster_id).or(source.cluster_id())?;
     let named: BTreeSet<_> = source.statuses().map(|status| status.member_id).collect();
     let minors: BTreeSet<&str> = source.statuses().map(|status| minor_of(&status.version)).collect();
-    let is_too_old = source.statuses().any(|status| status.version.parse().is_ok_and(|version: Version| version.minor < 4));
+    let is_too_old = source
+        .statuses()
+        .any(|status| status.version.parse().is_ok_and(|version: Version| version.minor < 4));
     Some(if let Some(reason) = misnamed(source, cluster) {
         reason
     } else if is_too_old || minors.len() > 1 {
@@ -69,7 +71,9 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
         )
     } else if let Some(status) = source.statuses().find(|status| status.leader.0 == 0) {
         because(format!("member {} of the source has no leader", status.member_id), REPAIR)
-    } else if let Some(alarm) = source.alarms.iter().find(|alarm| fence.is_none_or(|fence| fence.alarm() != **alarm)) {
+    } else if let Some(alarm) =
+        source.alarms.iter().find(|alarm| fence.is_none_or(|fence| fence.alarm() != **alarm))
+    {
         if alarm.is_fence(|id| named.contains(&id)) {
             let id = alarm.member_id;
             because(

@@ -106,7 +106,9 @@ impl<'a> Judge<'a> {
         // choice is treated like that of any restore.
         let drill = drill.filter(|drill| drill::began_with_offered_data(&judge, drill));
         if let Some(drill) = &drill {
-            drill::leftovers(&judge, drill, cluster).into_iter().for_each(|index| judge.abandoned[index] = true);
+            drill::leftovers(&judge, drill, cluster)
+                .into_iter()
+                .for_each(|index| judge.abandoned[index] = true);
             judge.choices = judge.heads(|index, _| !judge.abandoned[index]);
         } else if let Some(choice) = &choice {
             judge.offer_source_of(choice);
@@ -160,13 +162,19 @@ impl<'a> Judge<'a> {
     /// Why a person has to choose, in words that follow "because". `None` if nothing needs asking.
     pub fn question(&self) -> Option<String> {
         let several = (self.choices.len() > 1).then(|| "no backup has every write".to_owned());
-        several.into_iter().chain(self.doubt.clone()).reduce(|reasons, reason| format!("{reasons}, and {reason}"))
+        several
+            .into_iter()
+            .chain(self.doubt.clone())
+            .reduce(|reasons, reason| format!("{reasons}, and {reason}"))
     }
 
     /// The choices that have this cluster ID and are not given up. There can be several, because histories can
     /// branch under one ID, and members with that ID may be on any of the branches.
     pub fn of_cluster(&self, cluster: Id) -> Vec<&KnownSnapshot> {
-        self.choices.iter().filter(|backup| backup.cluster_id == cluster && !self.is_given_up(backup)).collect()
+        self.choices
+            .iter()
+            .filter(|backup| backup.cluster_id == cluster && !self.is_given_up(backup))
+            .collect()
     }
 
     /// The choices that may have writes which the members lack, if the members belong to this cluster and are at
@@ -175,7 +183,8 @@ impl<'a> Judge<'a> {
         let of_cluster = self.of_cluster(cluster);
         // The members only surely contain their cluster's backup if the cluster has a single history. With several,
         // a revision does not say which history the members are on.
-        let contained = of_cluster.first().copied().filter(|backup| of_cluster.len() == 1 && backup.revision <= revision);
+        let contained =
+            of_cluster.first().copied().filter(|backup| of_cluster.len() == 1 && backup.revision <= revision);
         // A restored cluster contains the snapshot that it was restored from.
         let source = self.source.as_ref().filter(|_| self.restored == Some(cluster));
         self.with_writes()
@@ -213,10 +222,14 @@ impl<'a> Judge<'a> {
     /// Describes a backup on offer for a person: what it is, and which writes a restore of it leaves out. Names its
     /// cluster only if the person has to choose.
     pub fn describe(&self, backup: &KnownSnapshot) -> String {
-        let what =
-            if self.source.as_ref() == Some(backup) { "what was last restored" } else { backup.as_the_newest() };
+        let what = if self.source.as_ref() == Some(backup) {
+            "what was last restored"
+        } else {
+            backup.as_the_newest()
+        };
         let whose = self.question().map(|_| format!(" of cluster {}", backup.cluster_id)).unwrap_or_default();
-        let lacks = only_in(&self.left_out_by(&backup.path)).map(|writes| format!(". It leaves out {writes}"));
+        let lacks =
+            only_in(&self.left_out_by(&backup.path)).map(|writes| format!(". It leaves out {writes}"));
         let caution = if backup.is_of_move() { COPY_OF_MOVE } else { "" };
         format!("{what}{whose}: {backup}{}{caution}", lacks.unwrap_or_default())
     }
@@ -250,9 +263,11 @@ impl<'a> Judge<'a> {
     /// found too.
     pub fn locate(&self, path: &str) -> Option<(usize, KnownSnapshot)> {
         let (copies, name) = (&self.lineage.copies, name_of(path));
-        let restorable = self.lineage.copies.iter().enumerate().filter_map(|(index, copy)| Some((index, copy.known?)));
-        if let Some((index, known)) =
-            restorable.filter(|(_, backup)| name_of(&backup.path) == name).max_by_key(|(_, backup)| backup.revision)
+        let restorable =
+            self.lineage.copies.iter().enumerate().filter_map(|(index, copy)| Some((index, copy.known?)));
+        if let Some((index, known)) = restorable
+            .filter(|(_, backup)| name_of(&backup.path) == name)
+            .max_by_key(|(_, backup)| backup.revision)
         {
             return Some((index, known.clone()));
         }

@@ -119,10 +119,12 @@ impl LiveWorld {
         };
         self.ask_pod(&pod).await?;
         let end = end.min(Instant::now() + TEST);
-        let Some(key) = streamer.as_ref().filter(|_| !stack.hibernate).map(|deployment| &deployment.key) else {
+        let Some(key) = streamer.as_ref().filter(|_| !stack.hibernate).map(|deployment| &deployment.key)
+        else {
             return Ok(());
         };
-        while !self.reader.object(key).await.found().is_some_and(|deployment| is_rolled_out(&deployment.body)) {
+        while !self.reader.object(key).await.found().is_some_and(|deployment| is_rolled_out(&deployment.body))
+        {
             if Instant::now() > end {
                 return Err(refused(format!(
                     "snapshots work, but the streamer is not Ready: `kubectl -n {} logs deployment/{} --all-pods` says why",

@@ -32,21 +32,23 @@ impl LiveWorld {
         let has_quorum = confirmed == Confirmed::ByQuorum;
         let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
         let (pod, mut detour) = (saver(&self.names), Detour::new(stack, fallback));
-        let detour =
-            match self.in_pod(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle)).await? {
-                Ok(stored) => return Ok(Some(stored)),
-                Err(backup::Error::NeedsHelp(why)) => detour
-                    .without_member(&why, Store::in_bucket(stack).is_some_and(|store| store.has_credentials())),
-                Err(backup::Error::NotStored(why)) => {
-                    detour.pod_failed(&why);
-                    detour
-                }
-                Err(error) => {
-                    return Err(refused(format!(
-                        "{error}; `--snapshot-dir` saves the snapshot on this machine instead"
-                    )));
-                }
-            };
+        let detour = match self
+            .in_pod(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle))
+            .await?
+        {
+            Ok(stored) => return Ok(Some(stored)),
+            Err(backup::Error::NeedsHelp(why)) => detour
+                .without_member(&why, Store::in_bucket(stack).is_some_and(|store| store.has_credentials())),
+            Err(backup::Error::NotStored(why)) => {
+                detour.pod_failed(&why);
+                detour
+            }
+            Err(error) => {
+                return Err(refused(format!(
+                    "{error}; `--snapshot-dir` saves the snapshot on this machine instead"
+                )));
+            }
+        };
         if let Some(why) = detour.refusal() {
             return Err(refused(why));
         }
@@ -64,8 +66,11 @@ impl LiveWorld {
             Route::Uploaded => self.while_renewing_lock(self.upload_for_guard(saved)).await,
             Route::ByPod(fallback) | Route::ThroughHere(fallback) => {
                 let (pods, mut detour) = (self.pods()?, self.snapshots.detour.lock().await);
-                self.take_detour(detour.get_or_insert_with(|| Detour::new(&pods.desired.stack, fallback)), saved)
-                    .await
+                self.take_detour(
+                    detour.get_or_insert_with(|| Detour::new(&pods.desired.stack, fallback)),
+                    saved,
+                )
+                .await
             }
         }
     }
@@ -94,7 +99,9 @@ impl LiveWorld {
                 }
                 Carrier::Machine => {
                     let stored = Box::pin(store::upload(&saved.path, &pods.desired.stack));
-                    self.while_renewing_lock(async { Ok(stored.await) }).await?.map_err(|error| error.with_help())
+                    self.while_renewing_lock(async { Ok(stored.await) })
+                        .await?
+                        .map_err(|error| error.with_help())
                 }
             };
             match stored {

@@ -20,8 +20,8 @@ impl LiveWorld {
     pub(super) async fn list_keys(&self, via: usize, asked: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
         let (member, stack) = (self.client(via).await?, &self.pods()?.desired.stack);
         let sources = Sources { member: Some(&member), stack, folder: self.snapshot_folder().ok() };
-        let compared =
-            self.while_renewing_lock(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
+        let compared = self
+            .while_renewing_lock(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
         match compared.await? {
             Ok((_, writes)) => Ok(writes),
             Err(NotCompared::NoAnswer(why)) => {
@@ -39,12 +39,10 @@ impl LiveWorld {
         let origin = Origin::Snapshot { sha256: file.sha256.clone(), path: file.path.clone() };
         let all_keys =
             PutBack { prefix: Key::default(), overwrite: true, origin, planned_at: 0, cluster_id: None };
-        let sources = Sources {
-            member: None,
-            stack: &self.pods()?.desired.stack,
-            folder: self.snapshot_folder().ok(),
-        };
-        Box::pin(keys::compare(&all_keys, sources, Purpose::Run)).await.map(drop).map_err(|error| match error {
+        let sources =
+            Sources { member: None, stack: &self.pods()?.desired.stack, folder: self.snapshot_folder().ok() };
+        Box::pin(keys::compare(&all_keys, sources, Purpose::Run)).await.map(drop).map_err(|error| match error
+        {
             NotCompared::Failed(why, Some(help)) => Failure::Refused(format!("{why}; {help}")),
             NotCompared::Failed(why, None) | NotCompared::NoAnswer(why) => Failure::Refused(why),
             _ => compacted(),

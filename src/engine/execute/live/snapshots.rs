@@ -187,9 +187,11 @@ impl LiveWorld {
         let Some(Desired { stack, .. }) = &self.snapshots.desired else { return pod };
         let saved = self.snapshots.sizes.lock().await.get(&file.path).copied();
         let bytes = match (saved, Location::named(&file.path)) {
-            (None, Ok(location)) => {
-                self.while_renewing_lock(async { Ok(Box::pin(location.size(stack)).await) }).await.ok().flatten()
-            }
+            (None, Ok(location)) => self
+                .while_renewing_lock(async { Ok(Box::pin(location.size(stack)).await) })
+                .await
+                .ok()
+                .flatten(),
             (saved, _) => saved,
         };
         store::pod::end().await;

@@ -129,7 +129,8 @@ impl LiveWorld {
     ) -> Result<Vec<Position>, Failure> {
         let person = self.person.as_ref().ok_or_else(|| refused("nobody is there to stop the source"))?;
         let (source, mut seen) = (self.move_source()?, Vec::new());
-        let has_changed = |seen: &[Position]| seen.len() > 1 || seen.iter().any(|position| !position.is_fenced);
+        let has_changed =
+            |seen: &[Position]| seen.len() > 1 || seen.iter().any(|position| !position.is_fenced);
         let watch = async {
             loop {
                 if question == Question::StopSource && !has_changed(&seen) {

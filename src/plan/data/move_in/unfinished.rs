@@ -67,10 +67,11 @@ impl<'a> Unfinished<'a> {
         let served = folders::record(desired, live).map_or_else(|_| unknown(), |record| record.served);
         let recorded = Unfinished::recorded(journal, &served)?;
         let (fence, roster) = (recorded.moving.fence, Roster::of(&desired.names, observed));
-        let serves =
-            roster.has_quorum() && roster.reading.is_some_and(|reading| !reading.alarms.contains(&fence.alarm()));
+        let serves = roster.has_quorum()
+            && roster.reading.is_some_and(|reading| !reading.alarms.contains(&fence.alarm()));
         // The source's address may lead to the new member by now.
-        let is_the_source = |source: &&SourceReading| source.statuses().any(|status| status.cluster_id == fence.cluster_id);
+        let is_the_source =
+            |source: &&SourceReading| source.statuses().any(|status| status.cluster_id == fence.cluster_id);
         Some(Unfinished {
             stage: if serves { Stage::Serves } else { recorded.stage },
             source: live.source.iter().flatten().find(is_the_source),

@@ -100,7 +100,8 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
         return Ok(remains);
     }
     let answered_revisions = answering.iter().filter_map(|known| Some(known.answer()?.revision));
-    let best = answered_revisions.chain(intended.read.values().flatten().copied()).chain(rescued(given)).max();
+    let best =
+        answered_revisions.chain(intended.read.values().flatten().copied()).chain(rescued(given)).max();
     match best.and_then(|best| way_back::has_more(given, best)) {
         Some(reason) => Err(reason),
         _ if answering.is_empty() && volumes.is_empty() => Err(data_gone(given, &all_voters)),
@@ -156,7 +157,8 @@ fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> 
     {
         return None;
     }
-    let left: Vec<&Known<'_>> = all_voters.iter().copied().filter(|known| !known.cannot_start_again()).collect();
+    let left: Vec<&Known<'_>> =
+        all_voters.iter().copied().filter(|known| !known.cannot_start_again()).collect();
     if help_for_stranded(&left).is_none()
         && let Some(reason) = stalled::too_early(given)
     {
@@ -273,8 +275,8 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
             .or(*intended.read.get(&known.name).unwrap_or(&None))?;
         (Some(revision) != OF_ANOTHER_CLUSTER).then(|| format!("; {} is at revision {revision}", known.name))
     };
-    let snapshot =
-        way_back::of_members(desired, live).map(|backup| format!("; {} has {backup}", backup.as_the_newest()));
+    let snapshot = way_back::of_members(desired, live)
+        .map(|backup| format!("; {} has {backup}", backup.as_the_newest()));
     let stranded: Vec<&Known<'_>> = roster.members().filter(|known| known.is_stranded()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", names(&stranded))

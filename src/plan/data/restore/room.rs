@@ -63,9 +63,14 @@ pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
         Some(Err(why)) => Some(format!(" ({why})")),
         None => Some(String::new()),
     };
-    let is_on_claim = |dormant: &DormantCluster| dormant.members.values().any(|member| member.claim_uid == claim.uid);
-    let holds_more =
-        given.observed.live.journal.found().is_some_and(|journal| journal.set_aside.values().any(is_on_claim));
+    let is_on_claim =
+        |dormant: &DormantCluster| dormant.members.values().any(|member| member.claim_uid == claim.uid);
+    let holds_more = given
+        .observed
+        .live
+        .journal
+        .found()
+        .is_some_and(|journal| journal.set_aside.values().any(is_on_claim));
     let earlier =
         if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
     let verdict =

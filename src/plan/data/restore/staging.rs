@@ -48,7 +48,8 @@ impl Delivery {
     pub fn of(given: Given<'_>, intent: &Intent) -> Self {
         let Given { desired, observed, roster, .. } = given;
         let serves = roster.has_quorum() || roster.serves_unseen();
-        let is_snapshot = given.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
+        let is_snapshot =
+            given.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
         let staged = if serves && is_snapshot {
             staged_pod(desired, &observed.live, intent, way_back::source(given.intended))
         } else {
@@ -91,7 +92,10 @@ impl Delivery {
             if !admission_help::is_about_room(message) {
                 return Some(refused);
             }
-            return Some(Blocked { help: Some(format!("{}. {STOP_FIRST}", self.help_for_room(message))), ..refused });
+            return Some(Blocked {
+                help: Some(format!("{}. {STOP_FIRST}", self.help_for_room(message))),
+                ..refused
+            });
         }
         let (key, message) = rejection(&restorer(&given.desired.names))?;
         let is_disk = message.contains(DISK);

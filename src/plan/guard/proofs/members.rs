@@ -11,7 +11,7 @@
 //! `waits` describes the last check before its claim is deleted. If `orders-1` merely does not answer, there is no
 //! need, and `unproven` reports the member.
 
-use super::{Need, GuardContext, Waits, no_quorum, too_frail};
+use super::{GuardContext, Need, Waits, no_quorum, too_frail};
 use crate::{
     plan::{Command, data::lost_in_pods},
     value::repair::Repair,
@@ -87,7 +87,10 @@ pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Know
 
 /// The repair that a member needs, and its proof in words. `None` if there is no proof of loss, or if the member is
 /// not to be replaced: it leaves in a shrink anyway, or has never started.
-fn proof(GuardContext { desired, roster, .. }: GuardContext<'_>, known: &Known<'_>) -> Option<(Repair, String)> {
+fn proof(
+    GuardContext { desired, roster, .. }: GuardContext<'_>,
+    known: &Known<'_>,
+) -> Option<(Repair, String)> {
     let (name, wanted, in_pods) = (&known.name, desired.stack.members.into(), desired.names.data_in_pods);
     let can_be_replaced = if in_pods {
         lost_in_pods::lost(roster, wanted).any(|(lost, _)| lost.ordinal == known.ordinal)

@@ -10,7 +10,7 @@
 //! has an old claim from an earlier shrink, deleting that claim is a need of its own, and counts against
 //! `guard.max_replacements`.
 
-use super::{Need, GuardContext, no_quorum, too_frail};
+use super::{GuardContext, Need, no_quorum, too_frail};
 use crate::{
     plan::{
         Command, Intent, Plan, Precondition,

@@ -22,7 +22,8 @@ pub(super) fn of(pod: &Object, ended: &Value) -> Option<String> {
     let claim = items(&container["volumeMounts"])
         .filter(|mount| mount["readOnly"] != true)
         .find_map(|mount| named("volumes", &mount["name"])?["persistentVolumeClaim"]["claimName"].as_str())?;
-    let flag = |name: &str| items(&container["args"]).find_map(|argument| argument.as_str()?.strip_prefix(name));
+    let flag =
+        |name: &str| items(&container["args"]).find_map(|argument| argument.as_str()?.strip_prefix(name));
     let (member, folder) = (flag("--name=")?, flag("--data-dir=")?.rsplit('/').next()?);
     Some(format!(
         "cannot write, because the volume of {member} (PVC {claim}) is full. It needs room for the snapshot, and {} for \

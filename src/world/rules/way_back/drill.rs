@@ -45,11 +45,14 @@ pub fn was_drill(lineage: &Lineage<'_>, choice: &Choice) -> bool {
 pub fn began_with_offered_data(judge: &Judge<'_>, drill: &Choice) -> bool {
     let mut others = judge.choices.iter().filter(|backup| backup.cluster_id != drill.cluster_id);
     let Some((source, point)) = drill.source.as_ref().and_then(|path| judge.locate(path)) else {
-        let heads = judge.heads(|_, backup| backup.cluster_id != drill.cluster_id && backup.revision > EMPTY_REVISION);
+        let heads = judge
+            .heads(|_, backup| backup.cluster_id != drill.cluster_id && backup.revision > EMPTY_REVISION);
         return heads.iter().all(|backup| judge.choices.contains(backup));
     };
     others.any(|backup| {
-        judge.locate(&backup.path).is_some_and(|(index, _)| judge.lineage.agree(index, source, point.revision))
+        judge
+            .locate(&backup.path)
+            .is_some_and(|(index, _)| judge.lineage.agree(index, source, point.revision))
     })
 }
 
@@ -64,6 +67,7 @@ pub fn leftovers(judge: &Judge<'_>, drill: &Choice, recorded: Option<Id>) -> Vec
     // A restore adds whole jumps to the revision, and each write adds one.
     let has_no_writes =
         |revision: i64| source.as_ref().is_some_and(|point| (revision - point.revision) % JUMP == 0);
-    let of_drill = judge.lineage.copies.iter().enumerate().filter(|(_, copy)| copy.cluster_id == drill.cluster_id);
+    let of_drill =
+        judge.lineage.copies.iter().enumerate().filter(|(_, copy)| copy.cluster_id == drill.cluster_id);
     of_drill.filter(|(_, copy)| is_elsewhere || has_no_writes(copy.end.0)).map(|(index, _)| index).collect()
 }

@@ -108,10 +108,14 @@ impl<'a> Lineage<'a> {
             known: backups.found.iter().find(|known| ends(timeline, known)),
             ..Copy::new(&timeline.name, timeline.cluster_id, timeline.start, timeline.end)
         });
-        let snapshots = backups.found.iter().filter(|backup| !timelines.iter().any(|timeline| ends(timeline, backup)));
+        let snapshots =
+            backups.found.iter().filter(|backup| !timelines.iter().any(|timeline| ends(timeline, backup)));
         let snapshots = snapshots.map(|backup| {
             let moment = (backup.revision, backup.saved_at);
-            Copy { known: Some(backup), ..Copy::new(name_of(&backup.path), backup.cluster_id, moment, moment) }
+            Copy {
+                known: Some(backup),
+                ..Copy::new(name_of(&backup.path), backup.cluster_id, moment, moment)
+            }
         });
         let mut lineage = Lineage { copies: logs.chain(snapshots).collect() };
         for (index, timeline) in timelines.iter().enumerate() {
@@ -160,7 +164,8 @@ impl<'a> Lineage<'a> {
         let is_logged = |copy: &Copy<'_>| {
             !copy.one_of.is_empty() && copy.one_of.iter().all(|log| self.copies[*log].known.is_some())
         };
-        let counted = self.copies.iter().enumerate().filter(|(index, copy)| !is_logged(copy) && counts(*index, copy));
+        let counted =
+            self.copies.iter().enumerate().filter(|(index, copy)| !is_logged(copy) && counts(*index, copy));
         let (mut remaining, mut heads) = (counted.collect::<Vec<_>>(), Vec::new());
         // Of copies with the same data, the first in this order becomes the head. So a copy that can be restored is
         // preferred, then a timeline, then the later copy.
@@ -207,7 +212,9 @@ impl<'a> Lineage<'a> {
             let up_to = up_to.min(self.copies[index].end.0);
             if up_to > shared[index] {
                 shared[index] = up_to;
-                next.extend(self.copies[index].links.iter().map(|(linked, link)| (*linked, up_to.min(*link))));
+                next.extend(
+                    self.copies[index].links.iter().map(|(linked, link)| (*linked, up_to.min(*link))),
+                );
             }
         }
         shared
@@ -255,7 +262,8 @@ impl<'a> Lineage<'a> {
             // Twins have the same data at the snapshot's revision, so either may be the snapshot's timeline. A
             // branch is only its own twin.
             let are_twins = |log: usize, other_log: usize| {
-                let is_branch = [log, other_log].iter().any(|twin| copies[*twin].origin() == Some(&Origin::Branch));
+                let is_branch =
+                    [log, other_log].iter().any(|twin| copies[*twin].origin() == Some(&Origin::Branch));
                 log == other_log || !is_branch && self.agree(log, other_log, snapshot.end.0)
             };
             // The strongest evidence comes first, and the first list that is not empty counts: the streamer has
@@ -266,12 +274,14 @@ impl<'a> Lineage<'a> {
                 timelines_where(&|log| covering.contains(&log) && !is_over(log)),
             ];
             let Some(senders) = by_evidence.iter().find(|senders| !senders.is_empty()) else { continue };
-            if by_evidence[0].is_empty() && !senders.iter().all(|other_log| are_twins(senders[0], *other_log)) {
+            if by_evidence[0].is_empty() && !senders.iter().all(|other_log| are_twins(senders[0], *other_log))
+            {
                 self.copies[index].one_of.clone_from(senders);
                 continue;
             }
-            let continued_by =
-                timelines_where(&|log| covering.contains(&log) && senders.iter().any(|sender| are_twins(log, *sender)));
+            let continued_by = timelines_where(&|log| {
+                covering.contains(&log) && senders.iter().any(|sender| are_twins(log, *sender))
+            });
             self.copies[index].continued_by = continued_by;
             senders.iter().for_each(|sender| self.link(index, *sender, i64::MAX));
         }
@@ -284,7 +294,9 @@ impl<'a> Lineage<'a> {
     /// linked, because the cluster may have been rolled back. Only the snapshots since `rescued` may lag.
     fn link_in_order(&mut self, rescued: Option<Timestamp>) {
         let mut order: Vec<usize> = (0..self.copies.len()).collect();
-        order.retain(|index| self.copies[*index].continued_by.is_empty() && self.copies[*index].one_of.is_empty());
+        order.retain(|index| {
+            self.copies[*index].continued_by.is_empty() && self.copies[*index].one_of.is_empty()
+        });
         order.sort_by_key(|index| (self.copies[*index].start.1, self.copies[*index].start.0));
         let mut last_of: BTreeMap<Id, usize> = BTreeMap::new();
         for index in order {
