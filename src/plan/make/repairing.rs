@@ -25,7 +25,7 @@ use crate::{
             budget,
             member_state::{self, MemberState},
             membership::{self, Moves},
-            procedures::{Remit, Volume},
+            procedures::{RepairBounds, Volume},
         },
         model::{facts::replicas, given::Given},
         order, recorded_cluster,
@@ -153,7 +153,7 @@ fn removed_by_others(change: &Change) -> Option<Blocked> {
 }
 
 /// Fills `plan` with the steps and checks of a repair that concerns the members. The usual procedures choose the
-/// moves, within a `Remit`: whether the number of members may change, and which members may not join yet.
+/// moves, within a `RepairBounds`: whether the number of members may change, and which members may not join yet.
 fn plan_members(
     plan: &mut Plan,
     given: Given<'_>,
@@ -168,8 +168,8 @@ fn plan_members(
                     .claims
                     .extend(unused_claims(given).into_iter().map(|ordinal| (ordinal, Volume::Elsewhere)));
             }
-            let remit = Remit { changes_size: scope.any(Repair::scales), unplaced: unplaced(given) };
-            MemberState::Known(Box::new(state.within(remit)))
+            let bounds = RepairBounds { changes_size: scope.any(Repair::scales), unplaced: unplaced(given) };
+            MemberState::Known(Box::new(state.within(bounds)))
         }
         not_known => not_known,
     };

@@ -56,8 +56,8 @@ mod tests;
 
 pub use restart::due_for_restart;
 pub use state::{
-    Gone, Listed, Maintenance, Move, Recreation, Remit, Replacing, Restoring, Rollout, Shrinking, Space,
-    State, Volume,
+    Gone, Listed, Maintenance, Move, Recreation, RepairBounds, Replacing, Restoring, Rollout, Shrinking,
+    Space, State, Volume,
 };
 
 /// The single next move; `None` if nothing is left.

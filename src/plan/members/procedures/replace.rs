@@ -77,7 +77,7 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
 pub fn rejoin(state: &State) -> Option<Box<dyn Move>> {
     let removed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Removed).then_some(*ordinal);
     let may_join =
-        |ordinal: &usize| state.remit.as_ref().is_none_or(|remit| !remit.unplaced.contains(ordinal));
+        |ordinal: &usize| state.bounds.as_ref().is_none_or(|bounds| !bounds.unplaced.contains(ordinal));
     let ordinal = state.replace.iter().filter_map(removed).find(may_join)?;
     Some(grow::invite(state, ordinal))
 }

@@ -103,7 +103,7 @@ pub struct State {
     /// A restore, until the members have switched to the other data.
     pub restore: Option<Restoring>,
     /// What a repair may do; `None` in a person's plan, which may do everything.
-    pub remit: Option<Remit>,
+    pub bounds: Option<RepairBounds>,
 }
 
 /// The pod template, authorities and volume size that members are to get. A repair rolls out nothing.
@@ -161,7 +161,7 @@ pub struct Maintenance {
 
 /// What a repair may do to the members.
 #[derive(Clone, Debug)]
-pub struct Remit {
+pub struct RepairBounds {
     /// Whether the number of members may change.
     pub changes_size: bool,
     /// Members that may not join again yet, because their pods have yet to start.
@@ -263,18 +263,18 @@ pub enum Replacing {
 
 impl State {
     /// The same members for a repair.
-    pub fn within(self, remit: Remit) -> State {
-        State { remit: Some(remit), rollout: Rollout::default(), ..self }
+    pub fn within(self, bounds: RepairBounds) -> State {
+        State { bounds: Some(bounds), rollout: Rollout::default(), ..self }
     }
 
     /// Whether the replicas are left as they are, because a repair only lets members join again.
     pub fn keeps_size(&self) -> bool {
-        self.remit.as_ref().is_some_and(|remit| !remit.changes_size)
+        self.bounds.as_ref().is_some_and(|bounds| !bounds.changes_size)
     }
 
     /// Whether the claims of members that leave are deleted. A repair keeps them.
     pub fn deletes_claims(&self) -> bool {
-        self.shrink.delete_claims && self.remit.is_none()
+        self.shrink.delete_claims && self.bounds.is_none()
     }
 
     /// The numbers while one voter cannot be counted on.
