@@ -126,7 +126,7 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
 pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Object {
     let judge = judge(desired, live);
     let from = source.map_or_else(|| of_members(desired, live), |path| Some(judge.locate(path)?.1));
-    let highest = judge.lineage.copies.iter().map(|copy| copy.end.0).max().unwrap_or(0);
+    let highest = judge.lineage.copies.iter().map(|copy| copy.end.revision).max().unwrap_or(0);
     let ahead = usize::try_from(highest - from.map_or(0, |backup| backup.revision)).unwrap_or(0);
     restore_pod_past(&desired.stack, &desired.names, live.journal.found().map_or(0, Journal::clusters), ahead)
 }

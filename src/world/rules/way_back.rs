@@ -242,15 +242,15 @@ impl<'a> Judge<'a> {
             .heads(|index, _| !self.abandoned[index])
             .into_iter()
             .map(|index| &self.lineage.copies[index]);
-        let lost = heads.filter(|copy| copy.known.is_none() && copy.end.0 > EMPTY_REVISION);
+        let lost = heads.filter(|copy| copy.known.is_none() && copy.end.revision > EMPTY_REVISION);
         lost.map(|copy| {
             format!(
                 "the change log of cluster {} has a gap at revision {}, and no snapshot after it: the writes up to \
                  revision {}, at {}, cannot be restored",
                 copy.cluster_id,
-                copy.start.0,
-                copy.end.0,
-                to_the_second(copy.end.1)
+                copy.start.revision,
+                copy.end.revision,
+                to_the_second(copy.end.time)
             )
         })
         .collect()
@@ -277,8 +277,8 @@ impl<'a> Judge<'a> {
         // A copy leads to the point if it reaches the revision. A timeline must also still have every revision
         // after the snapshot.
         let leads_there = |index: usize| {
-            copies[index].end.0 >= revision
-                && copies[index].timeline.is_none_or(|log| log.first - 1 <= copies[base].end.0)
+            copies[index].end.revision >= revision
+                && copies[index].timeline.is_none_or(|log| log.first - 1 <= copies[base].end.revision)
         };
         let index = *[base].iter().chain(&copies[base].continued_by).find(|index| leads_there(**index))?;
         let base = copies[base].known?;
@@ -296,15 +296,15 @@ impl<'a> Judge<'a> {
         let candidates = copies.iter().enumerate().filter(|(_, copy)| {
             let may_lag = copy.timeline.is_some() || choice.source.is_none();
             copy.cluster_id == choice.cluster_id
-                && (copy.end.0 == choice.revision || may_lag && copy.end.0 < choice.revision)
+                && (copy.end.revision == choice.revision || may_lag && copy.end.revision < choice.revision)
         });
-        let closest = candidates.clone().map(|(_, copy)| copy.end.0).max();
-        let kept = candidates.filter(|(_, copy)| Some(copy.end.0) == closest);
+        let closest = candidates.clone().map(|(_, copy)| copy.end.revision).max();
+        let kept = candidates.filter(|(_, copy)| Some(copy.end.revision) == closest);
         let kept: Vec<Vec<bool>> = kept.map(|(index, _)| self.lineage.within(index, i64::MAX)).collect();
         // Every copy is named, not just the heads: the head that contains a copy may be pruned later, or exist only
         // in the folder of one machine.
         let left = copies.iter().enumerate().filter(|(index, _)| !kept.iter().any(|within| within[*index]));
-        choice.left.extend(left.map(|(_, copy)| (copy.name.to_owned(), copy.end.0)));
+        choice.left.extend(left.map(|(_, copy)| (copy.name.to_owned(), copy.end.revision)));
         choice
     }
 }
@@ -319,19 +319,20 @@ pub fn only_in(backups: &[&KnownSnapshot]) -> Option<String> {
 /// another that contains it. A name only counts while its copy ends at the recorded revision, because the person
 /// has decided nothing about later writes.
 fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
-    let named = lineage.heads(|_, copy| choice.left.get(copy.name) == Some(&copy.end.0));
+    let named = lineage.heads(|_, copy| choice.left.get(copy.name) == Some(&copy.end.revision));
     let left: Vec<Vec<bool>> = named.into_iter().map(|index| lineage.within(index, i64::MAX)).collect();
     let is_abandoned = lineage.copies.iter().enumerate().map(|(index, copy)| {
         // Until its first write, the timeline of a cluster that was rolled back is contained in what was given up.
         // It is the chosen data all the same.
-        let is_chosen =
-            copy.timeline.is_some() && (copy.cluster_id, copy.end.0) == (choice.cluster_id, choice.revision);
+        let is_chosen = copy.timeline.is_some()
+            && (copy.cluster_id, copy.end.revision) == (choice.cluster_id, choice.revision);
         // A copy that ends well after the choice is of a cluster that kept running. A drill elsewhere gives up
         // nothing of such a cluster.
-        let lives_on = copy.end.1.duration_since(choice.at) > lineage::QUIET;
+        let lives_on = copy.end.time.duration_since(choice.at) > lineage::QUIET;
         !is_chosen
             && !lives_on
-            && (choice.left.get(copy.name) == Some(&copy.end.0) || left.iter().any(|within| within[index]))
+            && (choice.left.get(copy.name) == Some(&copy.end.revision)
+                || left.iter().any(|within| within[index]))
     });
     is_abandoned.collect()
 }
@@ -344,12 +345,12 @@ fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
 /// the copies that ended before its oldest copy as given up.
 fn unrecorded_restore(lineage: &Lineage<'_>) -> Option<Choice> {
     let mut firsts: Vec<_> = lineage.copies.iter().collect();
-    firsts.sort_by_key(|copy| (copy.cluster_id, copy.start.1));
+    firsts.sort_by_key(|copy| (copy.cluster_id, copy.start.time));
     firsts.dedup_by_key(|copy| copy.cluster_id);
-    firsts.retain(|copy| copy.start.0 > JUMP && copy.origin() != Some(&Origin::First));
-    let first = firsts.into_iter().max_by_key(|copy| copy.start.1)?;
-    let ((revision, at), cluster_id) = (first.start, first.cluster_id);
-    let left = lineage.heads(|_, copy| copy.end.1 < at).into_iter().map(|index| &lineage.copies[index]);
-    let left = left.map(|copy| (copy.name.to_owned(), copy.end.0)).collect();
+    firsts.retain(|copy| copy.start.revision > JUMP && copy.origin() != Some(&Origin::First));
+    let first = firsts.into_iter().max_by_key(|copy| copy.start.time)?;
+    let (revision, at, cluster_id) = (first.start.revision, first.start.time, first.cluster_id);
+    let left = lineage.heads(|_, copy| copy.end.time < at).into_iter().map(|index| &lineage.copies[index]);
+    let left = left.map(|copy| (copy.name.to_owned(), copy.end.revision)).collect();
     Some(Choice { at, cluster_id, revision, source: None, left })
 }

@@ -25,7 +25,7 @@ fn survivors<'a>(lineage: &'a Lineage<'_>, choice: &'a Choice) -> impl Iterator<
         let mut of_cluster = lineage.copies.iter().filter(|copy| copy.cluster_id == *id);
         *id != choice.cluster_id && of_cluster.any(|copy| choice.left.contains_key(copy.name))
     };
-    let later = lineage.copies.iter().filter(|copy| copy.end.1.duration_since(choice.at) > QUIET);
+    let later = lineage.copies.iter().filter(|copy| copy.end.time.duration_since(choice.at) > QUIET);
     later.map(|copy| copy.cluster_id).filter(was_given_up)
 }
 
@@ -33,7 +33,7 @@ fn survivors<'a>(lineage: &'a Lineage<'_>, choice: &'a Choice) -> impl Iterator<
 /// later copy than any of the restored cluster.
 pub fn was_drill(lineage: &Lineage<'_>, choice: &Choice) -> bool {
     let last_of =
-        |id: Id| lineage.copies.iter().filter(|copy| copy.cluster_id == id).map(|copy| copy.end.1).max();
+        |id: Id| lineage.copies.iter().filter(|copy| copy.cluster_id == id).map(|copy| copy.end.time).max();
     survivors(lineage, choice).any(|id| last_of(id) > last_of(choice.cluster_id))
 }
 
@@ -69,5 +69,8 @@ pub fn leftovers(judge: &Judge<'_>, drill: &Choice, recorded: Option<Id>) -> Vec
         |revision: i64| source.as_ref().is_some_and(|point| (revision - point.revision) % JUMP == 0);
     let of_drill =
         judge.lineage.copies.iter().enumerate().filter(|(_, copy)| copy.cluster_id == drill.cluster_id);
-    of_drill.filter(|(_, copy)| is_elsewhere || has_no_writes(copy.end.0)).map(|(index, _)| index).collect()
+    of_drill
+        .filter(|(_, copy)| is_elsewhere || has_no_writes(copy.end.revision))
+        .map(|(index, _)| index)
+        .collect()
 }

@@ -36,15 +36,21 @@ use crate::{
 /// minute.
 pub const QUIET: SignedDuration = SignedDuration::from_secs(90);
 
+/// The first or the last revision of a copy, and its time. Edges are ordered by their revisions first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Edge {
+    pub revision: i64,
+    pub time: Timestamp,
+}
+
 /// A snapshot or a timeline.
 pub struct Copy<'a> {
     /// The name by which choices and timelines refer to the copy.
     pub name: &'a str,
     pub cluster_id: Id,
-    /// The first revision (`.0`) and its time (`.1`). A snapshot starts and ends at the same moment.
-    pub start: Moment,
-    /// The last revision (`.0`) and its time (`.1`).
-    pub end: Moment,
+    /// A snapshot starts and ends at the same edge.
+    pub start: Edge,
+    pub end: Edge,
     /// `None` for a snapshot.
     pub timeline: Option<&'a KnownTimeline>,
     /// The backup that restores the copy to its end. `None` for a timeline that cannot be restored.
@@ -73,6 +79,7 @@ pub fn name_of(path: &str) -> &str {
 impl<'a> Copy<'a> {
     fn new(name: &'a str, cluster_id: Id, start: Moment, end: Moment) -> Self {
         let (timeline, known, continued_by, one_of, links) = Default::default();
+        let [start, end] = [start, end].map(|(revision, time)| Edge { revision, time });
         Copy { name, cluster_id, start, end, timeline, known, continued_by, one_of, links }
     }
 
@@ -85,9 +92,9 @@ impl<'a> Copy<'a> {
     /// running when the snapshot was saved.
     fn covers(&self, snapshot: &Copy<'_>) -> bool {
         self.cluster_id == snapshot.cluster_id
-            && (self.start.0..=self.end.0).contains(&snapshot.end.0)
-            && self.start.1 <= snapshot.end.1
-            && snapshot.end.1.duration_since(self.end.1) <= QUIET
+            && (self.start.revision..=self.end.revision).contains(&snapshot.end.revision)
+            && self.start.time <= snapshot.end.time
+            && snapshot.end.time.duration_since(self.end.time) <= QUIET
     }
 }
 
@@ -141,7 +148,7 @@ impl<'a> Lineage<'a> {
         self.shared(index, revision)
             .into_iter()
             .zip(&self.copies)
-            .map(|(up_to, copy)| copy.end.0 <= up_to)
+            .map(|(up_to, copy)| copy.end.revision <= up_to)
             .collect()
     }
 
@@ -170,10 +177,10 @@ impl<'a> Lineage<'a> {
         // Of copies with the same data, the first in this order becomes the head. So a copy that can be restored is
         // preferred, then a timeline, then the later copy.
         remaining.sort_by_key(|(index, copy)| {
-            Reverse((copy.end.0, copy.known.is_some(), copy.timeline.is_some(), copy.end.1, *index))
+            Reverse((copy.end.revision, copy.known.is_some(), copy.timeline.is_some(), copy.end.time, *index))
         });
         while let Some(&(head, copy)) = remaining.first() {
-            let within = self.within(head, copy.end.0);
+            let within = self.within(head, copy.end.revision);
             remaining.retain(|(index, _)| !within[*index]);
             heads.push(head);
         }
@@ -190,7 +197,8 @@ impl<'a> Lineage<'a> {
         let is_open = |(index, copy): &(usize, &Copy<'_>)| {
             let is_continued = || {
                 heads.iter().any(|head| {
-                    self.copies[*head].start.1 > copy.start.1 && self.agree(*head, *index, copy.end.0)
+                    self.copies[*head].start.time > copy.start.time
+                        && self.agree(*head, *index, copy.end.revision)
                 })
             };
             heads.contains(index)
@@ -209,7 +217,7 @@ impl<'a> Lineage<'a> {
     fn shared(&self, from: usize, most: i64) -> Vec<i64> {
         let (mut shared, mut next) = (vec![EMPTY_REVISION; self.copies.len()], vec![(from, most)]);
         while let Some((index, up_to)) = next.pop() {
-            let up_to = up_to.min(self.copies[index].end.0);
+            let up_to = up_to.min(self.copies[index].end.revision);
             if up_to > shared[index] {
                 shared[index] = up_to;
                 next.extend(
@@ -243,7 +251,7 @@ impl<'a> Lineage<'a> {
         // snapshot that such a timeline covers is taken to be its own.
         let first = |log: &Copy<'_>| {
             let covered = snapshots.iter().filter(|snapshot| log.origin().is_none() && log.covers(snapshot));
-            covered.min_by_key(|snapshot| snapshot.end.1).map(|snapshot| snapshot.name)
+            covered.min_by_key(|snapshot| snapshot.end.time).map(|snapshot| snapshot.name)
         };
         let firsts: Vec<Option<&str>> = logs.iter().map(first).collect();
         for index in timelines.len()..self.copies.len() {
@@ -255,16 +263,16 @@ impl<'a> Lineage<'a> {
             // A timeline seems to run for `QUIET` after its end. It is ruled out if a timeline of format 1 that
             // began after that end covers the snapshot too.
             let is_over = |log: usize| {
-                covering
-                    .iter()
-                    .any(|next| copies[*next].origin().is_none() && copies[*next].start.1 > copies[log].end.1)
+                covering.iter().any(|next| {
+                    copies[*next].origin().is_none() && copies[*next].start.time > copies[log].end.time
+                })
             };
             // Twins have the same data at the snapshot's revision, so either may be the snapshot's timeline. A
             // branch is only its own twin.
             let are_twins = |log: usize, other_log: usize| {
                 let is_branch =
                     [log, other_log].iter().any(|twin| copies[*twin].origin() == Some(&Origin::Branch));
-                log == other_log || !is_branch && self.agree(log, other_log, snapshot.end.0)
+                log == other_log || !is_branch && self.agree(log, other_log, snapshot.end.revision)
             };
             // The strongest evidence comes first, and the first list that is not empty counts: the streamer has
             // recorded the snapshot; it is the first snapshot of a timeline of format 1; the timeline covers it.
@@ -297,13 +305,14 @@ impl<'a> Lineage<'a> {
         order.retain(|index| {
             self.copies[*index].continued_by.is_empty() && self.copies[*index].one_of.is_empty()
         });
-        order.sort_by_key(|index| (self.copies[*index].start.1, self.copies[*index].start.0));
+        order.sort_by_key(|index| (self.copies[*index].start.time, self.copies[*index].start.revision));
         let mut last_of: BTreeMap<Id, usize> = BTreeMap::new();
         for index in order {
             let last = last_of.entry(self.copies[index].cluster_id).or_insert(index);
             let (previous, before, copy) = (*last, &self.copies[*last], &self.copies[index]);
-            let grows = before.end.0 <= copy.start.0;
-            let lags = !grows && copy.timeline.is_none() && rescued.is_some_and(|since| since <= copy.end.1);
+            let grows = before.end.revision <= copy.start.revision;
+            let lags =
+                !grows && copy.timeline.is_none() && rescued.is_some_and(|since| since <= copy.end.time);
             let follows = match (copy.origin(), self.before_gap(index)) {
                 (Some(Origin::Branch), _) => false,
                 // A timeline after a gap is already linked to its parent. It also follows a snapshot that was saved
@@ -316,11 +325,11 @@ impl<'a> Lineage<'a> {
                 _ if copy.timeline.is_none() => copy.links.is_empty() && (grows || lags),
                 // Timelines that have a revision in common were compared by their segments, so the order in time
                 // only links timelines that have none.
-                _ => grows && (before.timeline.is_none() || before.end.0 < copy.start.0),
+                _ => grows && (before.timeline.is_none() || before.end.revision < copy.start.revision),
             };
             // The next copy is compared with this copy, unless this is a snapshot that lags, or is unrelated to its
             // predecessor and ends before it.
-            if !lags && (follows || copy.end.1 >= before.end.1) {
+            if !lags && (follows || copy.end.time >= before.end.time) {
                 *last = index;
             }
             if follows {
