@@ -179,7 +179,7 @@ fn without_nodes(given: Given<'_>) -> Check {
         Lookup::Failed(reason) => reason,
         _ => "not allowed to list nodes",
     };
-    Check::new("nodes", Outcome::Unchecked, detail)
+    Check::new(Check::NODES, Outcome::Unchecked, detail)
 }
 
 /// Counts nodes, if they may be listed.
@@ -198,12 +198,16 @@ fn nodes(given: Given<'_>) -> Check {
             _ => format!("{detail}, but {members} members need one each"),
         };
         return if desired.stack.placement.autoscaler {
-            Check::new("nodes", Outcome::Unchecked, format!("{detail}; the autoscaler has to add the rest"))
+            Check::new(
+                Check::NODES,
+                Outcome::Unchecked,
+                format!("{detail}; the autoscaler has to add the rest"),
+            )
         } else {
-            Check::new("nodes", Outcome::Fail, detail)
+            Check::new(Check::NODES, Outcome::Fail, detail)
         };
     }
-    Check::new("nodes", Outcome::Pass, detail)
+    Check::new(Check::NODES, Outcome::Pass, detail)
 }
 
 /// Counts volumes, if none are provisioned on demand.

@@ -114,7 +114,7 @@ pub enum Remedy {
 /// still exists would look lost.
 pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Timestamp) -> Option<Remedy> {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
-    let is_busy = live.lease.found().is_some_and(|holder| holder.until > now);
+    let is_busy = live.lease.found().is_some_and(|holder| holder.holds_at(now));
     let is_ending = live.journal.found().and_then(|journal| journal.unfinished()?.intended.end).is_some();
     if is_busy
         || is_ending

@@ -265,7 +265,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let unread = unread(plan, observed);
     let learner = members.iter().any(|member| member.role == Some(Role::Learner));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
-    let busy = live.lease.found().filter(|holder| holder.until > now).map(|holder| holder.identity.as_str());
+    let busy =
+        live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| holder.identity.as_str());
     let next = next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
     let remedy = clients::remedy(desired, live)
         .or_else(|| plan::remedy(desired, observed, plan, now))

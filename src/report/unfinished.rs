@@ -39,7 +39,7 @@ pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished
     if abandons || !resumes(&run.actions, &action_hashes(&plan.steps)) {
         return None;
     }
-    let holds = |holder: &&LeaseHolder| holder.until > now && holder.identity == run.who;
+    let holds = |holder: &&LeaseHolder| holder.holds_at(now) && holder.identity == run.who;
     Some(Unfinished {
         who: run.who.clone(),
         started_at: run.started_at,

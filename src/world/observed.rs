@@ -346,6 +346,13 @@ pub struct LeaseHolder {
     pub until: Timestamp,
 }
 
+impl LeaseHolder {
+    /// Whether the run still holds the lock, which expires unless it is renewed.
+    pub(crate) fn holds_at(&self, now: Timestamp) -> bool {
+        self.until > now
+    }
+}
+
 /// What the API server would store if one apply were sent.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -131,7 +131,7 @@ async fn plan_and_apply(
         let proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
         let Planned { plan, observed, .. } = &proposal.planned;
         // In the middle of another run, a cluster can look as if something were wrong with it.
-        let is_busy = observed.live.lease.found().is_some_and(|holder| holder.until > cluster.now());
+        let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_at(cluster.now()));
         if plan.is_applicable() || !is_busy || began.elapsed() >= how.lock_timeout {
             break proposal;
         }

@@ -37,7 +37,7 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
         );
     }
     // An expired lock is held by nobody. One that cannot be read counts as free.
-    let holder = lease.found().filter(|holder| holder.until > output.now());
+    let holder = lease.found().filter(|holder| holder.holds_at(output.now()));
     let history = report::history(&names.stack, &names.namespace, &journal, holder);
     let text = match arguments.json {
         true => format!("{:#}\n", json!(history)),

@@ -149,7 +149,7 @@ impl Guard<'_> {
         let holder = self.reader.lease(&self.names).await;
         let in_progress = journal.unfinished().zip(holder.found());
         if in_progress
-            .is_some_and(|(run, holder)| run.who == holder.identity && holder.until > self.handle.now())
+            .is_some_and(|(run, holder)| run.who == holder.identity && holder.holds_at(self.handle.now()))
         {
             self.since = Since::default();
             self.status.get().stand_down(Inactive::RunInProgress);

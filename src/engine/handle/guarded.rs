@@ -71,8 +71,10 @@ impl Handle {
     /// made meanwhile is out of date.
     pub(super) async fn take_over_from_guard(&self, names: &Names, live: &Live) -> Result<bool, Error> {
         let is_away = |lease: &Lookup<LeaseHolder>| match lease.found() {
-            Some(LeaseHolder { identity, until }) if is_guard(identity) && *until > self.now() => {
-                Err(Error::Locked { holder: identity.clone(), until: *until })
+            Some(holder @ LeaseHolder { identity, .. })
+                if is_guard(identity) && holder.holds_at(self.now()) =>
+            {
+                Err(Error::Locked { holder: identity.clone(), until: holder.until })
             }
             _ => Ok(()),
         };

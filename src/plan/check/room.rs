@@ -29,11 +29,11 @@ pub fn for_replacement(
     };
     let reasons = match placement::room(desired, live, ordinal, replicas, false) {
         Ok(node) if node.traits.is_none() => {
-            return unchecked("nodes", "the recording has no node labels or taints");
+            return unchecked(Check::NODES, "the recording has no node labels or taints");
         }
         Ok(node) => {
             let detail = format!("{} could run {member}, if it has enough CPU and memory", node.name);
-            return passed("nodes", detail);
+            return passed(Check::NODES, detail);
         }
         Err(reasons) => reasons,
     };
@@ -41,7 +41,7 @@ pub fn for_replacement(
         let detail = format!(
             "the only free volume for {member} is its own, and the data on it has to be deleted first"
         );
-        return unchecked("nodes", detail);
+        return unchecked(Check::NODES, detail);
     }
     let help = "the old member cannot come back once it is removed, so first bring a node back, add one, relax `[placement]`, or lower `members` by 2 (to no fewer than 3)";
     no_node(given, &member, &reasons, help, placement::new_node_has_a_volume(desired, live), warnings)
@@ -70,7 +70,7 @@ pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<Checked> 
     };
     let can_follow = volume.reaches_new_nodes();
     if can_follow && desired.stack.placement.autoscaler {
-        return Some(unchecked("nodes", waits(member)));
+        return Some(unchecked(Check::NODES, waits(member)));
     }
     let on = &node.name;
     let reason = format!("{member} would not start again: its volume is on {on}, which is {why}");
@@ -97,7 +97,7 @@ fn no_node(
         warnings.push(format!(
             "no node can run {whom} now ({why}): it stays down until the autoscaler adds one, and `apply` waits for that"
         ));
-        return unchecked("nodes", waits(whom));
+        return unchecked(Check::NODES, waits(whom));
     }
     blocked(whom, format!("no node could run {whom} again: {why}"), help, a_node_helps)
 }
@@ -108,6 +108,6 @@ fn waits(whom: &str) -> String {
 
 fn blocked(whom: &str, reason: String, help: &str, a_node_helps: bool) -> Checked {
     let help = if a_node_helps { format!("{help}. {AUTOSCALER}") } else { help.to_owned() };
-    let check = Check::new("nodes", Outcome::Fail, format!("no node can run {whom}"));
+    let check = Check::new(Check::NODES, Outcome::Fail, format!("no node can run {whom}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))
 }

@@ -65,7 +65,8 @@ pub fn stands_down(
         return Some((Inactive::Unreadable, Some(unread.to_string())));
     }
     if let Some(run) = journal.unfinished().filter(|run| !run.is_repair()) {
-        if matches!(&live.lease, Lookup::Found(holder) if holder.until > now && !is_guard(&holder.identity)) {
+        if matches!(&live.lease, Lookup::Found(holder) if holder.holds_at(now) && !is_guard(&holder.identity))
+        {
             return Some((Inactive::RunInProgress, None));
         }
         let (done, total) = (run.steps.done, run.steps.all);

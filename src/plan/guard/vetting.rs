@@ -54,7 +54,7 @@ fn room_is_unknown(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Opt
     }
     let is_unknown = |check: &&Check| {
         check.name == Check::VOLUMES && check.outcome == Outcome::Unchecked
-            || check.name == "nodes" && context.observed.live.nodes.found().is_none()
+            || check.name == Check::NODES && context.observed.live.nodes.found().is_none()
     };
     let unknown = plan.checks.iter().find(is_unknown)?;
     Some(format!(

@@ -131,6 +131,8 @@ pub struct Check {
 impl Check {
     /// The name of the check that counts volumes.
     pub(crate) const VOLUMES: &str = "volumes";
+    /// The name of the check that nodes can run the members.
+    pub(crate) const NODES: &str = "nodes";
     /// The names of the checks of admission: for the next pod, and for the next claim.
     pub(crate) const DRY_RUNS: [&str; 2] = ["pod", "claim"];
 
