@@ -127,7 +127,7 @@ pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
     let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
     let mut all = Vec::from_iter((is_known && !sleeps).then(|| flag(HAS_QUORUM, roster.has_quorum())));
     if let Some(reading) = roster.reading {
-        let healthy = roster.members().filter(|known| known.is_voter() && roster.complaint(known).is_none());
+        let healthy = roster.members().filter(|known| known.is_voter() && roster.ailment(known).is_none());
         let healthy: Vec<&str> = healthy.map(|known| known.name.as_str()).collect();
         let (voters, statuses) = (roster.voters(), || reading.statuses.values().flatten());
         let can_lose = links::can_lose(&healthy, voters, &links::cuts(reading));

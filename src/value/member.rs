@@ -5,6 +5,10 @@ use std::{borrow::Cow, fmt, time::Duration};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
+mod ailment;
+
+pub use ailment::Ailment;
+
 /// An ID that etcd assigned to a member or cluster, printed as by `etcdctl`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Id(pub u64);
@@ -225,32 +229,7 @@ pub struct DataHash {
 /// follow its name; `None` if it is healthy. `leader` is the one that the others
 /// know, and `due` the entry that it must have applied: see [`Membership::lags`].
 pub fn complaint(status: &Status, membership: &Membership, id: Id, leader: Id, due: u64) -> Option<String> {
-    // Alarms are read separately.
-    let errors: Vec<&str> =
-        status.errors.iter().map(String::as_str).filter(|error| !is_alarm(error)).collect();
-    if !errors.is_empty() {
-        return Some(format!("reports {}", errors.join(", ")));
-    }
-    if status.cluster_id != membership.cluster_id {
-        return Some(format!("belongs to cluster {}", status.cluster_id));
-    }
-    if status.member_id != id {
-        return Some(format!("reports the ID {}, but is listed as {id}", status.member_id));
-    }
-    if status.leader.0 == 0 {
-        return Some("has no leader".to_owned());
-    }
-    if leader.0 == 0 {
-        return Some("names a leader that no quorum confirms".to_owned());
-    }
-    if status.leader != leader {
-        return Some("reports a different leader than the others".to_owned());
-    }
-    membership.lags(status, due).then(|| {
-        let behind = due - status.raft_applied_index;
-        let entries = if behind == 1 { "entry" } else { "entries" };
-        format!("is not keeping up with the leader: it is {behind} {entries} behind")
-    })
+    Ailment::in_answer(status, membership, id, leader, due).as_ref().map(Ailment::to_string)
 }
 
 /// An active alarm.

@@ -9,7 +9,7 @@
 
 use crate::{
     desired::{Names, ORDINALS},
-    value::member::{Alarm, Id, Member, Role, Status, quorum, same_address},
+    value::member::{Ailment, Alarm, Id, Member, Role, Status, quorum, same_address},
     world::{
         observed::{
             Claim, EtcdReading, Members, Node, Observed, Pod, Proposal, Trouble, journal::RecordedMember,
@@ -187,8 +187,13 @@ impl<'a> Roster<'a> {
     /// What is wrong with a listed member, in words that follow its name. A mixup is named in place of the symptom
     /// that it causes. `None` if the member is healthy, but also if it is not listed or no list was read.
     pub fn complaint(&self, known: &Known<'_>) -> Option<String> {
-        let complaint = health::complaint(self.reading?, known.listed?, &known.name)?;
-        known.describe_mixup().or(Some(complaint))
+        self.ailment(known).as_ref().map(Ailment::to_string)
+    }
+
+    /// What `complaint` puts into words.
+    pub(crate) fn ailment(&self, known: &Known<'_>) -> Option<Ailment> {
+        let shown = health::ailment(self.reading?, known.listed?, &known.name)?;
+        Some(known.describe_mixup().map_or(shown, Ailment::Mixup))
     }
 }
 

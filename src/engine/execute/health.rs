@@ -17,10 +17,10 @@ use super::{
     until::{Deadline, HALF_A_SECOND, Probe},
 };
 use crate::{
-    value::member::{Alarm, Membership, Role, Status, committed},
+    value::member::{Ailment, Alarm, Membership, Role, Status, committed},
     world::{
         observed::{EtcdReading, Lookup, Mixup, Node, Pod},
-        rules::health::{Health, TooFew, Voter, complaint},
+        rules::health::{Health, TooFew, Voter, ailment},
         step::Precondition,
     },
 };
@@ -131,14 +131,14 @@ impl<W: World> Run<'_, W> {
         for member in membership.members.iter().filter(|member| member.role == Role::Voter) {
             let ordinal = self.names.ordinal(member);
             let name = ordinal.map(|ordinal| self.names.member(ordinal));
+            let ailment =
+                name.as_ref().map_or(Some(Ailment::Unknown), |name| ailment(&reading, member, name));
             voters.push(Voter {
                 id: member.id,
                 ordinal,
                 peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
-                complaint: match &name {
-                    Some(name) => complaint(&reading, member, name),
-                    None => Some("does not belong to this stack".to_owned()),
-                },
+                complaint: ailment.as_ref().map(Ailment::to_string),
+                ailment,
                 is_done_without: match ordinal {
                     Some(ordinal) => self.is_done_without(&reading, ordinal).await,
                     None => false,

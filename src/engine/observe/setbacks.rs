@@ -59,7 +59,7 @@ pub async fn evidence(
         _ if known.mixup().is_some() => false,
         Some(pod) => {
             known.answer().is_none()
-                || roster.complaint(known).is_some()
+                || roster.ailment(known).is_some()
                 || known.is_voter() && pod.stays_unready(now)
         }
         None => known.ordinal < replicas,

@@ -184,7 +184,7 @@ fn full_database(context: GuardContext<'_>) -> Option<Need> {
 fn too_frail(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<String> {
     let is_other = |known: &&Known<'_>| except.is_none_or(|except| except.ordinal != known.ordinal);
     let others = || context.roster.members().filter(is_other).filter(|known| known.is_voter());
-    let sick = || others().find(|known| context.roster.complaint(known).is_some());
+    let sick = || others().find(|known| context.roster.ailment(known).is_some());
     no_quorum(context).or_else(|| sick().map(|known| format!("{} is not healthy", known.name))).or_else(
         || {
             (others().count() + usize::from(except.is_some()) < 3)

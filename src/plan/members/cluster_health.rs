@@ -13,7 +13,7 @@ use crate::{
         },
     },
     value::{
-        member::{Alarm, Id, Member, Role, Status},
+        member::{Ailment, Alarm, Id, Member, Role, Status},
         quantity::Quantity,
         version::Version,
     },
@@ -21,7 +21,7 @@ use crate::{
         observed::{EtcdReading, Live, Pod, Trouble},
         roster::{Known, Roster},
         rules::{
-            health::{CORRUPT, Health, TooFew, Voter},
+            health::{Health, TooFew, Voter},
             links,
         },
     },
@@ -32,7 +32,7 @@ pub fn summary(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Et
     let reading = roster.reading?;
     let stateful_set = live.object(&desired.names.stateful_set()).map(|set| live.as_started(set));
     let leads = |member: &&Member| Some(member.id) == reading.leader();
-    let is_healthy = |one: &&Known<'_>| one.listed.is_some() && roster.complaint(one).is_none();
+    let is_healthy = |one: &&Known<'_>| one.listed.is_some() && roster.ailment(one).is_none();
     let healthy = roster.members().filter(is_healthy);
     Some(Etcd {
         cluster_id: reading.membership.cluster_id,
@@ -213,6 +213,7 @@ fn health(given: Given<'_>, state: &State) -> Health {
             ordinal: Some(*ordinal),
             peer_url: desired.names.peer_url(*ordinal),
             complaint: sick.and_then(|known| roster.complaint(known)),
+            ailment: sick.and_then(|known| roster.ailment(known)),
             is_done_without: state.behind.contains(ordinal),
         }
     });
@@ -222,7 +223,8 @@ fn health(given: Given<'_>, state: &State) -> Health {
         id: member.id,
         ordinal: None,
         peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
-        complaint: Some("does not belong to this stack".to_owned()),
+        complaint: Some(Ailment::Unknown.to_string()),
+        ailment: Some(Ailment::Unknown),
         is_done_without: false,
     });
     let has_left = |alarm: &&Alarm| {
@@ -290,13 +292,13 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, roster, .. } = given;
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
     let say = |known: &Known<'_>| {
-        let (name, what) = (&known.name, roster.complaint(known).filter(|_| known.mixup().is_none())?);
+        let (name, what) = (&known.name, roster.ailment(known).filter(|_| known.mixup().is_none())?);
         if let Some(cause) = known.outside_cause() {
             return Some(format!("{name} {what}: {cause}"));
         }
         Some(match known.trouble() {
             Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.describe()),
-            None if what == CORRUPT => {
+            None if what == Ailment::Corrupt => {
                 format!("{name} {what}; {} rebuilds it from the other members", Command::replace(name))
             }
             // Its data is most likely intact, and a new member would meet the same fault.
@@ -382,7 +384,7 @@ pub fn sick(roster: &Roster<'_>, members: &BTreeMap<usize, Listed>) -> (BTreeSet
     let votes =
         |known: &&Known<'_>| matches!(members.get(&known.ordinal), Some(Listed::Voter | Listed::Unstarted));
     // Without a member list, none counts as healthy.
-    let is_sick = |known: &&Known<'_>| roster.reading.is_none() || roster.complaint(known).is_some();
+    let is_sick = |known: &&Known<'_>| roster.reading.is_none() || roster.ailment(known).is_some();
     let sick: Vec<&Known<'_>> = roster.members().filter(votes).filter(is_sick).collect();
     let silent = sick.iter().filter(|known| !known.may_be_serving()).map(|known| known.ordinal).collect();
     (sick.iter().map(|known| known.ordinal).collect(), silent)

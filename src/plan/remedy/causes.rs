@@ -99,7 +99,7 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
     let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
     let (name, reader) = (known.name.as_str(), "end the program that reads it, such as a suspended `backup`");
     let can_be_spared =
-        roster.voters() > 2 && roster.members().all(|member| roster.complaint(member).is_none());
+        roster.voters() > 2 && roster.members().all(|member| roster.ailment(member).is_none());
     if can_be_spared
         && roster.grown().contains_key(name)
         && !desired.names.data_in_pods

@@ -45,7 +45,7 @@ pub fn of_mute_members(
 /// The difference is only mentioned, and does not replace the advice, because it proves little: a member that is
 /// down restarts first, so it alone has the new template whatever its fault is.
 pub fn mention(given: Given<'_>, remedy: Remedy) -> Remedy {
-    match (remedy, set_apart(given, |known| given.roster.complaint(known).is_some())) {
+    match (remedy, set_apart(given, |known| given.roster.ailment(known).is_some())) {
         (Remedy::ByHand { what }, Some((names, fields))) => Remedy::ByHand {
             what: format!(
                 "{what}. The pod of {names} differs from the others in {fields}: if the fault began with that, revert it first"

@@ -79,7 +79,7 @@ fn advice_with_quorum(
     let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
     let names = &given.desired.names;
     let is_down = |known: &Known<'_>| {
-        given.roster.complaint(known).is_some() && known.pod.is_some() && !known.seems_to_serve()
+        given.roster.ailment(known).is_some() && known.pod.is_some() && !known.seems_to_serve()
     };
     let down = || stuck.iter().filter(|known| is_down(known));
     let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.runs() && was_ready(pod)));

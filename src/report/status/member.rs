@@ -105,7 +105,7 @@ pub fn handshakes(
 pub fn unready<'a>(roster: &'a Roster<'_>, now: Timestamp) -> impl Iterator<Item = String> + 'a {
     let is_it = move |known: &&Known<'_>| {
         known.is_voter()
-            && roster.complaint(known).is_none()
+            && roster.ailment(known).is_none()
             && known.pod.is_some_and(|pod| pod.stays_unready(now))
     };
     let line = |known: &Known<'_>| {

@@ -27,7 +27,7 @@ impl Roster<'_> {
         margin: u64,
         figure: impl Fn(&Known<'_>) -> Option<u64>,
     ) -> BTreeMap<&str, (u64, u64)> {
-        let healthy = self.members().filter(|known| known.is_voter() && self.complaint(known).is_none());
+        let healthy = self.members().filter(|known| known.is_voter() && self.ailment(known).is_none());
         let usual = healthy.filter_map(&figure).min();
         let figures =
             self.members().filter_map(|known| Some((known.name.as_str(), (figure(known)?, usual?))));

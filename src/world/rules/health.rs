@@ -4,8 +4,8 @@
 //! removed while enough others vote, whatever alarms are raised about particular members. A member that serves
 //! nothing can restart while the others do without it.
 //!
-//! A *complaint* says what is wrong with a member, and a member without one is *healthy*. The *target* is the voter
-//! that a step removes, restarts or defragments.
+//! An *ailment* is what is wrong with a member, and a *complaint* is the same in words. A member without one is
+//! *healthy*. The *target* is the voter that a step removes, restarts or defragments.
 //!
 //! For example, `orders-2` of three voters does not answer. Restarting or removing `orders-0` is refused, because
 //! only one working voter would be left. Removing `orders-2` is allowed: the other two are a quorum before and
@@ -14,30 +14,31 @@
 use std::fmt;
 
 use crate::{
-    value::member::{self, Alarm, Id, Member, quorum, removal_needs, same_address},
+    value::member::{Ailment, Alarm, Id, Member, quorum, removal_needs, same_address},
     world::{observed::EtcdReading, step::Precondition},
 };
 
-/// What is wrong with a listed member, in words that follow its name; `None` if it
-/// is healthy.
-pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<String> {
+/// What is wrong with a listed member whose pod has this name; `None` if it is healthy.
+pub(crate) fn ailment(reading: &EtcdReading, member: &Member, name: &str) -> Option<Ailment> {
     match reading.statuses.get(name) {
-        // etcd counts a member that was added and has never started, but nobody knows what will start at its
-        // address.
-        _ if member.name.is_empty() => Some("has never started".to_owned()),
-        None => Some("has no pod".to_owned()),
-        Some(Err(reason)) => Some(format!("does not answer: {reason}")),
+        _ if member.name.is_empty() => Some(Ailment::NeverStarted),
+        None => Some(Ailment::NoPod),
+        Some(Err(reason)) => Some(Ailment::Silent(reason.clone())),
         Some(Ok(status)) => {
             let leader = reading.leader().unwrap_or(Id(0));
-            let corrupt = || reading.is_corrupt(member.id).then(|| CORRUPT.to_owned());
-            member::complaint(status, &reading.membership, member.id, leader, reading.due).or_else(corrupt)
+            Ailment::in_answer(status, &reading.membership, member.id, leader, reading.due)
+                .or_else(|| reading.is_corrupt(member.id).then_some(Ailment::Corrupt))
         }
     }
 }
 
-/// The complaint about a member whose data differs from that of the others. `Voter::votes` recognises such a member
-/// by this exact text.
-pub const CORRUPT: &str = "has raised a CORRUPT alarm";
+/// What is wrong with a listed member, in words that follow its name; `None` if it is healthy.
+pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<String> {
+    ailment(reading, member, name).as_ref().map(Ailment::to_string)
+}
+
+/// The complaint about a member whose data differs from that of the others.
+pub const CORRUPT: &str = Ailment::CORRUPT;
 
 /// A voter, and what is wrong with it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,6 +53,8 @@ pub struct Voter {
     pub peer_url: String,
     /// What is wrong, in words that follow the name; `None` if the voter is healthy.
     pub complaint: Option<String>,
+    /// What the complaint puts into words.
+    pub ailment: Option<Ailment>,
     /// Whether the others already do without this voter, because it serves nothing or cannot keep up. A plan is
     /// stricter than a run: to a plan, any member that answers still serves.
     pub is_done_without: bool,
@@ -98,7 +101,7 @@ impl Voter {
     /// Whether the voter counts towards the quorum: it is healthy, or its only fault is corrupt data, with which it
     /// still takes part in raft.
     pub(crate) fn votes(&self) -> bool {
-        self.complaint.as_deref().is_none_or(|complaint| complaint == CORRUPT)
+        self.is_healthy() || self.ailment == Some(Ailment::Corrupt)
     }
 
     /// The voter's name and what is wrong with it, as a sentence; `None` if it is healthy.
@@ -212,9 +215,14 @@ mod tests {
             ordinal: Some(ordinal),
             peer_url: format!("https://orders-{ordinal}"),
             complaint: (ordinal >= voters - silent).then(|| "does not answer".to_owned()),
+            ailment: (ordinal >= voters - silent).then_some(Ailment::NoPod),
             is_done_without: ordinal >= voters - silent,
         };
         Health { voters: (0..voters).map(voter).collect(), alarms: Vec::new() }
+    }
+
+    fn corrupt(voter: &mut Voter) {
+        (voter.complaint, voter.ailment) = (Some("is put in any words".to_owned()), Some(Ailment::Corrupt));
     }
 
     fn removing(ordinal: usize) -> Precondition {
@@ -246,7 +254,7 @@ mod tests {
     #[test]
     fn a_corrupt_member_helps_to_remove_a_dead_one_and_then_leaves() {
         let mut health = health(3, 1);
-        health.voters[1].complaint = Some(CORRUPT.to_owned());
+        corrupt(&mut health.voters[1]);
         health.alarms = vec![Alarm { member_id: Id(1), name: "CORRUPT".to_owned() }];
         let may = |health: &Health, ordinal| {
             told(health, &removing(ordinal)).is_none() && health.forbidding(&removing(ordinal)).is_empty()
@@ -254,7 +262,7 @@ mod tests {
         assert_eq!([0, 1, 2].map(|ordinal| may(&health, ordinal)), [false, false, true]);
         health.voters.pop();
         assert_eq!([0, 1].map(|ordinal| may(&health, ordinal)), [false, true]);
-        health.voters[0].complaint = Some(CORRUPT.to_owned());
+        corrupt(&mut health.voters[0]);
         assert!(!may(&health, 1), "nobody has the right data");
     }
 

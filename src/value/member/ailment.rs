@@ -1,0 +1,99 @@
+//! What is wrong with a member that etcd lists. Decisions look at the variant, and only output at its words.
+
+use std::fmt;
+
+use super::{Id, Membership, Status, is_alarm};
+
+/// What keeps a listed member from being healthy. It prints as words that follow the member's name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Ailment {
+    /// The member does not belong to the stack, so it cannot be asked.
+    Unknown,
+    /// etcd counts the member, but nobody knows what will start at its address.
+    NeverStarted,
+    /// The member has no pod.
+    NoPod,
+    /// The member does not answer, for this reason.
+    Silent(String),
+    /// The member reports these errors, apart from alarms.
+    Errors(Vec<String>),
+    /// The member belongs to this other cluster.
+    OtherCluster(Id),
+    /// The member is not the one that etcd lists at its address.
+    OtherMember {
+        /// The ID in its answer.
+        reported: Id,
+        /// The ID in the list.
+        listed: Id,
+    },
+    /// The member knows no leader.
+    NoLeader,
+    /// The member names a leader, but no quorum agrees on one.
+    UnconfirmedLeader,
+    /// The member names another leader than a quorum does.
+    OtherLeader,
+    /// The member has yet to apply this many entries.
+    Behind(u64),
+    /// The member has another fault, which follows from a volume with the data of others. The words say whose.
+    Mixup(String),
+    /// The member's data differs from that of the others. It still takes part in raft.
+    Corrupt,
+}
+
+impl Ailment {
+    /// The words for [`Ailment::Corrupt`].
+    pub(crate) const CORRUPT: &str = "has raised a CORRUPT alarm";
+
+    /// What a member's own status shows. It is listed as `id`, a quorum follows `leader`, and it must have applied the
+    /// entry `due`. Alarms are read separately.
+    pub(crate) fn in_answer(
+        status: &Status,
+        membership: &Membership,
+        id: Id,
+        leader: Id,
+        due: u64,
+    ) -> Option<Self> {
+        let errors: Vec<String> = status.errors.iter().filter(|error| !is_alarm(error)).cloned().collect();
+        if !errors.is_empty() {
+            Some(Ailment::Errors(errors))
+        } else if status.cluster_id != membership.cluster_id {
+            Some(Ailment::OtherCluster(status.cluster_id))
+        } else if status.member_id != id {
+            Some(Ailment::OtherMember { reported: status.member_id, listed: id })
+        } else if status.leader.0 == 0 {
+            Some(Ailment::NoLeader)
+        } else if leader.0 == 0 {
+            Some(Ailment::UnconfirmedLeader)
+        } else if status.leader != leader {
+            Some(Ailment::OtherLeader)
+        } else {
+            membership.lags(status, due).then(|| Ailment::Behind(due - status.raft_applied_index))
+        }
+    }
+}
+
+impl fmt::Display for Ailment {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Ailment::Unknown => f.write_str("does not belong to this stack"),
+            Ailment::NeverStarted => f.write_str("has never started"),
+            Ailment::NoPod => f.write_str("has no pod"),
+            Ailment::Silent(reason) => write!(f, "does not answer: {reason}"),
+            Ailment::Errors(errors) => write!(f, "reports {}", errors.join(", ")),
+            Ailment::OtherCluster(id) => write!(f, "belongs to cluster {id}"),
+            Ailment::OtherMember { reported, listed } => {
+                write!(f, "reports the ID {reported}, but is listed as {listed}")
+            }
+            Ailment::NoLeader => f.write_str("has no leader"),
+            Ailment::UnconfirmedLeader => f.write_str("names a leader that no quorum confirms"),
+            Ailment::OtherLeader => f.write_str("reports a different leader than the others"),
+            Ailment::Behind(behind) => {
+                let entries = if *behind == 1 { "entry" } else { "entries" };
+                write!(f, "is not keeping up with the leader: it is {behind} {entries} behind")
+            }
+            Ailment::Mixup(words) => f.write_str(words),
+            Ailment::Corrupt => f.write_str(Ailment::CORRUPT),
+        }
+    }
+}
