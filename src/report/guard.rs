@@ -138,7 +138,7 @@ impl GuardStatus {
         }
         all.push(flag(metrics::GUARD_BLOCKED, blocked.contains(&None)).with("repair", "unproven"));
         if now.duration_since(*confirmed_at) < FRESH {
-            all.extend(metrics::of_stack(desired, observed));
+            all.extend(metrics::of_stack_at(desired, observed, Some(now)));
         }
         all
     }

@@ -117,8 +117,13 @@ pub(crate) fn of_streamer(namespace: &str, stack: &str, health: Health) -> Vec<S
     all.map(|(metric, value)| Sample::new(metric, namespace, stack, value)).collect()
 }
 
-/// Everything that is known about a stack.
+/// Everything that is known about a stack. Without the time, a member that has loaded an expired CA counts as healthy.
 pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
+    of_stack_at(desired, observed, None)
+}
+
+/// Everything that is known about a stack. With the time, its healthy voters are those of `status`.
+pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Timestamp>) -> Vec<Sample> {
     let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
     let sample = |metric, value| Sample::new(metric, &desired.names.namespace, &desired.names.stack, value);
     let flag = |metric: Metric, is: bool| sample(metric, f64::from(u8::from(is)));
@@ -127,8 +132,11 @@ pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
     let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
     let mut all = Vec::from_iter((is_known && !sleeps).then(|| flag(HAS_QUORUM, roster.has_quorum())));
     if let Some(reading) = roster.reading {
-        let healthy = roster.members().filter(|known| known.is_voter() && roster.ailment(known).is_none());
-        let healthy: Vec<&str> = healthy.map(|known| known.name.as_str()).collect();
+        let mut members = super::status::members(desired, observed);
+        if let Some(now) = now {
+            super::status::handshakes(&mut members, desired, observed, now);
+        }
+        let healthy = super::status::healthy_voters(&members);
         let (voters, statuses) = (roster.voters(), || reading.statuses.values().flatten());
         let can_lose = links::can_lose(&healthy, voters, &links::cuts(reading));
         let counts = [(VOTERS, voters), (VOTERS_HEALTHY, healthy.len()), (CAN_LOSE, can_lose)];

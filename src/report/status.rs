@@ -41,6 +41,7 @@ mod streamer;
 pub(crate) use crate::world::observed::Clue;
 pub use attention::SOON;
 pub use member::members;
+pub(super) use member::{handshakes, healthy_voters};
 
 /// One cluster, at one moment.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -238,8 +239,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         members.iter_mut().for_each(|member| (member.db_size, member.db_size_in_use) = (None, None));
     }
     let voters = reading.map(|reading| reading.membership.voters());
-    let healthy = members.iter().filter(|one| one.role == Some(Role::Voter) && one.healthy == Some(true));
-    let healthy: Vec<&str> = healthy.map(|one| one.name.as_str()).collect();
+    let healthy = member::healthy_voters(&members);
     let (cuts, doubts): (Vec<_>, Vec<_>) =
         reading.into_iter().flat_map(links::gaps).partition(|gap| gap.is_cut);
     let (up, can_lose) = (healthy.len(), voters.map(|voters| links::can_lose(&healthy, voters, &cuts)));

@@ -181,8 +181,8 @@ fn status_of(loaded: &StackFile, planned: &Planned, global: &Global, now: Timest
     status
 }
 
-fn samples_of(planned: &Planned) -> Vec<metrics::Sample> {
-    metrics::of_stack(&planned.desired, &planned.observed)
+fn samples_of(planned: &Planned, now: Timestamp) -> Vec<metrics::Sample> {
+    metrics::of_stack_at(&planned.desired, &planned.observed, Some(now))
 }
 
 /// The status and the metrics of a stack, or why there are none.
@@ -193,7 +193,7 @@ pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> Asked 
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
     let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
     let planned = read(loaded, &cluster).await.map_err(|error| error.to_string())?;
-    Ok((status_of(loaded, &planned, global, cluster.now()), samples_of(&planned)))
+    Ok((status_of(loaded, &planned, global, cluster.now()), samples_of(&planned, cluster.now())))
 }
 
 /// Asks all clusters, and shows a line for each.
@@ -278,7 +278,7 @@ fn show(
         render::prometheus(&metrics::of_file(
             &loaded.file,
             Some(stack),
-            Some((&status, &samples_of(planned))),
+            Some((&status, &samples_of(planned, output.now()))),
         ))
     } else if arguments.format() == Format::Json {
         let mut value = json!(status);

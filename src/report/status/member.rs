@@ -8,7 +8,10 @@ use super::MemberStatus;
 use crate::{
     desired::Desired,
     plan::{Outlived, outlived, running_quota},
-    value::{member::Member, object::Object},
+    value::{
+        member::{Member, Role},
+        object::Object,
+    },
     world::{
         observed::{EtcdReading, Observed},
         roster::{Known, Roster},
@@ -99,6 +102,12 @@ pub fn handshakes(
     (!soon.is_empty()).then(|| {
         format!("{} must restart soon: the loaded CA is expiring or being replaced", soon.join(", "))
     })
+}
+
+/// The names of the voters that count as healthy, for `status` and for the metrics.
+pub fn healthy_voters(members: &[MemberStatus]) -> Vec<&str> {
+    let counts = |member: &&MemberStatus| member.role == Some(Role::Voter) && member.healthy == Some(true);
+    members.iter().filter(counts).map(|member| member.name.as_str()).collect()
 }
 
 /// Healthy members that the Service leaves out.
