@@ -4,7 +4,7 @@
 //! `apply` is only advised here after it was planned, with all of its flags together, and found applicable. Data on
 //! members comes before data on volumes, and data on volumes before any snapshot.
 //!
-//! `remedy` asks a list of rules in a fixed order, and the first rule that has advice decides. These modules use
+//! `remedy` asks the list of rules in `order`, and the first rule that has advice decides. These modules use
 //! four terms beyond the glossary:
 //!
 //! - A *recovery* is `--recover`: a new cluster from the newest database that a member or a volume still has.
@@ -23,12 +23,8 @@ use jiff::Timestamp;
 use serde::Serialize;
 
 use super::{
-    Blocked, Code, Intent, Plan, Restore, Wait,
-    data::{restore, vanished},
-    model::given::Given,
-    needed,
-    ownership::restored,
-    plan,
+    Blocked, Code, Intent, Plan, Restore, Wait, data::restore, model::given::Given, needed,
+    ownership::restored, plan,
 };
 use crate::{
     desired::Desired,
@@ -48,6 +44,7 @@ mod identity;
 mod last_copy;
 mod last_resort;
 mod nodes;
+mod order;
 mod surroundings;
 mod template;
 mod unexplained;
@@ -124,48 +121,13 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Ti
     {
         return None;
     }
-    if let Some(moving) = super::move_in::Unfinished::of(desired, observed) {
-        return Some(Remedy::ByHand { what: moving.way_on() });
-    }
     let (recorded, intended) = (plain_plan.recorded, &plain_plan.intended);
     let given = Given {
         bootstrapped: recorded.is_some(),
         recorded,
         ..Given::new(desired, observed, roster, intended, now)
     };
-    let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();
-    if (is_at_rest || plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster)))
-        && let Some(remedy) = identity::mixups(given)
-    {
-        return Some(remedy);
-    }
-    if intended.restore.is_none() {
-        if let Some(remedy) =
-            choices::between_folders(given, plain_plan).or_else(|| last_copy::to_keep(given))
-        {
-            return Some(remedy);
-        }
-        if vanished::snapshot(desired, live).is_some() {
-            return choices::going_back(given);
-        }
-    }
-    let first = surroundings::misfit(given)
-        .or_else(|| nodes::silent(given))
-        .or_else(|| from_a_backup(given))
-        .or_else(|| surroundings::hold(given))
-        .or_else(|| surroundings::refused_pod(given, plain_plan))
-        .or_else(|| nodes::closed(given))
-        .or_else(|| causes::inherited_alarm(given))
-        .or_else(|| causes::stalled_snapshot(given))
-        .or_else(|| edits::moved_member(given, plain_plan))
-        .or_else(|| causes::in_stack_file(given, plain_plan));
-    first
-        .or_else(|| without_quorum(given, plain_plan))
-        .or_else(|| repair(given, plain_plan))
-        .or_else(|| edits::taken_back(given, plain_plan))
-        .or_else(|| template::of_mute_members(given, plain_plan))
-        .or_else(|| Some(unexplained::or_recover(given, surroundings::cut(given)?)))
-        .or_else(|| Some(template::mention(given, unexplained::way_out(given, plain_plan)?)))
+    order::first(given, plain_plan)
 }
 
 /// Advises `--adopt-restored` for a stack whose objects or claims a backup tool such as Velero has restored, if the
