@@ -27,10 +27,12 @@ use crate::{
     },
 };
 
+mod advice;
 mod attention;
 mod clients;
 mod differences;
 mod disks;
+mod findings;
 mod guard;
 mod member;
 mod monitoring;
@@ -39,6 +41,7 @@ mod slowness;
 mod streamer;
 
 pub(crate) use crate::world::observed::Clue;
+use advice::Situation;
 pub use attention::SOON;
 pub use member::members;
 pub(super) use member::{handshakes, healthy_voters};
@@ -264,19 +267,12 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     };
     let unread = unread(plan, observed);
     let learner = members.iter().any(|member| member.role == Some(Role::Learner));
-    let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     let busy =
         live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| holder.identity.as_str());
+    let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     let next = next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
-    let remedy = clients::remedy(desired, live)
-        .or_else(|| plan::remedy(desired, observed, plan, now))
-        .or_else(|| resuming(plan, next));
-    let moving = plan::move_in::Unfinished::of(desired, observed);
-    let is_down = state == State::Unhealthy || moving.is_some();
-    let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
-    let remedy = remedy.or_else(|| needs_advice.then(|| plan::last_resort(plan, busy, now)));
+    let remedy = advice::remedy(Situation { plan, desired, observed, state, next, busy, now });
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
-    let (continuous_backup, streamer_trouble) = streamer::state(desired, live, now);
     let mut status = ClusterStatus {
         attention: interrupted
             .into_iter()
@@ -305,7 +301,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         address: live.object(&desired.names.client_service()).map(|_| desired.address()),
         application_secrets: BTreeMap::new(),
         last_backup: last_backup(desired, live),
-        continuous_backup,
+        continuous_backup: None,
         guard_repairs: live
             .object(&desired.names.guard(Kind::ConfigMap))
             .map(|one| repair::mandated(&one.body)),
@@ -318,57 +314,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         against: plan.against.clone(),
         unread,
     };
-    if let Some(newest) = &status.snapshot {
-        status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
-        status.problems.push(format!("it does not exist, but snapshots of it do; the newest has {newest}"));
-    }
-    if let Some(moving) = moving {
-        let list = if moving.is_outage() { &mut status.problems } else { &mut status.attention };
-        list.push(moving.describe());
-    }
-    status
-        .attention
-        .extend(plan::served::gap(desired, observed).map(|gap| gap.of("the next start would serve")));
-    status.notes.extend(super::helm::last_release(live).iter().flat_map(|release| release.warnings()));
-    let is_said = |unread: &String| status.notes.iter().any(|note| note.contains(unread));
-    let unsearched = live.snapshots.unread.clone().filter(|unread| !is_said(unread));
-    status.notes.extend(unsearched);
-    status.notes.extend(plan::way_back::judge(desired, live).gaps());
-    if state != State::Unhealthy {
-        // Members that run or sleep do not show that their claims are going.
-        let lost =
-            plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::ClaimLost));
-        status.attention.extend(lost.map(|blocked| blocked.reason.clone()));
-    }
-    status.attention.extend(attention::attention(&status));
-    status.attention.extend(member::unready(&roster, now));
-    status.attention.extend(clients::orphans(desired, live));
-    status.attention.extend(clients::unknown_users(desired, &roster));
-    status.attention.extend(clients::throttled(desired, live, &roster));
-    status.attention.extend(disks::attention(desired, &roster));
-    differences::add(&mut status, &roster);
-    slowness::add(&mut status, &roster, &desired.stack, now);
-    for (key, trouble) in plan::bindings::states(desired, live) {
-        let state = live.bound[&key]
-            .as_ref()
-            .map_or("unreadable", |bound| if bound.is_current { "current" } else { "stale" });
-        status.attention.extend(trouble.filter(|_| state != "current"));
-        status.application_secrets.insert(key, state);
-    }
-    status.attention.extend(streamer_trouble);
-    status.attention.extend(
-        plan::backup_test::failure(desired, live, status.last_backup).map(plan::backup_test::describe),
-    );
-    status.attention.extend(plan::guard_notices(desired, live, now));
-    guard::add(&mut status, &desired.names, live);
-    status.notes.extend(monitoring::notes(&desired.names, live));
-    if !desired.stack.hibernate {
-        for (what, key) in
-            [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())]
-        {
-            status.attention.extend(live.object(&key).and_then(|job| schedule::trouble(what, job, now)));
-        }
-    }
+    findings::add(&mut status, plan, desired, observed, now);
     status
 }
 
@@ -538,13 +484,6 @@ fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<Next>
         State::Unhealthy if !plan.is_empty() || !plan.blocked.is_empty() => Some(Next::Plan),
         State::Healthy | State::Unhealthy | State::Hibernating => None,
     }
-}
-
-/// The command that resumes a run, if it needs allowances.
-fn resuming(plan: &Plan, next: Option<Next>) -> Option<Remedy> {
-    let flags = plan::needed(plan).flags();
-    let purpose = "resumes the run that did not finish".to_owned();
-    (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
 }
 
 fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {

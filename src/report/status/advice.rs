@@ -1,0 +1,44 @@
+//! Where `Next:` comes from.
+
+use jiff::Timestamp;
+
+use super::{Next, State, clients};
+use crate::{
+    desired::Desired,
+    plan::{self, Plan, Remedy, move_in::Unfinished},
+    world::observed::Observed,
+};
+
+/// A cluster, and what `status` has judged about it.
+#[derive(Clone, Copy)]
+pub struct Situation<'a> {
+    /// The plan without one-time operations.
+    pub plan: &'a Plan,
+    pub desired: &'a Desired,
+    pub observed: &'a Observed,
+    pub state: State,
+    pub next: Option<Next>,
+    /// The run that holds the lock.
+    pub busy: Option<&'a str>,
+    pub now: Timestamp,
+}
+
+/// The first advice of these: for clients that fail although the members are healthy; of the rules in `plan::remedy`;
+/// to resume a run; and a last resort, so that a cluster that is down never ends without advice.
+pub fn remedy(
+    Situation { plan, desired, observed, state, next, busy, now }: Situation<'_>,
+) -> Option<Remedy> {
+    let is_down = state == State::Unhealthy || Unfinished::of(desired, observed).is_some();
+    let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
+    clients::remedy(desired, &observed.live)
+        .or_else(|| plan::remedy(desired, observed, plan, now))
+        .or_else(|| resuming(plan, next))
+        .or_else(|| needs_advice.then(|| plan::last_resort(plan, busy, now)))
+}
+
+/// The command that resumes a run, if it needs allowances.
+fn resuming(plan: &Plan, next: Option<Next>) -> Option<Remedy> {
+    let flags = plan::needed(plan).flags();
+    let purpose = "resumes the run that did not finish".to_owned();
+    (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
+}

@@ -1,0 +1,91 @@
+//! What `status` says besides the state of the cluster. Nothing here changes that state, and lines are shown in the
+//! order in which they are added.
+
+use jiff::Timestamp;
+
+use super::{
+    ClusterStatus, Next, State, attention, clients, differences, disks, guard, member, monitoring, schedule,
+    slowness, streamer,
+};
+use crate::{
+    desired::Desired,
+    plan::{self, Code, Plan},
+    report::helm,
+    world::{
+        observed::{Live, Observed},
+        roster::Roster,
+    },
+};
+
+pub fn add(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) {
+    about_data(status, plan, desired, observed);
+    about_members(status, desired, observed, now);
+    about_what_runs_beside(status, desired, &observed.live, now);
+}
+
+/// Data that is gone, going, or not the newest.
+fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed: &Observed) {
+    let live = &observed.live;
+    if let Some(newest) = &status.snapshot {
+        status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
+        status.problems.push(format!("it does not exist, but snapshots of it do; the newest has {newest}"));
+    }
+    if let Some(moving) = plan::move_in::Unfinished::of(desired, observed) {
+        let list = if moving.is_outage() { &mut status.problems } else { &mut status.attention };
+        list.push(moving.describe());
+    }
+    status
+        .attention
+        .extend(plan::served::gap(desired, observed).map(|gap| gap.of("the next start would serve")));
+    status.notes.extend(helm::last_release(live).iter().flat_map(|release| release.warnings()));
+    let is_said = |unread: &String| status.notes.iter().any(|note| note.contains(unread));
+    let unsearched = live.snapshots.unread.clone().filter(|unread| !is_said(unread));
+    status.notes.extend(unsearched);
+    status.notes.extend(plan::way_back::judge(desired, live).gaps());
+    if status.state != State::Unhealthy {
+        // Members that run or sleep do not show that their claims are going.
+        let lost =
+            plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::ClaimLost));
+        status.attention.extend(lost.map(|blocked| blocked.reason.clone()));
+    }
+}
+
+/// Members that serve, but not well, or not to every client.
+fn about_members(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
+    let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
+    status.attention.extend(attention::attention(status));
+    status.attention.extend(member::unready(&roster, now));
+    status.attention.extend(clients::orphans(desired, live));
+    status.attention.extend(clients::unknown_users(desired, &roster));
+    status.attention.extend(clients::throttled(desired, live, &roster));
+    status.attention.extend(disks::attention(desired, &roster));
+    differences::add(status, &roster);
+    slowness::add(status, &roster, &desired.stack, now);
+}
+
+/// The applications' Secrets, backups, the guard and monitoring.
+fn about_what_runs_beside(status: &mut ClusterStatus, desired: &Desired, live: &Live, now: Timestamp) {
+    for (key, trouble) in plan::bindings::states(desired, live) {
+        let state = live.bound[&key]
+            .as_ref()
+            .map_or("unreadable", |bound| if bound.is_current { "current" } else { "stale" });
+        status.attention.extend(trouble.filter(|_| state != "current"));
+        status.application_secrets.insert(key, state);
+    }
+    let (continuous_backup, streamer_trouble) = streamer::state(desired, live, now);
+    status.continuous_backup = continuous_backup;
+    status.attention.extend(streamer_trouble);
+    status.attention.extend(
+        plan::backup_test::failure(desired, live, status.last_backup).map(plan::backup_test::describe),
+    );
+    status.attention.extend(plan::guard_notices(desired, live, now));
+    guard::add(status, &desired.names, live);
+    status.notes.extend(monitoring::notes(&desired.names, live));
+    if !desired.stack.hibernate {
+        for (what, key) in
+            [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())]
+        {
+            status.attention.extend(live.object(&key).and_then(|job| schedule::trouble(what, job, now)));
+        }
+    }
+}
