@@ -414,8 +414,9 @@ fn dropped(intent: &Intent) -> Option<Blocked> {
     Some(cannot(format!("`{flag}` cannot be combined with a restore"), help))
 }
 
-/// The reasons why nothing can be restored now, whatever the data is. Most of them would otherwise show only after
-/// the members have stopped. `recreate` says whether the StatefulSet would have to be recreated.
+/// The reasons why this restore cannot begin now. Most of them would otherwise show only after the members have
+/// stopped. Some depend on the kind of restore: only a recovery may recreate the StatefulSet, and a recovery without a
+/// quorum has its own checks of the nodes. `recreate` says whether the StatefulSet would have to be recreated.
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut blocked = Vec::from_iter(if desired.names.data_in_pods {

@@ -314,8 +314,9 @@ impl Known<'_> {
 
 /// Why the member is down, and whether it really is.
 impl Known<'_> {
-    /// Whether nothing rules out that the member serves: it answers, the others hear it vote, its pod is Ready, or
-    /// its pod is on a node that is unknown or not Ready, so that the pod's state may be out of date.
+    /// Whether nothing rules out that the member serves: it answers, it votes unseen (see `votes_unseen`), its
+    /// pod is Ready, or its pod is on a node that is unknown or not Ready, so that the pod's state may be out of
+    /// date.
     pub(crate) fn may_be_serving(&self) -> bool {
         let is_cut_off = !self.node.is_some_and(|node| node.ready);
         self.answer().is_some()

@@ -55,7 +55,8 @@ impl fmt::Display for Gap {
     }
 }
 
-/// Every gap between voters that answer.
+/// Every gap between voters that answer. A report about a follower and its leader does not count, because following
+/// shows that they reach each other, unless one of them cannot dial at all.
 pub fn gaps(reading: &EtcdReading) -> Vec<Gap> {
     let voters: Vec<(&String, &Status)> = answering(reading).collect();
     let pairs = voters
@@ -101,8 +102,8 @@ pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Statu
     })
 }
 
-/// The gap between two voters; `None` if neither reports one. The ends are ordered so that the first is a voter
-/// that reports the gap.
+/// The gap between two voters; `None` if neither reports one, or if one follows the other and both can dial. The
+/// ends are ordered so that the first is a voter that reports the gap.
 fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
     let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
