@@ -47,7 +47,8 @@ impl<W: World> Run<'_, W> {
         for ordinal in 1..ORDINALS {
             claims.extend(self.claim(ordinal).await?);
         }
-        self.journal = record.into_journal(&claims);
+        let folder = self.folder_of_bootstrap().await?;
+        self.journal = record.into_journal(&claims, folder.as_deref());
         Ok(())
     }
 

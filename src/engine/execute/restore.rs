@@ -246,11 +246,7 @@ impl<W: World> Run<'_, W> {
     /// Makes the journal describe the cluster in the folder that the bootstrap ConfigMap names. If that cluster was
     /// dormant, it swaps places with the current cluster. The caller writes the journal.
     pub(super) async fn follow_folder(&mut self) -> Result<(), Halt> {
-        let key = self.names.bootstrap();
-        let Some(folder) = self.look(&key).await?.and_then(|live| data_folder(&live).map(str::to_owned))
-        else {
-            return Ok(());
-        };
+        let Some(folder) = self.folder_of_bootstrap().await? else { return Ok(()) };
         if self.journal.set_aside.contains_key(&folder) {
             let last_served = self.stored_record().await?.and_then(|record| record.served.last);
             self.journal.use_folder_after(&folder, last_served.as_deref());
@@ -260,5 +256,10 @@ impl<W: World> Run<'_, W> {
             self.journal.folder = Some(folder);
         }
         Ok(())
+    }
+
+    pub(super) async fn folder_of_bootstrap(&mut self) -> Result<Option<String>, Halt> {
+        let bootstrap = self.look(&self.names.bootstrap()).await?;
+        Ok(bootstrap.and_then(|live| data_folder(&live).map(str::to_owned)))
     }
 }

@@ -20,10 +20,10 @@ use crate::{
 pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
     let recorded = first_claim(desired, &live).and_then(|claim| VolumeRecord::on(claim).ok()?);
     let last_served = recorded.as_ref().and_then(|record| record.served.last.clone());
-    if let (Lookup::Absent, Some(record), Some(claims)) = (&live.journal, recorded, live.claims.found()) {
-        live.journal = Lookup::Found(record.into_journal(claims));
-    }
     let folder = live.object(&desired.names.bootstrap()).and_then(desired::data_folder).map(str::to_owned);
+    if let (Lookup::Absent, Some(record), Some(claims)) = (&live.journal, recorded, live.claims.found()) {
+        live.journal = Lookup::Found(record.into_journal(claims, folder.as_deref()));
+    }
     if let (Lookup::Found(journal), Some(folder)) = (&mut live.journal, folder) {
         journal.use_folder_after(&folder, last_served.as_deref());
     }

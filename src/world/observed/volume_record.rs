@@ -75,16 +75,19 @@ impl VolumeRecord {
         restores || journal.moving.is_some() || self.served != Served::only(folder)
     }
 
-    /// The journal of a stack whose own was deleted. It has no runs.
-    pub fn into_journal(self, claims: &[Claim]) -> Journal {
+    /// The journal of a stack whose own was deleted. It has no runs. `folder` is the one that the bootstrap
+    /// ConfigMap names.
+    pub fn into_journal(self, claims: &[Claim], folder: Option<&str>) -> Journal {
         let mut journal = self.journal;
         let is_misleading = |uid: &String| {
             claims.iter().any(|claim| claim.uid == *uid && claim.cluster_id != journal.cluster_id)
         };
         let first = journal.founding.iter().flat_map(|founding| &founding.claim_uid);
         let mut used = journal.members.values().map(|member| &member.claim_uid).chain(first);
-        // A guard replaces members without updating the record, so the marks on the PVCs come first.
-        if journal.cluster_id.is_some() && !used.any(is_misleading) {
+        // A guard replaces members without updating the record, so the marks on the PVCs come first. But marks only
+        // speak for the folder in use, and a restore may have left this one.
+        let is_left = folder.is_some_and(|folder| journal.set_aside.contains_key(folder));
+        if journal.cluster_id.is_some() && !is_left && !used.any(is_misleading) {
             (journal.members, journal.version) = (BTreeMap::new(), None);
             journal.founding.iter_mut().for_each(|founding| founding.claim_uid = None);
         }
