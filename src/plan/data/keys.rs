@@ -231,6 +231,10 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
             "adopt it first, then restore",
         ));
     }
+    if asked.cluster_id.is_none() && observed.live.is_restored() && !desired.names.data_in_pods {
+        let help = "finish that first: `status` says how";
+        return Some(cannot("keys cannot be put back into restored data that has not started yet", help));
+    }
     if oldest < WATCHES_FROM {
         let reason = format!(
             "putting keys back needs etcd {WATCHES_FROM} or newer: {oldest} may hide a delete from this tool"
