@@ -95,6 +95,18 @@ fn that_also_holds_without_the_journal() {
 }
 
 #[test]
+fn the_way_back_without_the_journal_starts_every_member() {
+    let after = [Act::DeleteJournal, Act::Previous];
+    killed_anywhere(&Person::with(3, false), &[Act::Apply, Act::Restore], &after);
+}
+
+/// Both histories restore into a new stack, are killed, and then ask for a prefix.
+#[test]
+fn keys_are_not_put_back_into_a_restore_that_has_not_started() {
+    nothing_wrong(&[616, 3386].into_iter().filter_map(|seed| history(seed).err()).collect::<Vec<_>>());
+}
+
+#[test]
 fn a_move_after_the_advised_way_back_has_the_writes_since() {
     let after = [Act::Destroy, Act::GoBackToSource, Act::Move];
     killed_anywhere(&Person::with(1, true), &[Act::Move], &after);

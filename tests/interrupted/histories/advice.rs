@@ -20,12 +20,12 @@ pub enum End {
     Hibernating,
     /// The move was given up, and its source accepts writes.
     BackAtTheSource,
-    /// Only the person can know the answer. This is the code of the reason that asks.
+    /// Only the person can know the answer. This is the question, or the code of the reason that asks.
     Question(String),
 }
 
 /// Reasons that ask whether data is needed, or where it is.
-const QUESTIONS: [&str; 1] = ["plan::claim_exists"];
+const QUESTIONS: [&str; 2] = ["plan::claim_exists", "plan::stateful_set_gone"];
 
 impl Person {
     /// Runs `status`, and fails if it is wrong about what serves.
@@ -78,6 +78,9 @@ impl Person {
             };
             let intent = match &remedy {
                 Some(Remedy::Apply { flags, .. }) => self.as_typed(flags)?,
+                Some(Remedy::Kubectl { purpose, .. }) if purpose.starts_with("only if that PVC is empty") => {
+                    return Ok(End::Question("is that PVC empty".to_owned()));
+                }
                 Some(other) => self.commands_of(other).into_iter().next().unwrap_or_default(),
                 None => Intent::default(),
             };
