@@ -17,7 +17,7 @@
 //!
 //! 1. The snapshot at 200 contains the one at 100, so it is chosen.
 //! 2. A person restores the snapshot at 100 to undo a mistake. That starts cluster B at revision 1,000,000,100, and
-//! records a `Choice` that gives up the snapshots of A.
+//!    records a `Choice` that gives up the snapshots of A.
 //! 3. While B has no backup, the snapshot at 100 is chosen. Advising 200 would bring the mistake back.
 //! 4. Once B has a backup, that backup is chosen.
 //!
