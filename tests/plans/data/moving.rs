@@ -47,11 +47,11 @@ fn moving(rest: &str) -> World {
 }
 
 fn source(world: &mut World) -> &mut SourceReading {
-    world.live.source.as_mut().unwrap().as_mut().unwrap()
+    world.live.source.as_mut().expect("a source").as_mut().expect("a reading")
 }
 
 fn habits(world: &mut World) -> &mut Habits {
-    source(world).habits.as_mut().unwrap()
+    source(world).habits.as_mut().expect("its habits")
 }
 
 /// Auth with the user `app`, who may read and write everything through either of two roles.
@@ -73,7 +73,7 @@ fn refusal(world: &World) -> String {
 }
 
 fn step_with(plan: &Plan, is_it: impl Fn(&Action) -> bool) -> usize {
-    plan.steps.iter().position(|step| step.actions.iter().any(&is_it)).unwrap()
+    plan.steps.iter().position(|step| step.actions.iter().any(&is_it)).expect("such a step")
 }
 
 #[test]

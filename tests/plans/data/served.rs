@@ -19,9 +19,9 @@ fn desired() -> Desired {
 
 /// The plan after a change to the first PVC's record.
 fn planned(intent: &Intent, has_journal: bool, change: impl FnOnce(&mut Value)) -> Plan {
-    let mut stored: Value = serde_json::from_str(RECORDING).unwrap();
+    let mut stored: Value = serde_json::from_str(RECORDING).expect("JSON");
     change(&mut stored["claims"][0]["record"]);
-    let mut observed = Recording::read(&stored.to_string()).unwrap().observed();
+    let mut observed = Recording::read(&stored.to_string()).expect("a recording").observed();
     if !has_journal {
         observed.live.journal = Lookup::Absent;
     }
