@@ -13,7 +13,7 @@ use crate::{
         },
     },
     value::{
-        member::{Ailment, Alarm, Id, Member, Role, Status},
+        member::{Ailment, Alarm, Id, Member, Role, Status, can_lose},
         quantity::Quantity,
         version::Version,
     },
@@ -157,9 +157,8 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let raised = asked().find_map(|(health, precondition)| raised(roster, &health.forbidding(precondition)));
     // A restart may be what brings the members back to one version.
     let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
-    let is_resized = moves.first().map(|one| one.before.size()) != moves.last().map(|one| one.after.size());
     let changes_members = guarded.iter().any(|(_, precondition)| changes(precondition));
-    let skew = if is_resized && changes_members { skew(reading) } else { None };
+    let skew = size_to_keep(moves).filter(|_| changes_members).and_then(|size| skew(reading, size));
     leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
 }
 
@@ -359,10 +358,20 @@ fn remedy(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     }
 }
 
+/// The number of members with which a change of version has to end first, if the moves lead to another number.
+///
+/// A cluster that can lose no voter grows before its members restart, so the new members already have the next
+/// version. Such a run must be able to resume.
+fn size_to_keep(moves: &[Moved]) -> Option<usize> {
+    let (first, last) = (&moves.first()?.before, &moves.last()?.after);
+    let grows_first = can_lose(first.voters()) == 0 && last.size() > first.size();
+    (first.size() != last.size() && !grows_first).then_some(first.size())
+}
+
 /// Members that run two minor versions: an upgrade or downgrade is half done, and until
-/// it is finished no member may join or leave.
+/// it is finished the cluster keeps this `size`.
 /// <https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/>
-fn skew(reading: &EtcdReading) -> Option<Blocked> {
+fn skew(reading: &EtcdReading, size: usize) -> Option<Blocked> {
     let minor = |version: &str| version.rsplit_once('.').map(|(minor, _)| minor.to_owned());
     let answers = || reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     let minors: BTreeSet<Option<String>> = answers().map(|(_, status)| minor(&status.version)).collect();
@@ -374,7 +383,7 @@ fn skew(reading: &EtcdReading) -> Option<Blocked> {
         Blocked::because(
             Code::VersionSkew,
             format!("the members run different minor versions of etcd: {}", all.join(", ")),
-            "bring them to the same minor version first",
+            format!("first bring them to the same minor version, with `members = {size}`"),
         )
     })
 }
