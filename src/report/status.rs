@@ -256,7 +256,10 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     problems.extend(cuts.iter().map(ToString::to_string));
     problems.extend(services.into_iter().map(deleted));
     problems.extend(clients::problems(desired, live, drift.as_ref(), now));
-    let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
+    let claims = unexplained_claims(desired, observed).join(", ");
+    problems
+        .extend((!claims.is_empty()).then(|| format!("no cluster is recorded, but {claims} may have data")));
+    let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning && claims.is_empty();
     let state = match reading {
         Some(_) if problems.is_empty() && alarms.is_empty() && Some(up) == voters => State::Healthy,
         Some(_) => State::Unhealthy,
@@ -347,7 +350,24 @@ fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
     let nobody = observed.members == Members::NotRunning;
-    absent && nobody && plan.unread.is_empty() && !has_cluster(desired, live)
+    absent
+        && nobody
+        && plan.unread.is_empty()
+        && !has_cluster(desired, live)
+        && unexplained_claims(desired, observed).is_empty()
+}
+
+/// The names of the PVCs that may have data although neither a StatefulSet nor a cluster is left. The first one of a
+/// move that never served does not count.
+fn unexplained_claims<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
+    let live = &observed.live;
+    let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
+    if !is_gone || observed.members != Members::NotRunning || has_cluster(desired, live) {
+        return Vec::new();
+    }
+    let first = desired.names.claim(0).name;
+    let names = live.claims.found().into_iter().flatten().map(|claim| claim.name.as_str());
+    names.filter(|name| *name != first || plan::folders::is_replaced(desired, live)).collect()
 }
 
 /// Whether a cluster is recorded, or its data is on the first member's volume.

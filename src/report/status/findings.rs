@@ -28,7 +28,11 @@ fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observ
     let live = &observed.live;
     if let Some(newest) = &status.snapshot {
         status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
-        status.problems.push(format!("it does not exist, but snapshots of it do; the newest has {newest}"));
+        status.problems.push(if super::unexplained_claims(desired, observed).is_empty() {
+            format!("it does not exist, but snapshots of it do; the newest has {newest}")
+        } else {
+            format!("its newest snapshot has {newest}")
+        });
     }
     if let Some(moving) = plan::move_in::Unfinished::of(desired, observed) {
         let list = if moving.is_outage() { &mut status.problems } else { &mut status.attention };

@@ -3,11 +3,12 @@
 use etcdctl_stack::{
     output::plan_file::Saved,
     plan::{Remedy, Restore, plan, remedy},
+    report::status::{self, State},
     value::{certificate::Side, member::Id},
     world::{
         observed::{
-            Intended, Journal, KnownSnapshot, Lookup, Members, Trouble,
-            journal::{Restored, Snapshot, Source},
+            Claim, Intended, Journal, KnownSnapshot, Lookup, Members, Trouble,
+            journal::{BootstrapRecord, Restored, Snapshot, Source},
         },
         recording::Recording,
     },
@@ -15,7 +16,7 @@ use etcdctl_stack::{
 
 use crate::harness::{
     records::{run, snapshot},
-    worlds::{CLUSTER, NOW, World, codes, titles},
+    worlds::{CLUSTER, NOW, World, claim, codes, stack, titles},
 };
 
 /// Every member exits, because its log is damaged.
@@ -212,4 +213,23 @@ fn a_restore_jumps_past_the_revisions_of_every_backup() {
     // `World::plan` expects the same from a recording, which has no backups.
     let steps = plan(&world.desired, &world.observed(), &world.intent, NOW).steps;
     assert!(format!("{steps:?}").contains("--bump-revision=3000000000"));
+}
+
+#[test]
+fn a_stack_is_only_absent_without_a_pvc_that_may_have_data() {
+    let told = |world: &World| {
+        let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+        (status.state, status.problems)
+    };
+    let mut begun = World::with_namespace();
+    let founding = Some(BootstrapRecord { started_at: NOW, claim_uid: None, snapshot: None });
+    begun.live.journal = Lookup::Found(Journal { founding, ..Journal::default() });
+    assert_eq!(told(&begun), (State::Absent, Vec::new()));
+    for (ordinal, file) in [(0, ""), (1, ""), (0, "[cluster]\nhibernate = true\n")] {
+        let mut world = World::with_namespace();
+        world.desired = stack(file);
+        world.live.claims = Lookup::Found(vec![Claim { cluster_id: None, ..claim(&world.desired, ordinal) }]);
+        let problem = format!("no cluster is recorded, but data-orders-{ordinal} may have data");
+        assert_eq!(told(&world), (State::Unhealthy, vec![problem]));
+    }
 }
