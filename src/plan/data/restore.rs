@@ -55,6 +55,7 @@ mod version;
 
 pub use larger::too_small;
 use lost::is_mostly_lost;
+pub use lost::may_revive;
 
 use recover::describe_remains;
 pub use recover::{Remains, only_in_logs, recovery_advice, remains, remains_on_request};
@@ -363,7 +364,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
         Source::Snapshot { .. } if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) => return None,
         Source::Cluster(_) => return None,
         Source::Survivors => {
-            let lost = match lost::may_revive(given.desired, live, roster) {
+            let lost = match may_revive(given.desired, live, roster) {
                 true => "writes that no member has saved to its database are gone",
                 false => "any writes that reached only the lost members are gone",
             };

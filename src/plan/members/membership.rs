@@ -14,7 +14,7 @@ use crate::{
         Action, BeforeAfter, Blocked, Change, Code,
         actions::Inputs,
         compare::{self, Comparison},
-        data::{lost_in_pods, vanished},
+        data::{lost_in_pods, restore, vanished},
         model::{facts, given::Given},
         ownership::{adopt_cluster, field_owner},
         trust::{lost_authority, rotation},
@@ -187,9 +187,10 @@ impl<'a> DraftMoves<'a> {
         all
     }
 
-    /// Whether only a quorum is missing, and changed objects may be just what the members need for one.
+    /// Whether only a quorum is missing, and changed objects may be just what the members need for one. No object
+    /// helps once too many members have lost their data.
     fn may_regain_quorum(&self) -> bool {
-        let Given { desired, observed, .. } = self.given;
+        let Given { desired, observed, roster, .. } = self.given;
         let MemberState::Blocked(reasons) = self.state else { return false };
         // Only a move recreates the StatefulSet.
         let gone = Some(desired.names.stateful_set()).filter(|key| observed.live.object(key).is_none());
@@ -199,6 +200,7 @@ impl<'a> DraftMoves<'a> {
                 && !protect::only_protects(change)
         };
         self.found.changes.iter().any(may_help)
+            && restore::may_revive(desired, &observed.live, roster)
             && reasons.iter().all(|reason| reason.is(Code::NoQuorum) || reason.is(Code::NotRunning))
     }
 }

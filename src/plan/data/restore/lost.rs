@@ -9,6 +9,7 @@
 
 use crate::{
     desired::{CLUSTER_ID, Desired},
+    plan::model::facts::replicas,
     value::member::quorum,
     world::{
         observed::Live,
@@ -17,10 +18,14 @@ use crate::{
 };
 
 /// The voters, as the journal records them. If the journal was deleted, they are taken from a member's list. If no
-/// member answers either, they are the members that have a pod or that the stack file asks for.
+/// member answers either, their number is inferred: see `likely_size`.
 pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec<&'a Known<'a>> {
     let recorded: Vec<&Known<'_>> = roster.members().filter(|known| known.record.is_some()).collect();
-    let is_founded_here = live.journal.found().is_some_and(|journal| journal.founding.is_some());
+    // A journal that was taken from the record on a volume has its cluster, but neither members nor a first claim.
+    let is_founded_here = live.journal.found().is_some_and(|journal| {
+        let founding = journal.founding.as_ref();
+        founding.is_some_and(|founding| founding.claim_uid.is_some() || journal.cluster_id.is_none())
+    });
     let is_marked = roster.members().any(|known| known.claim.is_some_and(|claim| claim.cluster_id.is_some()))
         || live.object(&desired.names.stateful_set()).is_some_and(|set| set.annotation(CLUSTER_ID).is_some());
     // Members of an adopted cluster are only recorded once they have volumes.
@@ -30,9 +35,25 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
     }
     let is_voter = |known: &&Known<'_>| match roster.reading {
         Some(_) => known.is_voter(),
-        None => known.pod.is_some() || known.ordinal < desired.stack.members.into(),
+        None => known.pod.is_some() || known.ordinal < likely_size(desired, live, roster),
     };
     roster.members().filter(is_voter).collect()
+}
+
+/// How many members a cluster has that neither the journal nor a member describes: as many as its StatefulSet starts.
+/// If that starts none, the stack file tells. But the file of a hibernating stack may ask for members that only
+/// join once it wakes, so there a member only counts up to the highest claim.
+fn likely_size(desired: &Desired, live: &Live, roster: &Roster<'_>) -> usize {
+    let started = live.object(&desired.names.stateful_set()).map_or(0, replicas);
+    let wanted = usize::from(desired.stack.members);
+    if started > 0 {
+        started
+    } else if desired.stack.hibernate {
+        let with_claims = roster.members().filter(|known| known.claim.is_some());
+        with_claims.map(|known| known.ordinal + 1).max().unwrap_or(wanted).min(wanted)
+    } else {
+        wanted
+    }
 }
 
 /// Whether too few voters can serve again to ever form a quorum. `false` if no voter is known.

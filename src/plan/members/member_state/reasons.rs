@@ -209,6 +209,20 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
 fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
     let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(Known::logged_loss).is_none();
     let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
+    let is_mostly_lost =
+        state.members.keys().filter(|ordinal| has_data(ordinal)).count() < quorum(state.voters());
+    // A member on a silent node may have newer data.
+    let are_all_seen = roster.members().all(|known| known.unseen_on().is_none());
+    let survivor = roster.newest_voter().filter(|known| known.mixup().is_none());
+    if let Some(survivor) = survivor.filter(|_| !state.quorum && is_mostly_lost && are_all_seen) {
+        return format!(
+            "too few members have their data to form a quorum again: save the data of {} with {}, then continue \
+             from that file with {}",
+            survivor.name,
+            saves(&survivor.name),
+            Command::restore_any()
+        );
+    }
     match state.voters() {
         1 => format!(
             "there is no copy of its data: if it is still running, save its data with {}; otherwise go \
