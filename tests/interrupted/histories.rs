@@ -100,6 +100,22 @@ fn the_way_back_without_the_journal_starts_every_member() {
     killed_anywhere(&Person::with(3, false), &[Act::Apply, Act::Restore], &after);
 }
 
+/// Each once ended in advice that led nowhere, or in a false `status`.
+#[test]
+fn the_advice_ends_after_rare_histories() {
+    let grown_during_an_upgrade = [2195, 8004, 17514];
+    let destroyed_while_created = [2859, 12140, 12920, 16855];
+    let two_volumes_lost_without_a_journal = [9039, 16230, 18208, 19401];
+    let hibernating_without_a_journal = [6802, 6880, 7819, 14920];
+    let seeds = [
+        &grown_during_an_upgrade[..],
+        &destroyed_while_created,
+        &two_volumes_lost_without_a_journal,
+        &hibernating_without_a_journal,
+    ];
+    nothing_wrong(&seeds.concat().into_iter().filter_map(|seed| history(seed).err()).collect::<Vec<_>>());
+}
+
 /// Both histories restore into a new stack, are killed, and then ask for a prefix.
 #[test]
 fn keys_are_not_put_back_into_a_restore_that_has_not_started() {
