@@ -1,5 +1,7 @@
 //! A plan that does nothing, as the base for others.
 
+use jiff::Timestamp;
+
 use super::{Basis, BeforeAfter, Plan, members::cluster_health, recorded_cluster};
 use crate::{
     desired::Desired,
@@ -10,7 +12,7 @@ use crate::{
 };
 
 /// A plan that says where the stack is, and nothing else.
-pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Plan {
+pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Plan {
     let live = &observed.live;
     let voters = roster.voters();
     Plan {
@@ -30,7 +32,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Pla
         blocked: Vec::new(),
         warnings: Vec::new(),
         checks: Vec::new(),
-        etcd: cluster_health::summary(desired, live, roster),
+        etcd: cluster_health::summary(desired, observed, roster, now),
         recorded: recorded_cluster(desired, live).ok().flatten(),
         version: desired.stack.version.to_string(),
         intended: Intended::default(),

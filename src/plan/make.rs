@@ -93,13 +93,13 @@ fn plan_for_intent(
     }
     blocked.extend(giving_up::refused(desired, observed, intent));
     if !blocked.is_empty() {
-        return end_of_stack::blocked(desired, observed, intent, blocked);
+        return end_of_stack::blocked(desired, observed, intent, blocked, now);
     }
-    if let Some(plan) = end_of_stack::ending(desired, observed, intent) {
+    if let Some(plan) = end_of_stack::ending(desired, observed, intent, now) {
         return plan;
     }
     if let Some(instead) = move_in::instead(desired, observed, intent) {
-        let mut plan = end_of_stack::blocked(desired, observed, intent, Vec::new());
+        let mut plan = end_of_stack::blocked(desired, observed, intent, Vec::new(), now);
         match instead {
             Ok(step) => plan.steps.push(step),
             Err(reason) => plan.blocked.push(reason),

@@ -3,6 +3,7 @@
 pub mod budget;
 pub mod cluster_health;
 pub mod evidence;
+pub mod healthy;
 pub mod hibernate;
 pub mod member_state;
 pub mod membership;

@@ -132,11 +132,7 @@ pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Ti
     let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
     let mut all = Vec::from_iter((is_known && !sleeps).then(|| flag(HAS_QUORUM, roster.has_quorum())));
     if let Some(reading) = roster.reading {
-        let mut members = super::status::members(desired, observed);
-        if let Some(now) = now {
-            super::status::handshakes(&mut members, desired, observed, now);
-        }
-        let healthy = super::status::healthy_voters(&members);
+        let healthy = crate::plan::healthy::voters(desired, observed, &roster, now);
         let (voters, statuses) = (roster.voters(), || reading.statuses.values().flatten());
         let can_lose = links::can_lose(&healthy, voters, &links::cuts(reading));
         let counts = [(VOTERS, voters), (VOTERS_HEALTHY, healthy.len()), (CAN_LOSE, can_lose)];

@@ -44,7 +44,6 @@ pub(crate) use crate::world::observed::Clue;
 use advice::Situation;
 pub use attention::SOON;
 pub use member::members;
-pub(super) use member::{handshakes, healthy_voters};
 
 /// One cluster, at one moment.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -242,7 +241,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         members.iter_mut().for_each(|member| (member.db_size, member.db_size_in_use) = (None, None));
     }
     let voters = reading.map(|reading| reading.membership.voters());
-    let healthy = member::healthy_voters(&members);
+    let healthy = plan::healthy::voters(desired, observed, &roster, Some(now));
     let (cuts, doubts): (Vec<_>, Vec<_>) =
         reading.into_iter().flat_map(links::gaps).partition(|gap| gap.is_cut);
     let (up, can_lose) = (healthy.len(), voters.map(|voters| links::can_lose(&healthy, voters, &cuts)));

@@ -141,6 +141,11 @@ impl<'a> Roster<'a> {
         self.unknown().find(|member| known.record.is_some_and(|record| record.id == member.id))
     }
 
+    /// The member's entry in etcd's list: by its name, if the stack file has changed its peer URL.
+    pub(crate) fn listed_or_named(&self, known: &Known<'a>) -> Option<&'a Member> {
+        known.listed.or_else(|| self.unknown().find(|member| member.name == known.name))
+    }
+
     /// How many voters etcd lists; 0 if no list was read.
     pub fn voters(&self) -> usize {
         self.reading.map_or(0, |reading| reading.membership.voters())

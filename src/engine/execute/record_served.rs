@@ -105,7 +105,7 @@ impl<W: World> Run<'_, W> {
             if self.journal.members.contains_key(&member.name) {
                 continue;
             }
-            // Only a member that answers shows that its PVC has the data. If a voter cannot be verified, none is
+            // Only a healthy member shows that its PVC has the data. If a voter cannot be verified, none is
             // added, because a part of the voters would not describe the cluster.
             let ordinal =
                 self.names.ordinal_named(&member.name).filter(|_| etcd.healthy.contains(&member.name));

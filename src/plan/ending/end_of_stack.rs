@@ -6,6 +6,8 @@
 
 use std::collections::BTreeSet;
 
+use jiff::Timestamp;
+
 use super::{destroy, release};
 use crate::{
     desired::Desired,
@@ -27,32 +29,40 @@ use crate::{
 
 /// The plan that ends a stack, if that was requested, or the one that says that an
 /// earlier run began to.
-pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Plan> {
+pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Option<Plan> {
     let begun = intent.unfinished_run(&observed.live).and_then(|run| Some((run, run.intended.end?)));
-    let mut plan = idle(desired, observed);
+    if begun.is_none() && intent.end.is_none() {
+        return None;
+    }
+    let mut plan = idle(desired, observed, now);
     match (begun, intent.end) {
-        (None, None) => return None,
         (Some((run, begun)), asked) if asked != Some(begun) => {
             plan.blocked.push(unfinished(&plan, run, begun));
             plan.intended = run.intended.clone();
         }
         (_, Some(Ending::Destroy)) => destroy::destroy(&mut plan, desired, observed, intent),
         (_, Some(Ending::Release)) => release::release(&mut plan, desired, observed),
-        (Some(_), None) => {}
+        (_, None) => {}
     }
     Some(plan.sealed(desired, observed))
 }
 
 /// A plan that does nothing, blocked for these reasons.
-pub fn blocked(desired: &Desired, observed: &Observed, intent: &Intent, stops: Vec<Blocked>) -> Plan {
-    let mut plan = idle(desired, observed);
+pub fn blocked(
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+    stops: Vec<Blocked>,
+    now: Timestamp,
+) -> Plan {
+    let mut plan = idle(desired, observed, now);
     plan.intended.end = intent.end;
     plan.blocked.extend(stops);
     plan.sealed(desired, observed)
 }
 
 /// A plan that does nothing.
-fn idle(desired: &Desired, observed: &Observed) -> Plan {
+fn idle(desired: &Desired, observed: &Observed, now: Timestamp) -> Plan {
     let live = &observed.live;
     let (check, missing) = check::permissions(&live.rights);
     let unread = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
@@ -65,7 +75,7 @@ fn idle(desired: &Desired, observed: &Observed) -> Plan {
         checks: vec![check],
         inventory: still_existing(&known(desired, live), live),
         unread: unread.chain(compare::unread(observed)).collect(),
-        ..empty(desired, observed, &Roster::of(&desired.names, observed))
+        ..empty(desired, observed, &Roster::of(&desired.names, observed), now)
     }
 }
 

@@ -44,7 +44,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     let given = Given { bootstrapped: true, recorded, removals: &[], ..request.given() };
     let mut comparison = compare(&request, given, scope);
     let inputs = Inputs::of(given, &comparison, snapshot);
-    let mut plan = empty(desired, observed, given.roster);
+    let mut plan = empty(desired, observed, given.roster, given.now);
     if let Some(ordinal) = scope.recreate {
         plan.steps.push(recreate(&inputs, ordinal));
     } else if scope.is_about_members() {

@@ -157,7 +157,7 @@ impl Parts<'_> {
             voters,
             can_lose,
             unread,
-            ..empty(desired, observed, roster)
+            ..empty(desired, observed, roster, given.now)
         };
         backup_claim::check(&mut plan, desired, &observed.live);
         bindings::add(&mut plan, desired, &observed.live);

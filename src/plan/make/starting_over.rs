@@ -101,7 +101,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Sou
     plan.steps.splice(..0, first);
     plan.warnings.push(WHAT_IS_LOST.to_owned());
     plan.warnings.extend(evidence::warnings(roster));
-    plan.etcd = cluster_health::summary(desired, live, roster);
+    plan.etcd = cluster_health::summary(desired, observed, roster, given.now);
     plan.voters.before = roster.voters();
     plan.sealed(desired, observed)
 }

@@ -2,7 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::procedures::{Listed, Moved, Space, State};
+use jiff::Timestamp;
+
+use super::{
+    healthy,
+    procedures::{Listed, Moved, Space, State},
+};
 use crate::{
     desired::Desired,
     plan::{
@@ -18,7 +23,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{EtcdReading, Live, Pod, Trouble},
+        observed::{EtcdReading, Observed, Pod, Trouble},
         roster::{Known, Roster},
         rules::{
             health::{Health, TooFew, Voter},
@@ -28,16 +33,15 @@ use crate::{
 };
 
 /// The cluster in a few numbers; `None` while no member can be asked.
-pub fn summary(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Etcd> {
-    let reading = roster.reading?;
+pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Option<Etcd> {
+    let (reading, live) = (roster.reading?, &observed.live);
     let stateful_set = live.object(&desired.names.stateful_set()).map(|set| live.as_started(set));
     let leads = |member: &&Member| Some(member.id) == reading.leader();
-    let is_healthy = |one: &&Known<'_>| one.listed.is_some() && roster.ailment(one).is_none();
-    let healthy = roster.members().filter(is_healthy);
+    let healthy = healthy::members(desired, observed, roster, Some(now));
     Some(Etcd {
         cluster_id: reading.membership.cluster_id,
         members: reading.membership.members.clone(),
-        healthy: healthy.filter_map(|one| Some(one.listed?.name.clone())).collect(),
+        healthy: healthy.iter().map(|member| member.name.clone()).collect(),
         has_quorum: roster.has_quorum(),
         leader: reading.membership.members.iter().find(leads).map(|member| member.name.clone()),
         alarms: reading.alarms.clone(),

@@ -8,10 +8,7 @@ use super::MemberStatus;
 use crate::{
     desired::Desired,
     plan::{Outlived, outlived, running_quota},
-    value::{
-        member::{Member, Role},
-        object::Object,
-    },
+    value::{member::Member, object::Object},
     world::{
         observed::{EtcdReading, Observed},
         roster::{Known, Roster},
@@ -23,11 +20,12 @@ use crate::{
 pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     let roster = &Roster::of(&desired.names, observed);
     let stateful_set = observed.live.object(&desired.names.stateful_set());
-    let ours = roster
-        .members()
-        .filter(|known| known.pod.is_some() || known.refusal.is_some() || listed(roster, known).is_some());
-    let mut all: Vec<MemberStatus> =
-        ours.map(|known| member(roster.reading, known, listed(roster, known), stateful_set)).collect();
+    let ours = roster.members().filter(|known| {
+        known.pod.is_some() || known.refusal.is_some() || roster.listed_or_named(known).is_some()
+    });
+    let mut all: Vec<MemberStatus> = ours
+        .map(|known| member(roster.reading, known, roster.listed_or_named(known), stateful_set))
+        .collect();
     for other in roster.unknown() {
         if all.iter().all(|one| one.name != other.name) {
             // It only gets a name when it starts.
@@ -37,11 +35,6 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     }
     all.sort_by(|one, other| one.name.cmp(&other.name));
     all
-}
-
-/// Its entry in the list: by its name, if its URL has changed in the file.
-fn listed<'a>(roster: &Roster<'a>, known: &Known<'a>) -> Option<&'a Member> {
-    known.listed.or_else(|| roster.unknown().find(|member| member.name == known.name))
 }
 
 fn member(
@@ -102,12 +95,6 @@ pub fn handshakes(
     (!soon.is_empty()).then(|| {
         format!("{} must restart soon: the loaded CA is expiring or being replaced", soon.join(", "))
     })
-}
-
-/// The names of the voters that count as healthy, for `status` and for the metrics.
-pub fn healthy_voters(members: &[MemberStatus]) -> Vec<&str> {
-    let counts = |member: &&MemberStatus| member.role == Some(Role::Voter) && member.healthy == Some(true);
-    members.iter().filter(counts).map(|member| member.name.as_str()).collect()
 }
 
 /// Healthy members that the Service leaves out.
