@@ -6,6 +6,10 @@
 
 use serde_json::Value;
 
+mod hindrance;
+
+pub(crate) use hindrance::Hindrance;
+
 /// What last words prove about a member's volume.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Loss {
@@ -34,37 +38,17 @@ const REMOVED: Option<Loss> = Some(Loss::RemovedFromCluster);
 const NO_DATABASE: &str = "the database is missing from its volume, or older than its write-ahead log";
 const BAD_DATABASE: &str = "the database on its volume is damaged";
 const BAD_LOG: &str = "the write-ahead log on its volume is damaged";
-const NOT_READABLE: &str = "it is not allowed to read its certificates: check `[pod]`";
 const NOT_LISTED: &str = "the bootstrap list does not match the member list";
 const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see \"Before etcd 3.6\" in docs/migrating.md";
 const TOO_NEW: &str = "its data has the format of a newer version of etcd: set `cluster.version` to that one";
-const NO_FILES: &str = "it has run out of file descriptors: look for a client that leaks connections, or raise the limit of the container runtime";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
-
-/// What [`meaning`] says of a volume without room.
-pub(crate) const DISK_FULL: &str = "the disk is full";
-/// And of one that belongs to another user.
-pub(crate) const NOT_WRITABLE: &str = "its volume must be writable by its user, which is 65532 unless `[pod]` says otherwise. If the storage ignores fsGroup, as NFS and hostPath do, chown the volume's root, or set `pod.run_as_user = 0`";
 
 /// What a new member logs before it exits, if no other one has sent it the member list.
 pub(crate) const CANNOT_JOIN: &str = "cannot fetch cluster info";
 
-const BAD_DISK: &str = "the disk has errors";
-const DENIED: &str = "permission denied";
-
-/// What the operating system has refused. etcd reports that in the words for lost data, as in "failed to read WAL,
-/// cannot be repaired: no space left on device". So these count before all other rows, wherever they are in the text.
-const HINDRANCES: &[Row] = &[
-    ("no space left on device", DISK_FULL, None),
-    ("disk quota exceeded", DISK_FULL, None),
-    ("read-only file system", "its volume is read-only", None),
-    ("input/output error", BAD_DISK, None),
-    ("too many open files", NO_FILES, None),
-    ("cannot allocate memory", "it cannot get more memory", None),
-    (".crt: permission denied", NOT_READABLE, None),
-    (".key: permission denied", NOT_READABLE, None),
-    (DENIED, NOT_WRITABLE, None),
-];
+/// What a member logs about a peer of another cluster, and what that means.
+pub(crate) const ID_MISMATCH: &str = "cluster ID mismatch";
+pub(crate) const OTHER_CLUSTER: &str = "it and a peer belong to different clusters";
 
 const ROWS: &[Row] = &[
     (
@@ -103,7 +87,7 @@ const ROWS: &[Row] = &[
     ("unmatched member while checking PeerURLs", NOT_LISTED, None),
     (CANNOT_JOIN, "the other members do not answer it, so it cannot join", None),
     // Both sides log this, so it does not say whose volume is wrong.
-    ("cluster ID mismatch", "it and a peer belong to different clusters", None),
+    (ID_MISMATCH, OTHER_CLUSTER, None),
     ("detected disallowed v2 WAL", V2_KEYS, None),
     // A stack frame, in case the message before it is cut off.
     ("etcdserver.v2ToV3Request(", V2_KEYS, None),
@@ -133,41 +117,37 @@ const COMMON: &[Row] = &[("match any of DNSNames", "a peer's certificate does no
 
 /// Returns what the last log lines prove about the volume.
 pub fn loss(words: &str) -> Option<Loss> {
-    row(words)?.2
+    let (_, _, loss) = row(words).filter(|_| hindrance(words).is_none())?;
+    *loss
 }
 
 /// Returns what the last log lines mean, for a person.
 pub fn meaning(words: &str) -> Option<&'static str> {
-    Some(row(words)?.1)
+    hindrance(words).map(Hindrance::meaning).or_else(|| row(words).map(|(_, meaning, _)| *meaning))
 }
 
-/// The same without what healthy members log too.
+/// What the last log lines mean, unless healthy members log them too.
 pub(crate) fn fault(words: &str) -> Option<&'static str> {
-    row(words).filter(|row| !COMMON.contains(row)).map(|row| row.1)
+    let is_common = hindrance(words).is_none() && row(words).is_some_and(|row| COMMON.contains(row));
+    meaning(words).filter(|_| !is_common)
 }
 
-/// The fault that a process which still runs has logged, if it is one of its disk, its limits or its cluster.
-/// Errors of the network follow from those.
-pub(crate) fn lasting_fault(line: &str) -> Option<&'static str> {
-    let others = ROWS.iter().filter(|row| row.0 == "cluster ID mismatch");
-    let mut lasting = HINDRANCES.iter().filter(|row| !row.0.ends_with(DENIED)).chain(others);
-    lasting.find(|row| line.contains(row.0)).map(|row| row.1)
+/// Whether a process which still runs has logged a fault of its disk, its limits or its cluster. Errors of the
+/// network follow from those.
+pub(crate) fn is_lasting_fault(line: &str) -> bool {
+    Hindrance::lasting(line).is_some() || line.contains(ID_MISMATCH)
 }
 
-/// The operating system's words, if it has refused something. Such a text proves nothing about the data.
-pub(crate) fn hindrance(words: &str) -> Option<&'static str> {
-    Some(hindered(words)?.0)
+/// What the operating system has refused, according to the most informative line, or else any warning or error.
+pub(crate) fn hindrance(words: &str) -> Option<Hindrance> {
+    let found =
+        Hindrance::in_text(&said(words)).or_else(|| Hindrance::in_text(&complaints(words).join("\n")));
+    found.map(|(_, hindrance)| hindrance)
 }
 
-/// Whether a meaning is about what surrounds the data, so that there is no reason to give up the data.
-pub(crate) fn spares_data(meaning: &str) -> bool {
-    meaning != BAD_DISK && HINDRANCES.iter().any(|row| row.1 == meaning)
-}
-
-fn hindered(words: &str) -> Option<&'static Row> {
-    // etcd refuses its own clients in the same words.
-    let words = words.replace("auth: permission denied", "").replace("etcdserver: permission denied", "");
-    HINDRANCES.iter().find(|row| words.contains(row.0))
+/// The operating system's own words, if it has refused something anywhere in this text.
+pub(crate) fn refusal(text: &str) -> Option<&'static str> {
+    Hindrance::in_text(text).map(|(words, _)| words)
 }
 
 /// Returns the most informative line; of JSON, its message and error.
@@ -186,16 +166,19 @@ pub fn said(words: &str) -> String {
     shortened(&text)
 }
 
-/// Unless there is a hindrance, the most informative line is matched first, then all warnings and errors.
+/// The row that matches the most informative line, or else any warning or error.
 fn row(words: &str) -> Option<&'static Row> {
-    let informs = |line: &str| entry(line, &["debug", "info"]).is_some();
-    let rest: Vec<&str> = words.lines().filter(|line| !informs(line)).collect();
+    let rest = complaints(words);
     let is_fatal = rest.iter().any(|line| entry(line, &["fatal", "panic"]).is_some());
-    let find =
-        |text: &str, common: &'static [Row]| ROWS.iter().chain(common).find(|row| text.contains(row.0));
-    let (said, rest) = (said(words), rest.join("\n"));
-    let others = || find(&said, COMMON).or_else(|| find(&rest, if is_fatal { &[] } else { COMMON }));
-    hindered(&said).or_else(|| hindered(&rest)).or_else(others)
+    let find = |text: &str, common: &'static [Row]| {
+        ROWS.iter().chain(common).find(|(part, _, _)| text.contains(part))
+    };
+    find(&said(words), COMMON).or_else(|| find(&rest.join("\n"), if is_fatal { &[] } else { COMMON }))
+}
+
+/// The lines that do more than inform.
+fn complaints(words: &str) -> Vec<&str> {
+    words.lines().filter(|line| entry(line, &["debug", "info"]).is_none()).collect()
 }
 
 /// Whether a line is informative: every member warns about its ports at startup.

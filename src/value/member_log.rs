@@ -107,7 +107,7 @@ fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Li
         "debug" | "info" => Weight::Information,
         "fatal" | "panic" => Weight::Fatal,
         _ if message == "request stats" => return None,
-        _ if crash_log::lasting_fault(message).is_some() => Weight::Specific,
+        _ if crash_log::is_lasting_fault(message) => Weight::Specific,
         _ if error.is_some_and(|error| !VAGUE.iter().any(|vague| error.contains(vague))) => Weight::Specific,
         _ => Weight::Warning,
     };

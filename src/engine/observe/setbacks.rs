@@ -70,7 +70,7 @@ pub async fn evidence(
         if down.is_empty() { BTreeMap::new() } else { reader.evidence(names, pods, &down, now).await };
     // If no member can be asked, a Ready one most likely serves.
     all.retain(|name, it| {
-        let has_fault = it.log.iter().flatten().any(|line| crash_log::lasting_fault(&line.text).is_some());
+        let has_fault = it.log.iter().flatten().any(|line| crash_log::is_lasting_fault(&line.text));
         roster.reading.is_some()
             || has_fault
             || it.is_unpublished

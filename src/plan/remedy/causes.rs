@@ -18,7 +18,7 @@ use crate::{
         ownership::field_owner::REPLICAS,
     },
     value::{
-        crash_log::NOT_WRITABLE,
+        crash_log::Hindrance,
         field::Owned,
         member::{Alarm, Role},
         quantity::Quantity,
@@ -155,8 +155,9 @@ pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
             .filter(keeps_its_template)
             .find(|pod| pod.trouble.as_ref().is_some_and(is_sought))
     };
-    if let Some(pod) = pod_with_trouble(|trouble| trouble.meaning() == Some(NOT_WRITABLE)) {
-        return Some(Remedy::ByHand { what: format!("let {} write: {NOT_WRITABLE}", pod.name) });
+    if let Some(pod) = pod_with_trouble(|trouble| trouble.hindrance() == Some(Hindrance::VolumeUnwritable)) {
+        let how = Hindrance::VolumeUnwritable.meaning();
+        return Some(Remedy::ByHand { what: format!("let {} write: {how}", pod.name) });
     }
     let (mut set, mut why): (BTreeMap<&str, Quantity>, _) = (BTreeMap::new(), Vec::new());
     if let Some((pod, limit)) = pod_with_trouble(Trouble::is_of_memory).zip(stack.more_memory()) {

@@ -153,11 +153,11 @@ fn unknown_lines_are_shown_as_they_are() {
 fn what_the_system_has_refused_never_proves_a_loss() {
     let fatal =
         |message: &str, error: &str| format!(r#"{{"level":"fatal","msg":"{message}","error":"{error}"}}"#);
-    for (refusal, means, _) in HINDRANCES {
+    for (refusal, hindrance) in hindrance::WORDS {
         for (words, ..) in ROWS.iter().filter(|row| row.2.is_some()) {
             let earlier = format!(r#"{{"level":"warn","msg":"failed to repair","error":"{refusal}"}}"#);
             for log in [fatal(words, refusal), format!("{earlier}\n{}", fatal(words, "unexpected EOF"))] {
-                assert_eq!((loss(&log), meaning(&log)), (None, Some(*means)), "{log}");
+                assert_eq!((loss(&log), meaning(&log)), (None, Some(hindrance.meaning())), "{log}");
             }
         }
     }

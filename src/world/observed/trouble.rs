@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::value::crash_log;
+use crate::value::crash_log::{self, Hindrance};
 
 /// The exit code of a process that got SIGKILL.
 const KILLED: i64 = 137;
@@ -54,6 +54,11 @@ impl Trouble {
         ["were unschedulable", "taint", "Insufficient", "Too many pods"]
             .iter()
             .any(|words| self.message.contains(words))
+    }
+
+    /// What the operating system has refused the process. One that ran out of memory could not log why it ended.
+    pub(crate) fn hindrance(&self) -> Option<Hindrance> {
+        crash_log::hindrance(self.last_words.as_deref()?).filter(|_| !self.is_of_memory())
     }
 
     /// What it means, if that is known.

@@ -20,7 +20,7 @@
 use super::Known;
 use crate::{
     desired::Names,
-    value::crash_log::{self, DISK_FULL, Loss},
+    value::crash_log::{self, Hindrance, Loss},
     world::{
         observed::{Clue, EtcdReading, Evidence, Live, Lookup, Mixup, Trouble},
         rules::{
@@ -91,7 +91,7 @@ impl<'a> Diagnosis<'a> {
         let cause = cause.filter(|cause| !(is_linked && *cause == Cause::Certificates));
         // The last words may be too short to include why etcd could not read its data.
         let mut log = evidence.into_iter().flat_map(|evidence| evidence.log.iter().flatten());
-        let is_hindered = log.any(|line| crash_log::hindrance(&line.text).is_some());
+        let is_hindered = log.any(|line| crash_log::refusal(&line.text).is_some());
         let loss = known.last_words().and_then(crash_log::loss).filter(|_| !is_hindered);
         // If each member has its own folder on its volume, another member's volume looks empty to etcd. So an empty
         // folder on a volume that may be someone else's counts as a mixup.
@@ -355,8 +355,7 @@ impl Known<'_> {
 
     /// Whether the member does not answer, because its volume is full.
     pub(crate) fn is_out_of_disk(&self) -> bool {
-        let is_logged = self.shown_cause() == Some(&Cause::Logged(DISK_FULL));
-        self.answer().is_none() && (is_logged || self.trouble().and_then(Trouble::meaning) == Some(DISK_FULL))
+        self.answer().is_none() && self.hindrances().any(|hindrance| hindrance == Hindrance::DiskFull)
     }
 
     /// Whether the member does not answer because its volume is full, and that volume cannot grow.
@@ -366,8 +365,16 @@ impl Known<'_> {
 
     /// Whether the member is down for a known reason that says nothing against its data, such as a full disk.
     pub(crate) fn is_hindered(&self) -> bool {
-        let logged = if let Some(Cause::Logged(fault)) = self.shown_cause() { Some(*fault) } else { None };
-        logged.into_iter().chain(self.trouble().and_then(Trouble::meaning)).any(crash_log::spares_data)
+        self.hindrances().any(Hindrance::spares_data)
+    }
+
+    /// What the operating system has refused the member, according to its log and its last words.
+    fn hindrances(&self) -> impl Iterator<Item = Hindrance> {
+        let logged = match self.shown_cause() {
+            Some(Cause::Hindered(hindrance)) => Some(*hindrance),
+            _ => None,
+        };
+        logged.into_iter().chain(self.trouble().and_then(Trouble::hindrance))
     }
 
     /// Whether the API server refuses the pod, for another reason than a claim that is being deleted.

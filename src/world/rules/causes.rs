@@ -12,7 +12,10 @@ use std::{fmt, net::SocketAddr};
 use jiff::SignedDuration;
 
 use crate::{
-    value::{crash_log, member_log::Line},
+    value::{
+        crash_log::{self, Hindrance},
+        member_log::Line,
+    },
     world::observed::{Evidence, Pod},
 };
 
@@ -29,8 +32,12 @@ pub enum Cause {
     Locked,
     /// The member's data lists the members at addresses in this other namespace.
     LooksIn(String),
-    /// The member has logged this fault.
-    Logged(&'static str),
+    /// The operating system refuses the member something.
+    Hindered(Hindrance),
+    /// The member and a peer belong to different clusters.
+    OtherCluster,
+    /// Writes to the member's disk stall.
+    SlowDisk,
     /// The member's own name cannot be looked up.
     Unresolved,
     /// The member cannot look up the names of peers that run.
@@ -57,7 +64,11 @@ impl fmt::Display for Cause {
             Cause::LooksIn(namespace) => {
                 return write!(f, "it looks for the other members in namespace `{namespace}`, where its data is from");
             }
-            Cause::Logged(fault) => fault,
+            Cause::Hindered(hindrance) => hindrance.meaning(),
+            Cause::OtherCluster => crash_log::OTHER_CLUSTER,
+            Cause::SlowDisk => {
+                "writes to its disk stall for more than a second: check the disk, or move the member to another one"
+            }
             Cause::Unresolved => "its name does not resolve in DNS",
             Cause::CannotResolve => "it cannot look up the other members in DNS",
             Cause::Unreachable => "connections between its pod and another member do not get through",
@@ -68,9 +79,6 @@ impl fmt::Display for Cause {
         })
     }
 }
-
-const SLOW_DISK: &str =
-    "writes to its disk stall for more than a second: check the disk, or move the member to another one";
 
 const POLICIES: &str = "docs/production.md has the policies for a namespace that denies everything";
 
@@ -107,7 +115,11 @@ impl Cause {
             Cause::Stalls => format!(
                 "check the path between {name} and its peers, including its MTU: large packets may be dropped"
             ),
-            Cause::LooksIn(_) | Cause::Logged(_) | Cause::Unpublished => {
+            Cause::LooksIn(_)
+            | Cause::Hindered(_)
+            | Cause::OtherCluster
+            | Cause::SlowDisk
+            | Cause::Unpublished => {
                 format!("fix what keeps {name} from serving: {self}")
             }
         }
@@ -121,7 +133,7 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
     let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     // The whole log is searched, because the last words that Kubernetes keeps with a pod are often too short to
     // include the fault.
-    let logged = || own().find_map(crash_log::lasting_fault).map(Cause::Logged);
+    let logged = || own().find_map(lasting_fault);
     if !running().any(|pod_name| pod_name == name) {
         let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
         let is_missing =
@@ -156,7 +168,13 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         .or_else(|| {
             when(lasting().chain(of_peers()).any(|text| is_lost_on_the_way(text, pods)), Cause::Unreachable)
         })
-        .or_else(|| when(lasting().any(|text| text.starts_with("slow fdatasync")), Cause::Logged(SLOW_DISK)))
+        .or_else(|| when(lasting().any(|text| text.starts_with("slow fdatasync")), Cause::SlowDisk))
+}
+
+/// The fault of its disk, its limits or its cluster that a member reports in this line.
+fn lasting_fault(line: &str) -> Option<Cause> {
+    let of_cluster = line.contains(crash_log::ID_MISMATCH).then_some(Cause::OtherCluster);
+    Hindrance::lasting(line).map(Cause::Hindered).or(of_cluster)
 }
 
 /// Why a member exits again and again without joining the members that are Ready. `None` if it has not failed often
@@ -179,7 +197,7 @@ fn not_joining(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> 
 /// Whether a log line says that looking up the member with this name has failed. A line that also shows a lasting
 /// fault does not count, because errors of the network follow from such a fault.
 fn looks_up(text: &str, name: &str) -> bool {
-    text.contains(&format!("lookup {name}.")) && crash_log::lasting_fault(text).is_none()
+    text.contains(&format!("lookup {name}.")) && !crash_log::is_lasting_fault(text)
 }
 
 /// Whether a log line reports a problem with a certificate between members. Lines about clients do not count.

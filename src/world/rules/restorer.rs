@@ -143,7 +143,7 @@ pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
 /// usable database. Any other reason may be a fault of the pod, its node or the moment.
 fn proves_no_database(why: &str) -> bool {
     let known = ["snap/db: no such file or directory", "checksum error", "file size too small"];
-    let is_known = known.iter().any(|message| why.contains(message)) && crash_log::hindrance(why).is_none();
+    let is_known = known.iter().any(|message| why.contains(message)) && crash_log::refusal(why).is_none();
     crash_log::loss(why).is_some() || is_known
 }
 
@@ -275,7 +275,7 @@ fn waits(pod: &Object) -> Progress {
 /// too, because without them the line could pass for a damaged database.
 fn cause(text: &str) -> String {
     let said = crash_log::said(text);
-    match crash_log::hindrance(text).filter(|refusal| !said.contains(refusal)) {
+    match crash_log::refusal(text).filter(|refusal| !said.contains(refusal)) {
         _ if said.is_empty() => "it did not say why".to_owned(),
         Some(refusal) => format!("{said} ({refusal})"),
         None => said,

@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::last_words;
 use crate::{
     value::{
-        crash_log::{self, DISK_FULL},
+        crash_log::{self, Hindrance},
         object::{Object, items},
         quantity::Quantity,
     },
@@ -15,7 +15,7 @@ use crate::{
 /// What has happened and what helps, in words that follow the pod's name. `ended` is the status of the container
 /// that has failed. `None` unless that container reports a full disk and restores onto a claim.
 pub(super) fn of(pod: &Object, ended: &Value) -> Option<String> {
-    last_words(ended).filter(|words| crash_log::meaning(words) == Some(DISK_FULL))?;
+    last_words(ended).filter(|words| crash_log::hindrance(words) == Some(Hindrance::DiskFull))?;
     let named =
         |list: &'static str, name: &Value| items(&pod.body["spec"][list]).find(|item| item["name"] == *name);
     let container = named("containers", &ended["name"])?;
