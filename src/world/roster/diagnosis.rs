@@ -123,6 +123,21 @@ impl<'a> Diagnosis<'a> {
     }
 }
 
+/// The strongest sign that a member is running, from the strongest to none.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum SignOfLife {
+    /// The member has returned its status to this tool.
+    Answers,
+    /// The other voters hear the member, although Kubernetes has lost sight of its node or its volume.
+    VotesUnseen,
+    /// The member's pod is Ready.
+    PodIsReady,
+    /// The pod's node is unknown or not Ready, so the state of the pod may be out of date.
+    NodeIsSilent,
+    /// A node that answers says that the pod is not Ready, or no node has the pod.
+    Nothing,
+}
+
 /// Why a member's data is certainly lost.
 pub enum Proof<'a> {
     /// The data was in a pod, and another pod has started.
@@ -314,14 +329,25 @@ impl Known<'_> {
 
 /// Why the member is down, and whether it really is.
 impl Known<'_> {
-    /// Whether nothing rules out that the member serves: it answers, it votes unseen (see `votes_unseen`), its
-    /// pod is Ready, or its pod is on a node that is unknown or not Ready, so that the pod's state may be out of
-    /// date.
+    fn sign_of_life(&self) -> SignOfLife {
+        let is_out_of_sight = self.silent_node().is_some() || self.is_stranded();
+        if self.answer().is_some() {
+            SignOfLife::Answers
+        } else if is_out_of_sight && self.diagnosis.is_heard && self.mixup().is_none() {
+            SignOfLife::VotesUnseen
+        } else if self.pod.is_some_and(|pod| pod.ready) {
+            SignOfLife::PodIsReady
+        } else if self.pod.is_some_and(|pod| pod.node.is_some()) && !self.node.is_some_and(|node| node.ready)
+        {
+            SignOfLife::NodeIsSilent
+        } else {
+            SignOfLife::Nothing
+        }
+    }
+
+    /// Whether nothing rules out that the member serves.
     pub(crate) fn may_be_serving(&self) -> bool {
-        let is_cut_off = !self.node.is_some_and(|node| node.ready);
-        self.answer().is_some()
-            || self.votes_unseen()
-            || self.pod.is_some_and(|pod| pod.ready || pod.node.is_some() && is_cut_off)
+        self.sign_of_life() != SignOfLife::Nothing
     }
 
     /// Whether the member may be serving clients without this tool seeing it. While any member may, a cluster that
@@ -331,8 +357,11 @@ impl Known<'_> {
     /// log would also report that the pod is Ready.
     pub(crate) fn may_serve_unseen(&self) -> bool {
         let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
-        self.seems_to_serve()
-            || self.answer().is_none() && self.mixup().is_none() && self.may_be_serving() && !has_sent_log
+        let may_run_unseen = match self.sign_of_life() {
+            SignOfLife::VotesUnseen | SignOfLife::PodIsReady | SignOfLife::NodeIsSilent => true,
+            SignOfLife::Answers | SignOfLife::Nothing => false,
+        };
+        self.seems_to_serve() || may_run_unseen && self.mixup().is_none() && !has_sent_log
     }
 
     /// The name of the member's node, if neither the member nor the node answers. The member may still be running
@@ -344,8 +373,7 @@ impl Known<'_> {
     /// Whether the other voters still hear the member, although it does not answer this tool and Kubernetes has
     /// lost sight of its node or its volume.
     pub(crate) fn votes_unseen(&self) -> bool {
-        let is_unseen = self.silent_node().is_some() || self.is_stranded();
-        self.diagnosis.is_heard && self.answer().is_none() && self.mixup().is_none() && is_unseen
+        self.sign_of_life() == SignOfLife::VotesUnseen
     }
 
     /// Whether no node can reach the volume. Only people know whether such a node comes back.
