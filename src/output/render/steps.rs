@@ -10,8 +10,28 @@ use crate::plan::{Plan, Step, Tally};
 const NUMBERS: usize = 25;
 /// Columns that titles have at least, before remarks go below the numbers.
 const TITLE: usize = 42;
-/// Marks the step after which the fewest members can fail.
-pub const LOWEST: &str = "← lowest";
+
+/// What is shown after the numbers of a step.
+#[derive(Clone, Copy)]
+pub enum Remark {
+    Cost(&'static str),
+    /// After this step, the fewest members can fail.
+    Lowest,
+}
+
+impl Remark {
+    pub fn words(self) -> &'static str {
+        match self {
+            Remark::Cost(cost) => cost,
+            Remark::Lowest => "← lowest",
+        }
+    }
+}
+
+/// The remarks as they stand beside the numbers.
+fn in_a_column(remarks: &[Remark]) -> String {
+    remarks.iter().map(|remark| remark.words()).collect::<Vec<_>>().join(" ")
+}
 
 /// The steps, numbered, with the other numbers in columns where there is room.
 pub fn steps(plan: &Plan, style: Style) -> String {
@@ -19,9 +39,9 @@ pub fn steps(plan: &Plan, style: Style) -> String {
         return String::new();
     }
     let lowest = lowest(plan);
-    let remarks: Vec<Vec<&str>> =
+    let remarks: Vec<Vec<Remark>> =
         plan.steps.iter().enumerate().map(|(index, step)| remarks(step, lowest == Some(index))).collect();
-    let widest = remarks.iter().map(|all| visible(&all.join(" "))).max().unwrap_or(0);
+    let widest = remarks.iter().map(|all| visible(&in_a_column(all))).max().unwrap_or(0);
     let table = Table::new(widest, plan.steps.iter().any(|step| step.tally.is_some()), style);
     let mut text = table.head();
     for (index, (step, remarks)) in plan.steps.iter().zip(&remarks).enumerate() {
@@ -38,9 +58,9 @@ pub fn lowest(plan: &Plan) -> Option<usize> {
     (tally.can_lose < plan.can_lose).then_some(number - 1)
 }
 
-/// What is shown after the numbers.
-pub fn remarks(step: &Step, lowest: bool) -> Vec<&'static str> {
-    remark(step).into_iter().chain(lowest.then_some(LOWEST)).collect()
+/// The remarks of a step. `lowest` says whether it is the one that `lowest()` has found.
+pub fn remarks(step: &Step, lowest: bool) -> Vec<Remark> {
+    remark(step).map(Remark::Cost).into_iter().chain(lowest.then_some(Remark::Lowest)).collect()
 }
 
 struct Table {
@@ -70,20 +90,23 @@ impl Table {
         }
     }
 
-    fn row(&self, number: usize, step: &Step, remarks: &[&str]) -> String {
+    fn row(&self, number: usize, step: &Step, remarks: &[Remark]) -> String {
         let width = self.column.map_or(self.style.width, |column| column - 2);
         let title = Style { width, ..self.style }.wrap(&format!("{number:>3} > "), 6, &step.title);
         let Some(tally) = step.tally else { return format!("{title}\n") };
         match self.column {
-            Some(column) => self.beside(&title, tally, column, &remarks.join(" ")),
+            Some(column) => self.beside(&title, tally, column, &in_a_column(remarks)),
             None => format!("{title}\n{}\n", self.below(tally, remarks)),
         }
     }
 
-    fn below(&self, Tally { voters, quorum, can_lose }: Tally, remarks: &[&str]) -> String {
+    fn below(&self, Tally { voters, quorum, can_lose }: Tally, remarks: &[Remark]) -> String {
         let voting = format!("{} voting", count(voters, "member"));
         let numbers = [voting, format!("quorum {quorum}"), format!("can lose {can_lose}")];
-        let remarks = remarks.iter().map(|remark| remark.replace(LOWEST, "the lowest"));
+        let remarks = remarks.iter().map(|remark| match remark {
+            Remark::Cost(cost) => (*cost).to_owned(),
+            Remark::Lowest => "the lowest".to_owned(),
+        });
         let line = format!("({})", numbers.into_iter().chain(remarks).collect::<Vec<_>>().join(", "));
         self.style.wrap("      ", 7, &line)
     }

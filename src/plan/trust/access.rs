@@ -37,7 +37,8 @@ pub struct AccessChange {
     pub detail: Vec<String>,
 }
 
-/// Whether this part of [`AccessChange::detail`] gives a user the role that can do everything.
+/// Whether this part of [`AccessChange::detail`] gives a user the role that can do everything. Saved plans
+/// store a detail as words, so their spelling is a part of that format.
 pub fn gives_root(part: &str) -> bool {
     part.trim_start_matches("+ ").strip_prefix("role ") == Some(ROOT)
 }

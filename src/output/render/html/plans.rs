@@ -121,7 +121,7 @@ fn steps(plan: &Plan) -> Markup {
                             (tally(counted)) " "
                             span { "quorum " (counted.quorum) ", can lose " (counted.can_lose) }
                         }
-                        @for remark in remarks { " " (badge(Tone::Mind, remark)) }
+                        @for remark in remarks { " " (badge(Tone::Mind, remark.words())) }
                     }
                 }
             }

@@ -17,7 +17,7 @@ use crate::{
             cost::in_total,
             foreign::{not_blocking, outcome},
             plan::{open, resumes, running},
-            steps::{LOWEST, lowest, remarks},
+            steps::{Remark, lowest, remarks},
             style::{PLAIN, count},
         },
     },
@@ -299,8 +299,8 @@ fn step_row(index: usize, step: &Step, counted: bool, lowest: bool) -> String {
     let remarks: Vec<String> = remarks(step, lowest)
         .into_iter()
         .map(|remark| match remark {
-            LOWEST => " **← lowest**".to_owned(),
-            remark => format!(" *({remark})*"),
+            Remark::Lowest => " **← lowest**".to_owned(),
+            Remark::Cost(cost) => format!(" *({cost})*"),
         })
         .collect();
     let number = (index + 1).to_string();
