@@ -83,15 +83,19 @@ impl Commands {
             .found()
             .and_then(|journal| Release::of(&journal.run.as_ref()?.stack));
         let (stack, connection) = (&self.stack, &self.connection[0]);
-        if self.values.is_none()
-            || self.values == last.map(|last| last.hash())
-            || !text.contains(" --replace ")
-        {
+        if self.values.is_none() || self.values == last.map(|last| last.hash()) {
+            return text;
+        }
+        let with_file = with_commands(&text, |words| {
+            let (verb, flags) = verb_and_flags(words, stack)?;
+            let replaces = !requested(verb, flags)?.assumed().replace.is_empty();
+            replaces.then(|| format!("{PROGRAM} {verb} stack.toml{flags}"))
+        });
+        if with_file == text {
             return text;
         }
         format!(
-            "{}. Write that file with `{PROGRAM} history {stack}{connection} --print-file > stack.toml`, and make the same change in it first",
-            text.replace(&format!("apply {stack}"), "apply stack.toml")
+            "{with_file}. Write that file with `{PROGRAM} history {stack}{connection} --print-file > stack.toml`, and make the same change in it first"
         )
     }
 

@@ -38,7 +38,12 @@ use approval::Approver;
 use process::Job;
 use stacks::{Stack, Stage, Wave};
 
-const INTERRUPTED: &str = "the command was interrupted";
+/// Why no further stack starts.
+enum Held {
+    Interrupted,
+    /// A stack has failed or is unhealthy, as these words say.
+    Failure(String),
+}
 
 /// Applies the stacks of all these files, or of these folders.
 pub async fn several(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -78,7 +83,7 @@ struct Rollout<'a> {
     /// Whether the first failure keeps all others from starting.
     stops: bool,
     /// Why nothing further starts.
-    reason: RefCell<Option<String>>,
+    reason: RefCell<Option<Held>>,
     arguments: &'a Arguments,
     global: &'a Global,
     output: &'a Output,
@@ -116,7 +121,7 @@ impl Rollout<'_> {
     }
 
     /// Keeps everything else from starting. The first reason is the one that is told.
-    fn hold(&self, reason: String) {
+    fn hold(&self, reason: Held) {
         self.reason.borrow_mut().get_or_insert(reason);
     }
 
@@ -128,21 +133,21 @@ impl Rollout<'_> {
             _ => return,
         };
         if self.stops {
-            self.hold(format!("{} {what}", stack.describe()));
+            self.hold(Held::Failure(format!("{} {what}", stack.describe())));
         }
     }
 
     async fn check_health(&self, earlier: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
         tokio::select! {
             ended = health::soak(earlier, self.arguments.soak, self.global, self.output) => {
-                ended.map_err(|reason| self.hold(reason)).map_err(|()| Exit::Blocked)
+                ended.map_err(|reason| self.hold(Held::Failure(reason))).map_err(|()| Exit::Blocked)
             }
             signal = signals.next() => Err(self.interrupted(signal)),
         }
     }
 
     fn interrupted(&self, signal: u8) -> Exit {
-        self.hold(INTERRUPTED.to_owned());
+        self.hold(Held::Interrupted);
         Exit::Signal(signal)
     }
 
@@ -211,8 +216,8 @@ impl Rollout<'_> {
     }
 
     /// How to go on with the stacks that were held back.
-    fn help(&self, reason: &str) -> String {
-        if reason == INTERRUPTED {
+    fn help(&self, reason: &Held) -> String {
+        if let Held::Interrupted = reason {
             return "nothing was changed in them. Run the command again to continue".to_owned();
         }
         let instead = if self.arguments.soak.is_zero() { "" } else { " instead of --soak" };
@@ -239,6 +244,11 @@ impl Rollout<'_> {
         }
         let held: Vec<&Stack> = self.stacks.iter().filter(|stack| stack.is_waiting()).collect();
         let Some(reason) = self.reason.take().filter(|_| !held.is_empty()) else { return };
+        let help = &self.help(&reason);
+        let reason = match &reason {
+            Held::Interrupted => "the command was interrupted",
+            Held::Failure(what) => what,
+        };
         say(format!("Held back {}, because {reason}.", count(held.len(), "stack")));
         for wave in held.chunk_by(|one, other| one.wave == other.wave) {
             let labels: Vec<&str> = wave.iter().map(|stack| stack.label.as_str()).collect();
@@ -248,7 +258,6 @@ impl Rollout<'_> {
                 &format!("{}: {}", wave[0].wave, labels.join(", ")),
             ));
         }
-        let help = &self.help(&reason);
         self.output.say(&self.output.progress.wrap("  help: ", 8, help));
         for stack in held.iter().filter(|_| self.arguments.how.json) {
             let what = format!("held back, because {reason}");
