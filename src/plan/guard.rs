@@ -178,8 +178,7 @@ impl Decision {
         let mut due = Vec::new();
         for repair in Repair::ALL.iter().copied() {
             let needs: Vec<&Need> = all_needs.iter().filter(|need| need.repair == repair).collect();
-            // A cluster that is being resized follows its plan, whatever it looks like in between.
-            let resumes = repair == Repair::Sizes && begun.contains_key(&repair);
+            let resumes = repair.ignores_obstacles_once_begun() && begun.contains_key(&repair);
             let wait_ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, context.now)).max();
             let Some(wait_ends) = wait_ends else { continue };
             if !context.is_named(repair) {
@@ -188,13 +187,11 @@ impl Decision {
             let has_waited = self.is_due(wait_ends, context.now);
             if !resumes && let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()) {
                 self.notices.insert(Notice::blocked(repair, why, &needs));
-                // An obstacle to defragmenting also stops the rest of an earlier `space` or `history` repair.
-                begun.retain(|unfinished, _| !(unfinished.defragments() && repair.defragments()));
+                begun.retain(|unfinished, _| !repair.shares_obstacles_with(*unfinished));
             } else if has_waited && self.is_within_limits(context, repair, &needs) {
                 due.extend(needs);
-            } else if repair == Repair::Replicas {
-                // The rest of an earlier run would set the replicas back too, without the wait and the limit.
-                begun.retain(|unfinished, _| !unfinished.scales());
+            } else {
+                begun.retain(|unfinished, _| !repair.is_part_of(*unfinished));
             }
         }
         due
@@ -214,13 +211,13 @@ impl Decision {
         mut begun: Proofs,
     ) {
         let (renewals, others): (Vec<&Need>, Vec<&Need>) =
-            due.iter().partition(|need| need.repair == Repair::Certificates);
+            due.iter().partition(|need| need.repair.goes_first());
         if !renewals.is_empty() {
             self.task = self.plan_repair(context, waits, &renewals, Proofs::new());
         }
         // An unfinished renewal is only resumed alone, when no other repair is unfinished or due.
         if begun.len() > 1 || !others.is_empty() {
-            begun.remove(&Repair::Certificates);
+            begun.retain(|unfinished, _| !unfinished.goes_first());
         }
         begun.retain(|repair, _| self.is_within_limits(context, *repair, &[]));
         if self.task.is_none() && !begun.is_empty() {

@@ -57,6 +57,26 @@ impl Repair {
         matches!(self, Repair::Replicas | Repair::Sizes)
     }
 
+    /// Whether it is made before all others, in a run of its own: members may not answer until it is done.
+    pub(crate) fn goes_first(self) -> bool {
+        self == Repair::Certificates
+    }
+
+    /// Whether it follows its plan once it has begun, whatever the cluster looks like in between.
+    pub(crate) fn ignores_obstacles_once_begun(self) -> bool {
+        self == Repair::Sizes
+    }
+
+    /// Whether the rest of an `unfinished` repair would do this one too, without its wait and its limit.
+    pub(crate) fn is_part_of(self, unfinished: Repair) -> bool {
+        self == Repair::Replicas && unfinished.scales()
+    }
+
+    /// Whether an obstacle to this repair also stops the rest of an `unfinished` one.
+    pub(crate) fn shares_obstacles_with(self, unfinished: Repair) -> bool {
+        self.defragments() && unfinished.defragments()
+    }
+
     /// Whether it may delete claims.
     pub fn deletes_claims(self, data_in_pods: bool) -> bool {
         !data_in_pods && (self.replaces() || self == Repair::Sizes)

@@ -94,7 +94,7 @@ async fn apply_loaded(
     snapshots::with_pod(
         &loaded,
         global,
-        true,
+        snapshots::Reads::Data,
         Box::pin(plan_and_apply(loaded.clone(), saved, arguments, global, output)),
     )
     .await

@@ -63,7 +63,8 @@ fn announce(taken: &Taken, observed: &Observed, output: &Output) {
 /// Proves an older snapshot.
 pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    snapshots::with_pod(&loaded, global, true, prove(&loaded, arguments, global, output)).await
+    snapshots::with_pod(&loaded, global, snapshots::Reads::Data, prove(&loaded, arguments, global, output))
+        .await
 }
 
 async fn prove(

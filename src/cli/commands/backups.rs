@@ -31,7 +31,7 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     let loaded = applied::load(&arguments.file, global, output).await?;
     let all = snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
     let (Catalog { snapshots: all, timelines, known }, place) =
-        snapshots::with_pod(&loaded, global, false, all).await?;
+        snapshots::with_pod(&loaded, global, snapshots::Reads::Names, all).await?;
     let now = output.now();
     let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
     let timelines: Vec<Span> =

@@ -34,7 +34,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     if let Some(store) = stack.continuous().and(Store::in_bucket(stack)) {
         let cluster = member.as_ref().ok().map(|(cluster, _)| *cluster);
         let read = store.with_log(async |log| found.read_log(log, cluster, *since, output.now()).await);
-        match snapshots::with_pod(&loaded, global, true, read).await {
+        match snapshots::with_pod(&loaded, global, snapshots::Reads::Data, read).await {
             Err(error) if needs_log || member.is_err() => return Err(snapshots::failed(&error, output)),
             Err(error) => {
                 output.warning(&error.to_string(), "this is etcd's own history instead, which has no times")

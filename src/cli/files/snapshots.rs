@@ -111,11 +111,19 @@ pub async fn all(stack: &Stack, given: Option<&Path>, output: &Output) -> Result
     Ok((catalog, store.place().to_string()))
 }
 
-/// Runs a command that may have a pod read the stack's backups. `decrypts` says whether it reads their data.
+/// What a command reads of backups.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Reads {
+    Names,
+    /// The pod then gets the key that decrypts them.
+    Data,
+}
+
+/// Runs a command that may have a pod read the stack's backups: inside `work`, a read can create that pod.
 pub async fn with_pod<T>(
     loaded: &StackFile,
     global: &Global,
-    decrypts: bool,
+    reads: Reads,
     work: impl Future<Output = T>,
 ) -> T {
     let (stack, work) = (&loaded.checked.stack, Box::pin(work));
@@ -129,7 +137,7 @@ pub async fn with_pod<T>(
             writer: cluster.writer(),
             stack: stack.clone(),
             image,
-            decrypts,
+            decrypts: reads == Reads::Data,
         })
     };
     store::pod::allowed(pods.await, work).await

@@ -42,6 +42,10 @@ use crate::{
     },
 };
 
+/// What `World::fence_source` is asked to do.
+const RAISE: bool = true;
+const LIFT: bool = false;
+
 /// How often a snapshot of the source is attempted, and how often the copy is repeated if the source keeps
 /// changing.
 const ROUNDS: usize = 3;
@@ -120,7 +124,7 @@ impl<W: World> Run<'_, W> {
         }
         self.record_on_volume(News::Source(source.demands())).await?;
         self.record_move(fence, Phase::Fenced, None).await?;
-        self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, true).await)).await
+        self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, RAISE).await)).await
     }
 
     /// The source's position now, as a quorum of its members confirms it.
@@ -243,7 +247,7 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         };
         self.record_move(fence, Phase::Fenced, None).await?;
-        self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, false).await)).await?;
+        self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, LIFT).await)).await?;
         self.record_move(fence, Phase::Open, None).await
     }
 

@@ -100,9 +100,8 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     let is_full = roster.has_space_alarm();
     intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
     if intended.maintain && !scope.has(Repair::History) {
-        // `maintained` is `None` until the history is compacted. An empty set says that the compaction is done, so
-        // that `space` defragments without deleting history.
-        intended.maintained.get_or_insert_default();
+        // `space` defragments without deleting history.
+        intended.pass_compaction();
     }
 }
 

@@ -234,13 +234,11 @@ fn without_those_left_behind(mut state: State) -> State {
 
 /// What no run has done since maintenance was requested.
 fn maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenance {
-    let done = given.intended.maintained.as_ref();
     // A learner refuses to defragment.
     let is_due = |known: &Known<'_>| {
-        members.get(&known.ordinal) == Some(&Listed::Voter)
-            && done.is_none_or(|done| !done.contains(&known.name))
+        members.get(&known.ordinal) == Some(&Listed::Voter) && !given.intended.has_defragmented(&known.name)
     };
-    Maintenance { is_compacted: done.is_some(), members: given.ordinals(is_due) }
+    Maintenance { is_compacted: given.intended.is_past_compaction(), members: given.ordinals(is_due) }
 }
 
 /// The StatefulSet that is gone. It needs a replica for every member's pod that may exist

@@ -360,6 +360,21 @@ pub struct Intended {
 }
 
 impl Intended {
+    /// Whether maintenance has deleted the history already, or is not to delete it.
+    pub(crate) fn is_past_compaction(&self) -> bool {
+        self.maintained.is_some()
+    }
+
+    /// Lets maintenance go on with the defragmentation, without deleting any more history.
+    pub(crate) fn pass_compaction(&mut self) {
+        self.maintained.get_or_insert_default();
+    }
+
+    /// Whether maintenance has defragmented this member.
+    pub(crate) fn has_defragmented(&self, member: &str) -> bool {
+        self.maintained.as_ref().is_some_and(|done| done.contains(member))
+    }
+
     /// The cluster that moves in.
     pub(crate) fn moves_in(&self) -> Option<Id> {
         if let Source::Cluster(id) = self.restore.as_ref()?.source { Some(id) } else { None }

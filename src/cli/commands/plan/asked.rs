@@ -161,7 +161,7 @@ impl<'a> Asked<'a> {
         if self.against.is_some() || self.intents.restore.is_none() {
             return work.await;
         }
-        snapshots::with_pod(loaded, self.global, true, work).await
+        snapshots::with_pod(loaded, self.global, snapshots::Reads::Data, work).await
     }
 
     async fn plan_loaded<'e>(
