@@ -97,18 +97,38 @@ pub fn is_in(field: &str, whole: &str) -> bool {
 
 /// Who owns which fields of an object.
 pub fn owners(body: &Value) -> Vec<Owner> {
-    let entries = body.pointer("/metadata/managedFields").and_then(Value::as_array);
-    let text = |entry: &Value, field: &str| {
+    owners_where(body, |_| true)
+}
+
+/// The owners for which `is_wanted` holds. It sees each without its fields: reading those takes most of the time.
+pub(crate) fn owners_where(body: &Value, is_wanted: impl Fn(&Owner) -> bool) -> Vec<Owner> {
+    let with_fields = |entry: &Value| {
+        let owner = Some(without_fields(entry)).filter(&is_wanted)?;
+        Some(Owner { fields: entry.get("fieldsV1").map(fields).unwrap_or_default(), ..owner })
+    };
+    entries(body).filter_map(with_fields).collect()
+}
+
+/// The owners, without their fields.
+pub(crate) fn managers(body: &Value) -> Vec<Owner> {
+    entries(body).map(without_fields).collect()
+}
+
+fn entries(body: &Value) -> impl Iterator<Item = &Value> {
+    body.pointer("/metadata/managedFields").and_then(Value::as_array).into_iter().flatten()
+}
+
+fn without_fields(entry: &Value) -> Owner {
+    let text = |field: &str| {
         entry.get(field).and_then(Value::as_str).filter(|text| !text.is_empty()).map(str::to_owned)
     };
-    let owner = |entry: &Value| Owner {
-        manager: text(entry, "manager").unwrap_or_default(),
-        operation: text(entry, "operation").unwrap_or_default(),
-        subresource: text(entry, "subresource"),
-        time: text(entry, "time"),
-        fields: entry.get("fieldsV1").map(fields).unwrap_or_default(),
-    };
-    entries.into_iter().flatten().map(owner).collect()
+    Owner {
+        manager: text("manager").unwrap_or_default(),
+        operation: text("operation").unwrap_or_default(),
+        subresource: text("subresource"),
+        time: text("time"),
+        fields: Vec::new(),
+    }
 }
 
 /// Every field of one manager: leaves, and list items that it added.

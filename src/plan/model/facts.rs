@@ -102,8 +102,8 @@ pub fn replicas(stateful_set: &Object) -> usize {
 /// The claims of others on the replicas of a StatefulSet: whoever has scaled it.
 pub fn scalers(stateful_set: &Object) -> Vec<Owned> {
     let (path, key) = (Path::of(&["spec", "replicas"]), &stateful_set.key);
-    let owners = field::owners(&stateful_set.body).into_iter();
-    let others = owners.filter(|owner| !owner.is_us() && owner.fields.contains(&path));
+    let owners = field::owners_where(&stateful_set.body, |owner| !owner.is_us()).into_iter();
+    let others = owners.filter(|owner| owner.fields.contains(&path));
     let owned = |Owner { manager, .. }| Owned {
         kind: key.kind,
         name: key.name.clone(),
@@ -115,8 +115,9 @@ pub fn scalers(stateful_set: &Object) -> Vec<Owned> {
 
 /// Whether someone has scaled a StatefulSet to zero. A Scale leaves a zero out, so then nobody owns the field.
 pub fn was_scaled_to_zero(stateful_set: &Object) -> bool {
-    let (path, owners) = (Path::of(&["spec", "replicas"]), field::owners(&stateful_set.body));
-    replicas(stateful_set) == 0 && !owners.iter().any(|owner| owner.fields.contains(&path))
+    let path = Path::of(&["spec", "replicas"]);
+    replicas(stateful_set) == 0
+        && !field::owners(&stateful_set.body).iter().any(|owner| owner.fields.contains(&path))
 }
 
 /// Whether the StatefulSet is gone, or starts no member.
@@ -141,10 +142,11 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     let Some(stateful_set) = live.object(&desired.names.stateful_set()) else {
         return version_of_pods(live).or_else(|| recorded_version(live));
     };
-    let owners = field::owners(&stateful_set.body);
-    let sets = |owner: &&Owner| owner.fields.iter().any(|path| path.is_shown_as(IMAGE));
-    let (ours, others): (Vec<_>, Vec<_>) = owners.iter().filter(sets).partition(|owner| owner.is_us());
-    if ours.is_empty() && !others.is_empty() {
+    let is_set_by = |is_wanted: fn(&Owner) -> bool| {
+        let owners = field::owners_where(&stateful_set.body, is_wanted);
+        owners.iter().flat_map(|owner| &owner.fields).any(|path| path.is_shown_as(IMAGE))
+    };
+    if is_set_by(|owner| !owner.is_us()) && !is_set_by(Owner::is_us) {
         return version_of_pods(live);
     }
     let container = stateful_set.etcd()?;

@@ -24,7 +24,7 @@ use crate::{
     },
     value::{
         claim_metadata::ClaimMetadata,
-        field::{Path, is_in, owners},
+        field::{Path, is_in, owners_where},
         object::{Kind, Object, ObjectKey, words},
         quantity::Quantity,
     },
@@ -222,8 +222,9 @@ pub fn with_kept(object: &Object, live: &Object) -> Object {
         let part = |object: &Object| object.body.pointer(&format!("/spec/{field}")).cloned();
         // The list is atomic, so even what the server adds to it would conflict with another owner.
         let path = Path::of(&["spec", field]);
-        let is_shared =
-            || owners(&live.body).iter().any(|owner| !owner.is_us() && owner.fields.contains(&path));
+        let is_shared = || {
+            owners_where(&live.body, |owner| !owner.is_us()).iter().any(|owner| owner.fields.contains(&path))
+        };
         let differs = |value: &Value| Some(bare(value.clone())) != part(object).map(bare);
         if let Some(value) = part(live).filter(|value| differs(value) || is_shared()) {
             asked.body["spec"][field] = value;

@@ -115,9 +115,9 @@ pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
     let Some(wanted) = whole.objects().into_iter().find(|object| object.key == live.key) else {
         return Vec::new();
     };
-    let owners = field::owners(&live.body);
+    let owners = field::owners_where(&live.body, |owner| !owner.is_us());
     let is_left = |one: &&Owned| {
-        let owner = owners.iter().filter(|owner| owner.manager == one.manager && !owner.is_us());
+        let owner = owners.iter().filter(|owner| owner.manager == one.manager);
         let mut paths = owner.flat_map(|owner| &owner.fields).filter(|path| path.is_shown_as(&one.field));
         one.is_of(&live.key) && paths.any(|path| path.get(&wanted.body).is_some())
     };

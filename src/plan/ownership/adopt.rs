@@ -131,7 +131,7 @@ fn is_foreign(desired: &Desired, found: &Object) -> bool {
 /// Whether we have applied it. An object restored by a backup tool has our labels, but
 /// all its fields belong to that tool.
 fn is_applied(found: &Object) -> bool {
-    field::owners(&found.body).iter().any(Owner::is_us)
+    field::managers(&found.body).iter().any(Owner::is_us)
 }
 
 /// Whether this very object was requested.

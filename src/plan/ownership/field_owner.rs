@@ -19,8 +19,8 @@ use crate::{
 
 /// Everyone but this tool who owns a field.
 fn others(object: &Object, field: &Path) -> Vec<Owner> {
-    let owners = field::owners(&object.body).into_iter();
-    owners.filter(|owner| !owner.is_us() && owner.fields.contains(field)).collect()
+    let owners = field::owners_where(&object.body, |owner| !owner.is_us()).into_iter();
+    owners.filter(|owner| owner.fields.contains(field)).collect()
 }
 
 /// The fields of an object to take from whoever owns them now.

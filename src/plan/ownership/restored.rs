@@ -32,7 +32,7 @@ pub fn objects<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item =
 }
 
 fn is_copy(desired: &Desired, found: &Object) -> bool {
-    let owners = field::owners(&found.body);
+    let owners = field::managers(&found.body);
     found.label(STACK_LABEL) == Some(&desired.stack.name)
         && !owners.is_empty()
         && owners.iter().all(|owner| owner.manager != field::OURS)
