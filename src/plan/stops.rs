@@ -231,3 +231,7 @@ fn admission_check(answer: Option<&Proposal>, present: Option<&Pod>) -> Check {
     };
     Check { name: "new pods".to_owned(), outcome, detail: detail.to_owned() }
 }
+
+#[cfg(test)]
+#[path = "../../tests/rules/stops.rs"]
+mod tests;

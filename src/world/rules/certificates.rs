@@ -109,3 +109,7 @@ impl fmt::Display for Misfit {
         write!(f, "no CA in `{trusting}` signed the certificate in `{presented}`")
     }
 }
+
+#[cfg(test)]
+#[path = "../../../tests/rules/certificates.rs"]
+mod tests;

@@ -87,3 +87,28 @@ pub fn label<'a>(node: &'a Node, key: &str) -> Option<&'a str> {
         (None, _) => None,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn each_operator_agrees_as_in_kubernetes() {
+        let labels = [None, Some("4"), Some("5"), Some("6"), Some("many")];
+        for (operator, expected) in [
+            ("In", [false, false, true, false, false]),
+            ("NotIn", [true, true, false, true, true]),
+            ("Exists", [false, true, true, true, true]),
+            ("DoesNotExist", [true, false, false, false, false]),
+            ("Gt", [false, false, false, true, false]),
+            ("Lt", [false, true, false, false, false]),
+            ("Near", [false; 5]),
+        ] {
+            let expression = json!({ "key": "disks", "operator": operator, "values": ["5"] });
+            assert_eq!(labels.map(|label| agrees(&expression, |_| label)), expected, "{operator}");
+        }
+        assert!(!agrees(&json!({ "key": "disks", "operator": "Lt", "values": ["few"] }), |_| Some("4")));
+    }
+}

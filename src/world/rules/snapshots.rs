@@ -105,6 +105,7 @@ mod tests {
             senders(&[0, 1, 2].map(|ordinal| voter(ordinal, voters[ordinal])), cluster.map(Id), &alarms)
         };
         assert_eq!(asked([(1, 7); 3], Some(7), &[]), Ok(vec![1, 2, 0]));
+        assert_eq!(asked([(1, 7); 3], None, &[]), Ok(vec![1, 2, 0]));
         assert_eq!(asked([(1, 7), (0, 7), (1, 7)], Some(7), &[3]), Ok(vec![0]));
         assert_eq!(asked([(1, 7), (1, 8), (1, 7)], None, &[]).unwrap_err()[1], "m1 belongs to cluster 8");
         assert_eq!(

@@ -354,3 +354,6 @@ fn unrecorded_restore(lineage: &Lineage<'_>) -> Option<Choice> {
     let left = left.map(|copy| (copy.name.to_owned(), copy.end.revision)).collect();
     Some(Choice { at, cluster_id, revision, source: None, left })
 }
+
+#[cfg(test)]
+mod tests;

@@ -92,3 +92,38 @@ fn a_restoring_pod_is_followed_by_its_status() {
         assert_eq!(told(status.clone()), expected, "{status}");
     }
 }
+
+#[test]
+fn a_full_volume_is_named_with_its_member() {
+    let container = |name: &str, volume: &str| {
+        let arguments = ["--name=orders-0", "--data-dir=/var/lib/etcd/data-$(POD_UID)"];
+        json!({ "name": name, "args": arguments, "volumeMounts": [{ "name": volume }] })
+    };
+    let volume =
+        |name: &str, claim: &str| json!({ "name": name, "persistentVolumeClaim": { "claimName": claim } });
+    let ended = json!({ "exitCode": 1, "message": "Error: no space left on device" });
+    let body = json!({
+        "metadata": { "uid": "7" },
+        "spec": {
+            "containers": [container("proxy", "cache"), container("restore", "data")],
+            "volumes": [volume("cache", "shared"), volume("data", "data-orders-0")],
+        },
+        "status": { "containerStatuses": [{ "name": "restore", "state": { "terminated": ended } }] },
+    });
+    let told = progress(&Object { key: ObjectKey::new(Kind::Pod, "etcd", "orders-restore"), body });
+    let Progress::Evicted(why) = told else { panic!("{told:?}") };
+    assert!(why.contains("orders-0 (PVC data-orders-0) is full") && why.contains("`data-7`"), "{why}");
+}
+
+#[test]
+fn a_pod_does_not_wait_for_a_missing_claim_with_backups() {
+    let why = "persistentvolumeclaim \"a\" not found";
+    let told = |volume: &str| {
+        let conditions = json!([{ "type": "PodScheduled", "status": "False", "message": why }]);
+        let body =
+            json!({ "spec": { "volumes": [{ "name": volume }] }, "status": { "conditions": conditions } });
+        progress(&Object { key: ObjectKey::new(Kind::Pod, "etcd", "orders-restore"), body })
+    };
+    assert_eq!(told("backups"), Progress::NeedsHelp(why.to_owned()));
+    assert_eq!(told("data"), Progress::Waits(format!(" ({why})")));
+}

@@ -125,6 +125,15 @@ fn a_complaint_about_the_network_that_is_not_repeated_is_no_cause() {
     says(&world, &["cause: not known", "no such host"], &["fix DNS"]);
 }
 
+#[test]
+fn one_failed_lookup_of_one_peer_among_other_lines_is_a_cause() {
+    let mut world = World::founded();
+    let mut log = logged("warn", "prober", Some("lookup orders-2.orders-peer.etcd-orders.svc: no such host"));
+    log.extend(logged("warn", "gremlins", Some("in the wires")));
+    silent(&mut world, 1, 60).log = Some(log);
+    says(&world, &["cause: it cannot look up the other members in DNS"], &[]);
+}
+
 /// The member has exited so many times with these last words.
 fn crashing<'a>(world: &'a mut World, ordinal: usize, times: i32, words: &str) -> &'a mut Evidence {
     let (reason, message) = ("CrashLoopBackOff".to_owned(), String::new());

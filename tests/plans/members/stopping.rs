@@ -328,3 +328,12 @@ fn a_log_that_can_fill_its_volume_needs_attention_while_the_database_is_small() 
         with_log(7 << 30)
     );
 }
+
+#[test]
+fn a_member_that_refuses_new_connections_is_healthy_neither_in_the_plan_nor_in_status() {
+    let mut world = World::founded();
+    let said = world.handshakes.get_mut("orders-1").and_then(|said| said.get_mut(&Side::Client));
+    said.expect("a handshake").refused = Some(Refused::Authority);
+    assert_eq!(planned(&world).etcd.expect("a reading").healthy, ["orders-0", "orders-2"]);
+    assert_eq!(status(&world).voters_up, Some(2));
+}

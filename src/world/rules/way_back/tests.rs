@@ -1,0 +1,139 @@
+//! Single links and verdicts, on the fewest copies that show them. `tests/log/histories.rs` has whole histories.
+
+use super::*;
+use crate::world::observed::ancestry::{Ancestry, KnownTimeline};
+
+fn at(minutes: i64) -> Timestamp {
+    Timestamp::from_second(1_800_000_000 + minutes * 60).expect("a time")
+}
+
+/// A snapshot of cluster 1.
+fn snapshot(path: &str, revision: i64, minutes: i64) -> KnownSnapshot {
+    KnownSnapshot { path: path.to_owned(), cluster_id: Id(1), revision, saved_at: at(minutes), bytes: 1 }
+}
+
+/// A timeline of cluster 1 that can be restored. Its start and its end are each a revision and a minute.
+fn timeline(name: &str, origin: Origin, start: (i64, i64), end: (i64, i64)) -> KnownTimeline {
+    KnownTimeline {
+        name: name.to_owned(),
+        cluster_id: Id(1),
+        start: (start.0, at(start.1)),
+        end: (end.0, at(end.1)),
+        first: start.0 + 1,
+        origin: Some(origin),
+        same: Vec::new(),
+        saved: Vec::new(),
+        typed: Some(format!("{name}@end")),
+    }
+}
+
+fn backups(snapshots: &[KnownSnapshot], timelines: &[KnownTimeline]) -> Snapshots {
+    let end = |log: &KnownTimeline| {
+        Some(KnownSnapshot { saved_at: log.end.1, ..snapshot(log.typed.as_ref()?, log.end.0, 0) })
+    };
+    Snapshots {
+        found: snapshots.iter().cloned().chain(timelines.iter().filter_map(end)).collect(),
+        ancestry: Ancestry { timelines: timelines.to_vec(), choice: None },
+        ..Snapshots::default()
+    }
+}
+
+fn heads(backups: &Snapshots, rescued: Option<Timestamp>) -> Vec<&str> {
+    let lineage = Lineage::of(backups, rescued);
+    lineage.heads(|_, _| true).into_iter().map(|index| lineage.copies[index].name).collect()
+}
+
+fn choice(cluster: u64, revision: i64, source: Option<&str>, left: &[(&str, i64)]) -> Choice {
+    let left = left.iter().map(|(name, revision)| ((*name).to_owned(), *revision)).collect();
+    Choice { at: at(20), cluster_id: Id(cluster), revision, source: source.map(str::to_owned), left }
+}
+
+#[test]
+fn a_timeline_continues_a_snapshot_from_its_first_moment_but_none_from_before() {
+    let log = [timeline("log", Origin::First, (100, 0), (200, 10))];
+    for (minutes, continued_by) in [(0, vec![0]), (-1, vec![])] {
+        let all = backups(&[snapshot("a.db", 100, minutes)], &log);
+        assert_eq!(Lineage::of(&all, None).copies[1].continued_by, continued_by);
+    }
+}
+
+#[test]
+fn a_snapshot_of_either_branch_only_adds_nothing_if_both_can_be_restored() {
+    let mut logs = [
+        timeline("old", Origin::First, (100, 0), (310, 30)),
+        timeline("new", Origin::Branch, (100, 1), (300, 30)),
+    ];
+    let saved = [snapshot("a.db", 200, 20)];
+    assert_eq!(heads(&backups(&saved, &logs), None), ["old", "new"]);
+    logs[1].typed = None;
+    assert_eq!(heads(&backups(&saved, &logs), None), ["old", "new", "a"]);
+}
+
+#[test]
+fn a_branch_without_writes_stays_open_until_a_later_timeline_continues_it() {
+    for (began, open) in [(-1, vec![0, 1]), (0, vec![0, 1]), (1, vec![0])] {
+        let mut branch = timeline("branch", Origin::Branch, (400, 0), (400, 0));
+        branch.same.push(("log".to_owned(), 400));
+        let all = backups(&[], &[timeline("log", Origin::First, (1, began), (500, 10)), branch]);
+        assert_eq!(Lineage::of(&all, None).open_timelines(Id(1)), open, "{began}");
+    }
+}
+
+#[test]
+fn a_later_snapshot_with_less_is_another_history_unless_a_restore_has_rescued_it() {
+    let all = backups(&[snapshot("a.db", 200, 0), snapshot("b.db", 190, 10)], &[]);
+    assert_eq!(heads(&all, None), ["a", "b"]);
+    assert_eq!(heads(&all, Some(at(11))), ["a", "b"]);
+    assert_eq!(heads(&all, Some(at(10))), ["a"]);
+}
+
+#[test]
+fn snapshots_after_a_rollback_continue_each_other() {
+    let saved = [snapshot("a.db", 200, 0), snapshot("b.db", 100, 10), snapshot("c.db", 150, 20)];
+    assert_eq!(heads(&backups(&saved, &[]), None), ["a", "c"]);
+}
+
+#[test]
+fn timelines_follow_each_other_in_time_unless_their_cluster_has_branches() {
+    let logs = [
+        timeline("first", Origin::First, (1, 0), (100, 10)),
+        timeline("second", Origin::Gap("pruned".to_owned()), (150, 20), (200, 30)),
+        timeline("branch", Origin::Branch, (50, 40), (60, 50)),
+    ];
+    assert_eq!(heads(&backups(&[], &logs[..2]), None), ["second"]);
+    assert_eq!(heads(&backups(&[], &logs), None), ["second", "first", "branch"]);
+}
+
+#[test]
+fn only_the_restored_cluster_contains_what_was_restored() {
+    let saved = snapshot("a.db", 100, 0);
+    let mut all = backups(std::slice::from_ref(&saved), &[]);
+    all.ancestry.choice = Some(choice(2, JUMP + 100, Some("a.db"), &[("a", 100)]));
+    let judge = Judge::of(&all);
+    assert!(judge.beyond(Id(2), JUMP + 100).is_empty());
+    assert_eq!(judge.beyond(Id(3), JUMP + 100), [&saved]);
+}
+
+#[test]
+fn of_two_backups_with_one_name_the_fuller_is_found() {
+    let all = backups(&[snapshot("here/a.db", 200, 10), snapshot("there/a.db", 100, 0)], &[]);
+    assert_eq!(Judge::of(&all).locate("a.db").map(|(_, backup)| backup.revision), Some(200));
+}
+
+#[test]
+fn putting_keys_back_gives_up_the_earlier_snapshots_of_the_cluster_and_keeping_volumes_does_not() {
+    let all = backups(&[snapshot("a.db", 100, 0)], &[]);
+    let left = |source| Vec::from_iter(Judge::of(&all).settle(choice(1, 150, source, &[])).left.into_keys());
+    assert_eq!(left(Some("old.db")), ["a"]);
+    assert!(left(None).is_empty());
+}
+
+#[test]
+fn the_timeline_of_a_rolled_back_cluster_is_not_given_up_with_the_one_that_contains_it() {
+    let mut branch = timeline("branch", Origin::Branch, (400, 20), (400, 20));
+    branch.same.push(("log".to_owned(), 400));
+    let all =
+        backups(&[snapshot("a.db", 400, 5)], &[timeline("log", Origin::First, (1, 0), (500, 10)), branch]);
+    let given_up = abandoned(&Lineage::of(&all, None), &choice(1, 400, None, &[("log", 500)]));
+    assert_eq!(given_up, [true, false, true]);
+}

@@ -1,0 +1,33 @@
+//! When two Secrets prove that their holders would refuse each other.
+
+use super::*;
+use crate::{value::certificate::Authority, world::recording::Recording};
+
+/// A Secret that trusts these CAs. The first is at the top of its certificate's chain, and `issuer` at the bottom.
+fn secret(issuer: &str, trusts: &[&str]) -> (ObjectKey, SecretFacts) {
+    let recording = Recording::read(include_str!("../../state/quickstart.json")).unwrap();
+    let (key, mut held) = recording.observed().live.secrets.pop_last().unwrap();
+    let facts = held.certificate.as_mut().unwrap().as_mut().unwrap();
+    (facts.issuer, facts.signed_by) = (issuer.to_owned(), Some(trusts[0].to_owned()));
+    let authority = |name: &&str| Authority {
+        name: (*name).to_owned(),
+        key_sha256: (*name).to_owned(),
+        sha256: String::new(),
+        not_before: Timestamp::MIN,
+        not_after: Timestamp::MAX,
+    };
+    held.trusts = trusts.iter().map(authority).collect();
+    (key, held)
+}
+
+#[test]
+fn a_misfit_is_only_certain_if_no_chain_can_join_the_secrets() {
+    let is_certain = |server: (ObjectKey, SecretFacts), operator: (ObjectKey, SecretFacts)| {
+        misfit((&server.0, &server.1), (&operator.0, &operator.1), true).map(|misfit| misfit.is_certain)
+    };
+    assert_eq!(is_certain(secret("a", &["a"]), secret("a", &["a"])), None);
+    assert_eq!(is_certain(secret("a", &["a"]), secret("b", &["b"])), Some(true));
+    assert_eq!(is_certain(secret("a", &["a", "root"]), secret("b", &["b", "root"])), Some(false));
+    assert_eq!(is_certain(secret("between", &["a"]), secret("b", &["b"])), Some(false));
+    assert_eq!(is_certain(secret("a", &["a"]), secret("between", &["b"])), Some(false));
+}

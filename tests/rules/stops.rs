@@ -1,0 +1,35 @@
+//! Which members a step stops, and whose next pod admission is asked about.
+
+use super::*;
+use crate::{
+    desired::desired,
+    stack::parse_and_check,
+    world::{recording::Recording, step::Expects},
+};
+
+fn quickstart() -> Desired {
+    desired(&parse_and_check("quickstart.toml", include_str!("../../stacks/quickstart.toml")).unwrap().stack)
+}
+
+#[test]
+fn members_that_all_stop_return_if_a_later_step_waits_for_their_start() {
+    let Desired { names, stateful_set, .. } = quickstart();
+    let action = Action::StopMembers { object: stateful_set, expects: Expects::MadeBefore, take: Vec::new() };
+    let steps = [
+        Step::new("stop", vec![action]).waits_for([Wait::Gone { ordinal: 0 }]),
+        Step::new("start", Vec::new()).waits_for([Wait::Founded { ordinal: 0 }]),
+    ];
+    let returns = |steps: &[Step]| Vec::from_iter(stops(&names, steps).iter().map(|stop| stop.returns));
+    assert_eq!((returns(&steps), returns(&steps[..1])), (vec![true], vec![false]));
+}
+
+#[test]
+fn admission_is_asked_about_the_first_pod_that_exists_and_must_come_back() {
+    let observed = Recording::read(include_str!("../../state/quickstart.json")).unwrap().observed();
+    let stop = |ordinal: usize, returns: bool| {
+        let name = quickstart().names.member(ordinal);
+        Stop { ordinal, name, deletes_pod: true, deletes_claim: false, returns, others_serve: true }
+    };
+    assert_eq!(first_to_return(&observed, &[stop(2, true), stop(1, true), stop(0, false)]), Some(1));
+    assert_eq!(first_to_return(&observed, &[stop(3, true)]), None);
+}
