@@ -2,12 +2,12 @@
 # make test    the tests that prove what the README promises; needs root for the local Kubernetes
 # make help    the rest
 
+# The same build as that of a plain `cargo`, except under sudo: its files would then keep the user from building.
 CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/etcdctl-stack
-export CARGO_TARGET_DIR ?= $(CACHE)/target
-# It makes a first build take half as long again.
-export CARGO_INCREMENTAL ?= 0
+export CARGO_TARGET_DIR ?= $(if $(SUDO_USER),$(CACHE),$(CURDIR))/target
 
-BINARY = $(CARGO_TARGET_DIR)/debug/etcdctl-stack
+BINARY = "$(CARGO_TARGET_DIR)/debug/etcdctl-stack"
+OPTIMISED = "$(CARGO_TARGET_DIR)/release/etcdctl-stack"
 
 .PHONY: help named try build programs release image demo demo-guard demo-undo demo-clean test test-rest test-all soak bench manual pictures texts lint cluster-up cluster-down
 
@@ -20,7 +20,7 @@ help:
 	@echo 'make demo-undo     delete the keys of a prefix, find the moment, and put them back'
 	@echo 'make demo-clean    remove what the demos made'
 	@echo 'make test          the tests that prove what the README promises'
-	@echo 'make test-rest     the other tests: most of the simulator, backups, adoption, the guard'
+	@echo 'make test-rest     the other tests: most plans, most of the simulator, backups, adoption, the guard'
 	@echo 'make test-all      both'
 	@echo 'make soak          long tests: kills at every step, broken nodes, a full database, Argo CD, earlier releases;'
 	@echo '                   they take hours, so run single parts: tests/run list'
@@ -59,7 +59,7 @@ release:
 
 image: release
 	mkdir -p dist
-	$(CARGO_TARGET_DIR)/release/etcdctl-stack image dist/image.tar
+	$(OPTIMISED) image dist/image.tar
 
 # The first time both builds take minutes, and each leaves a processor idle now
 # and then.
@@ -97,17 +97,17 @@ soak: named
 # For 500 stacks.
 bench: export VOLUMES ?= 172
 bench: named release cluster-up
-	tests/cluster/enter tests/bench/plan $(CARGO_TARGET_DIR)/release/etcdctl-stack
-	tests/cluster/enter tests/bench/waits $(CARGO_TARGET_DIR)/release/etcdctl-stack
-	tests/cluster/enter tests/bench/move $(CARGO_TARGET_DIR)/release/etcdctl-stack
+	tests/cluster/enter tests/bench/plan $(OPTIMISED)
+	tests/cluster/enter tests/bench/waits $(OPTIMISED)
+	tests/cluster/enter tests/bench/move $(OPTIMISED)
 	tests/bench/memory
 	tests/bench/log
 	tests/cluster/build bench
-	tests/cluster/enter tests/bench/undo $(CARGO_TARGET_DIR)/release/etcdctl-stack
+	tests/cluster/enter tests/bench/undo $(OPTIMISED)
 	tests/cluster/load-tool release
-	tests/cluster/enter tests/bench/snapshots $(CARGO_TARGET_DIR)/release/etcdctl-stack
-	tests/cluster/enter tests/bench/guard $(CARGO_TARGET_DIR)/release/etcdctl-stack
-	tests/cluster/enter tests/bench/many $(CARGO_TARGET_DIR)/release/etcdctl-stack
+	tests/cluster/enter tests/bench/snapshots $(OPTIMISED)
+	tests/cluster/enter tests/bench/guard $(OPTIMISED)
+	tests/cluster/enter tests/bench/many $(OPTIMISED)
 
 manual:
 	tools/manual dist/manual
