@@ -17,7 +17,7 @@ fn added(plan: &Plan) -> Vec<(String, Source)> {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn what_a_policy_adds_is_distinguished_from_the_stack_and_from_defaults() {
     let space = Space::new("admission");
     let desired = space.stack();

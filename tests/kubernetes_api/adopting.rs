@@ -157,7 +157,7 @@ async fn adopted(writer: &Writer, wanted: &Object, before: &Object) -> Object {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn an_adoption_stores_what_was_predicted_whoever_made_the_object() {
     for maker in MAKERS {
         let space = Space::new("adopt");
@@ -227,7 +227,7 @@ fn nothing_was_forced(namespace: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn an_object_that_was_modified_or_recreated_is_not_adopted() {
     let space = Space::new("adopt-stale");
     let writer = cluster().await.writer();
@@ -246,7 +246,7 @@ async fn an_object_that_was_modified_or_recreated_is_not_adopted() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_field_that_was_set_through_a_subresource_is_still_a_conflict() {
     let space = Space::new("adopt-scaled");
     let of_a_set = |objects: Vec<Object>| {

@@ -45,7 +45,7 @@ fn failed(proposal: Proposal, words: &[&str]) {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_question_stores_nothing() {
     let space = Space::new("question");
     let absent = ask(&space.config("red")).await;
@@ -61,7 +61,7 @@ async fn a_question_stores_nothing() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_question_about_a_secret_keeps_its_values_even_when_nothing_was_read_before() {
     let space = Space::new("ask-secret");
     let secret =
@@ -78,7 +78,7 @@ async fn a_question_about_a_secret_keeps_its_values_even_when_nothing_was_read_b
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_question_about_a_secret_is_repeated_if_another_run_fills_it_meanwhile() {
     let space = Space::new("ask-filled");
     let secret = space.object(Kind::Secret, "keys", json!({ "type": "Opaque" }));
@@ -103,7 +103,7 @@ async fn a_question_about_a_secret_is_repeated_if_another_run_fills_it_meanwhile
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_quantity_in_another_notation_is_a_conflict_unless_it_is_sent_as_stored() {
     let space = Space::new("quantity");
     let set = |cpu: &str| {
@@ -130,7 +130,7 @@ async fn a_quantity_in_another_notation_is_a_conflict_unless_it_is_sent_as_store
 
 /// Another manager uses another notation, here the plain number of bytes.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn quantities_of_another_manager_are_sent_in_its_notation() {
     let space = Space::new("spelling");
     let desired = space.stack();
@@ -151,7 +151,7 @@ async fn quantities_of_another_manager_are_sent_in_its_notation() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_pod_that_breaks_a_quota_or_a_standard_is_rejected_with_the_reason() {
     let space = Space::new("quota");
     let pod = space.pod("probe");
@@ -179,7 +179,7 @@ async fn a_pod_that_breaks_a_quota_or_a_standard_is_rejected_with_the_reason() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn warnings_of_admission_come_with_the_answer() {
     let space = Space::new("warning");
     kubectl(&["label", "namespace", &space.namespace, "pod-security.kubernetes.io/warn=restricted"]);
@@ -193,7 +193,7 @@ async fn warnings_of_admission_come_with_the_answer() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_missing_namespace_is_distinguished_from_one_that_is_being_deleted() {
     let missing = Space::unmade("missing");
     assert_eq!(ask(&missing.config("red")).await, Proposal::NamespaceMissing);
@@ -211,7 +211,7 @@ async fn a_missing_namespace_is_distinguished_from_one_that_is_being_deleted() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_policy_rejects_and_a_dead_webhook_is_named() {
     let space = Space::new("policy");
     let here = json!({ "matchLabels": { "kubernetes.io/metadata.name": space.namespace } });
@@ -250,7 +250,7 @@ async fn until_not_accepted(object: &Object) -> Proposal {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn an_identity_without_permissions_sees_each_of_them_denied() {
     let space = Space::new("nobody");
     let reader = space.nobody().await.reader();

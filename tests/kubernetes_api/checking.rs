@@ -42,7 +42,7 @@ async fn with_account(space: &Space) {
 const HOST: &str = "[[pod.extra_volumes]]\nname = \"host\"\nhostPath = { path = \"/tmp\" }\n";
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_plan_is_blocked_if_pods_or_claims_are_refused_although_the_stateful_set_is_not() {
     let space = Space::new("pods");
     with_account(&space).await;
@@ -62,7 +62,7 @@ async fn a_plan_is_blocked_if_pods_or_claims_are_refused_although_the_stateful_s
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn the_longest_name_of_a_stack_fits_every_object() {
     let space = Space::new("long");
     let text = format!(
@@ -83,7 +83,7 @@ async fn the_longest_name_of_a_stack_fits_every_object() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_command_in_a_pod_needs_every_permission_that_an_adoption_checks() {
     let space = Space::new("exec");
     space.kubectl(&["create", "role", "exec", "--verb=create", "--resource=pods/exec"]);
@@ -103,7 +103,7 @@ async fn a_command_in_a_pod_needs_every_permission_that_an_adoption_checks() {
 
 /// The server cannot check an object in a namespace that does not exist.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn without_its_namespace_a_plan_only_predicts() {
     let space = Space::unmade("predicting");
     let confidences = async || {
@@ -118,7 +118,7 @@ async fn without_its_namespace_a_plan_only_predicts() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn only_the_plan_objects_to_a_missing_storage_class() {
     let space = Space::new("no-class");
     with_account(&space).await;
@@ -133,7 +133,7 @@ async fn only_the_plan_objects_to_a_missing_storage_class() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn warnings_of_admission_about_a_stateful_set_are_in_the_plan() {
     let space = Space::new("warned");
     kubectl(&["label", "namespace", &space.namespace, "pod-security.kubernetes.io/warn=baseline"]);
@@ -148,7 +148,7 @@ async fn warnings_of_admission_about_a_stateful_set_are_in_the_plan() {
 
 /// UIDs, times, addresses and ports of objects that do not exist yet.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn values_that_a_dry_run_invents_are_not_part_of_the_approval() {
     let space = Space::new("made-up");
     with_account(&space).await;
@@ -173,7 +173,7 @@ async fn values_that_a_dry_run_invents_are_not_part_of_the_approval() {
 
 /// By their claims, which we are allowed to list anyway.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn other_stacks_in_the_namespace_are_found_by_their_data() {
     let space = Space::new("stacks");
     let claim = |name: &str, stack: &str, cluster: Option<&str>| {
@@ -197,7 +197,7 @@ async fn other_stacks_in_the_namespace_are_found_by_their_data() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn provisioned_volumes_are_read_or_reported_as_unread() {
     let space = Space::new("provisioned");
     let (name, rbac) = (&space.namespace, "rbac.authorization.k8s.io");

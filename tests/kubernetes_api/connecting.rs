@@ -29,7 +29,7 @@ async fn error_of(space: &Space, options: &Connect) -> Error {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_kubeconfig_that_cannot_be_used_says_which_and_why() {
     let space = Space::unmade("kubeconfig");
     let error = async |path| {
@@ -50,7 +50,7 @@ async fn a_kubeconfig_that_cannot_be_used_says_which_and_why() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn an_unreachable_or_untrusted_server_is_a_single_error() {
     let space = Space::unmade("unreachable");
     let dead =
@@ -72,7 +72,7 @@ async fn an_unreachable_or_untrusted_server_is_a_single_error() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_server_that_never_answers_is_a_timeout() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let server = format!("http://{}", listener.local_addr().unwrap());
@@ -91,7 +91,7 @@ async fn a_server_that_never_answers_is_a_timeout() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_plugin_that_fails_is_named_with_its_error_and_never_its_output() {
     let space = Space::unmade("plugin");
     let error = async |command: &str, arguments: &[&str]| {
@@ -121,7 +121,7 @@ async fn a_plugin_that_fails_is_named_with_its_error_and_never_its_output() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn the_proxy_of_a_kubeconfig_is_used_for_requests() {
     let space = Space::unmade("proxy");
     let (url, tunnels) = proxy().await;
@@ -134,7 +134,7 @@ async fn the_proxy_of_a_kubeconfig_is_used_for_requests() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_kubeconfig_that_impersonates_someone_has_only_their_permissions() {
     let space = Space::unmade("impersonating");
     let options = space.kubeconfig(|config| config["users"][0]["user"]["as"] = json!("nobody"));

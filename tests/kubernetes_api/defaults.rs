@@ -51,7 +51,7 @@ fn stack(text: &str, namespace: &str) -> Desired {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn the_table_of_defaults_is_what_the_server_sets() {
     let space = Space::new("defaults");
     let reader = cluster().await.reader();
@@ -145,7 +145,7 @@ fn is_identity(path: &str) -> bool {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn the_server_says_its_version() {
     let space = Space::new("version");
     let version: Value = serde_json::from_str(&kubectl(&["get", "--raw", "/version"])).expect("JSON");

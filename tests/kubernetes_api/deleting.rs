@@ -12,7 +12,7 @@ use crate::{
 };
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn only_the_object_with_this_uid_is_deleted() {
     let space = Space::new("delete");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -30,7 +30,7 @@ async fn only_the_object_with_this_uid_is_deleted() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn deleting_a_pod_twice_changes_nothing() {
     let space = Space::new("delete-pod");
     let writer = cluster().await.writer();
@@ -55,7 +55,7 @@ async fn deleting_a_pod_twice_changes_nothing() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_test_that_fails_while_its_finalizer_is_set_leaves_no_namespace() {
     let space = Space::new("failing");
     let namespace = space.namespace.clone();
@@ -71,7 +71,7 @@ async fn a_test_that_fails_while_its_finalizer_is_set_leaves_no_namespace() {
 
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#storage-object-in-use-protection>
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_claim_in_use_is_only_marked_and_deleted_after_its_pod() {
     let space = Space::new("claim");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -96,7 +96,7 @@ async fn a_claim_in_use_is_only_marked_and_deleted_after_its_pod() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn an_object_is_only_deleted_if_it_has_not_changed_since_it_was_read() {
     let space = Space::new("delete-read");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());

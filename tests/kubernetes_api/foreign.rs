@@ -30,7 +30,7 @@ async fn found(desired: &Desired) -> Vec<Foreign> {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn each_foreign_field_is_found_once_and_dangerous_ones_are_marked() {
     let space = Space::new("foreign");
     let desired = space.stack();
@@ -87,7 +87,7 @@ async fn each_foreign_field_is_found_once_and_dangerous_ones_are_marked() {
 
 /// A list of arguments is a single value, while variables are separate ones.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_foreign_argument_is_a_conflict_and_a_foreign_variable_is_only_found_by_the_plan() {
     let space = Space::new("argument");
     let desired = space.stack();
@@ -114,7 +114,7 @@ fn is_noted(space: &Space) -> bool {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_field_is_only_removed_from_the_object_and_version_that_were_seen() {
     let space = Space::new("remove");
     let desired = space.stack();

@@ -107,7 +107,7 @@ async fn hundreds_of_kinds_are_listed_a_few_at_a_time() {
 }
 
 #[tokio::test]
-#[ignore = "waits for a timeout: make test"]
+#[ignore = "waits for a timeout: make test-all"]
 async fn a_list_that_a_plan_can_do_without_may_time_out() {
     let server = Loopback::start(async |asked| {
         let slow = ["/api/v1/nodes", "/api/v1/persistentvolumes", "/apis/g1.test/v1/"];

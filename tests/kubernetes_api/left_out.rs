@@ -40,7 +40,7 @@ async fn applied(desired: &Desired) -> [Object; 3] {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_field_that_is_no_longer_sent_is_reset_so_the_stack_always_sends_it() {
     let space = Space::new("left-out");
     let [set, peer, _] = applied(&space.stack()).await;
@@ -114,7 +114,7 @@ GODEBUG = "x"
 /// That includes the service account, of which the server keeps a copy in another
 /// field without an owner.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn keys_that_are_removed_from_the_stack_file_leave_nothing_behind() {
     let (space, fresh) = (Space::new("taken-out"), Space::new("fresh"));
     applied(&space.stack_with(MUCH)).await;

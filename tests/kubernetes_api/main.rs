@@ -1,7 +1,7 @@
 //! Ring 2: `clients::kubernetes` on a real API server, because its merging, defaulting and
 //! admission cannot be imitated.
 //!
-//! `tests/cluster/enter` provides the cluster; `make test` runs all of this. The tests
+//! `tests/cluster/enter` provides the cluster; `make test-all` runs all of this. The tests
 //! that use `loopback` need none.
 
 mod admission;

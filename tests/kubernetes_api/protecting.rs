@@ -16,7 +16,7 @@ use crate::space::{ClusterWide, Space, cluster, eventually, same, says};
 const ADOPTED: &str = "my-adopted-etcd";
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn only_this_tool_scales_a_stack_below_its_quorum() {
     let space = Space::new("protect");
     let writer = cluster().await.writer();

@@ -25,7 +25,7 @@ fn later(seconds: i64) -> Timestamp {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_journal_is_only_replaced_if_it_has_not_changed_since_it_was_read() {
     let space = Space::new("journal");
     let (cluster, names) = (cluster().await, space.stack().names);
@@ -106,7 +106,7 @@ async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_lock_is_taken_held_renewed_taken_over_and_released() {
     let space = Space::new("lock");
     let (cluster, names) = (cluster().await, space.stack().names);
@@ -143,7 +143,7 @@ async fn a_lock_is_taken_held_renewed_taken_over_and_released() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_lock_is_only_broken_while_the_run_that_was_shown_holds_it() {
     let space = Space::new("broken");
     let (cluster, names) = (cluster().await, space.stack().names);
@@ -176,7 +176,7 @@ async fn a_lock_is_only_broken_while_the_run_that_was_shown_holds_it() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn if_many_runs_take_a_lock_at_once_one_gets_it_and_the_others_learn_which() {
     let space = Space::new("race");
     let (cluster, names) = (cluster().await, space.stack().names);
@@ -197,7 +197,7 @@ async fn if_many_runs_take_a_lock_at_once_one_gets_it_and_the_others_learn_which
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_released_lease_is_free_and_that_of_another_program_is_not_touched() {
     let space = Space::new("released");
     let (cluster, names) = (cluster().await, space.stack().names);
@@ -212,7 +212,7 @@ async fn a_released_lease_is_free_and_that_of_another_program_is_not_touched() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_closed_port_is_reported_with_the_kubelets_reason() {
     let space = Space::new("forward");
     let reader = cluster().await.reader();
@@ -242,7 +242,7 @@ async fn a_closed_port_is_reported_with_the_kubelets_reason() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn the_newest_warnings_about_a_pod_are_read() {
     let space = Space::new("events");
     let reader = cluster().await.reader();

@@ -35,7 +35,7 @@ fn values(mut body: Value) -> Value {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn every_value_is_kept_and_other_managers_keep_their_fields() {
     let space = Space::new("release");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -72,7 +72,7 @@ async fn every_value_is_kept_and_other_managers_keep_their_fields() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn an_object_without_other_managers_has_none_afterwards_and_a_secret_keeps_its_values() {
     let space = Space::new("release-alone");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -96,7 +96,7 @@ async fn an_object_without_other_managers_has_none_afterwards_and_a_secret_keeps
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn other_objects_in_a_namespace_are_found() {
     let space = Space::new("neighbours");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -168,7 +168,7 @@ impl Drop for Defined {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_kind_in_an_older_version_of_its_group_is_found() {
     let space = Space::new("versions");
     let reader = cluster().await.reader();

@@ -39,7 +39,7 @@ async fn planned(reader: &Reader, wanted: &Desired) -> (Observed, Plan) {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_stateful_set_is_recreated_for_another_claim_size_and_the_rest_is_checked() {
     let space = Space::new("template");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -67,7 +67,7 @@ async fn a_stateful_set_is_recreated_for_another_claim_size_and_the_rest_is_chec
 
 /// The server has the same error for every field, but the plan names the field.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn the_server_does_not_name_an_immutable_field_but_the_plan_does() {
     let space = Space::new("never");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -99,7 +99,7 @@ async fn the_server_does_not_name_an_immutable_field_but_the_plan_does() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_secret_that_cannot_be_filled_is_refused_by_the_server_and_recreated_by_the_plan() {
     let space = Space::new("frozen");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -130,7 +130,7 @@ async fn a_secret_that_cannot_be_filled_is_refused_by_the_server_and_recreated_b
 /// We own the fields that control pods and data, so that a different value is
 /// noticed.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn letting_the_controller_restart_pods_or_delete_claims_is_a_conflict() {
     let space = Space::new("policies");
     let reader = cluster().await.reader();
@@ -149,7 +149,7 @@ async fn letting_the_controller_restart_pods_or_delete_claims_is_a_conflict() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_stateful_set_is_only_deleted_without_its_pods_if_it_has_not_changed() {
     let space = Space::new("orphan");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -190,7 +190,7 @@ async fn a_stateful_set_is_only_deleted_without_its_pods_if_it_has_not_changed()
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_claim_is_only_expanded_if_it_has_not_changed() {
     let space = Space::new("grow");
     let writer = cluster().await.writer();
@@ -211,7 +211,7 @@ async fn a_claim_is_only_expanded_if_it_has_not_changed() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_service_that_became_headless_is_noticed_by_the_plan_and_not_by_the_server() {
     let space = Space::new("headless");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -237,7 +237,7 @@ fn labels_claims(space: &Space) -> ClusterWide {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_stateful_set_is_not_recreated_for_what_a_policy_adds_to_claim_templates() {
     let space = Space::new("claims");
     let reader = cluster().await.reader();

@@ -47,7 +47,7 @@ fn managers(live: &Value, path: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn only_the_named_field_of_the_named_manager_is_taken() {
     let space = Space::new("take");
     let writer = cluster().await.writer();
@@ -88,7 +88,7 @@ fn forced_once(namespace: &str) {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn nothing_is_taken_if_there_is_a_conflict_that_was_not_named() {
     let space = Space::new("take-other");
     let writer = cluster().await.writer();
@@ -111,7 +111,7 @@ async fn nothing_is_taken_if_there_is_a_conflict_that_was_not_named() {
 /// The type of the strategy could be taken, but its other fields are not allowed
 /// with our type.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_field_that_the_server_refuses_even_if_taken_blocks_the_plan() {
     let space = Space::new("take-refused");
     let desired = space.stack();
@@ -130,7 +130,7 @@ async fn a_field_that_the_server_refuses_even_if_taken_blocks_the_plan() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn nothing_is_taken_from_an_object_that_was_modified_or_recreated() {
     let space = Space::new("take-stale");
     let writer = cluster().await.writer();

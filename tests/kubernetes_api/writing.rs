@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::space::{Space, cluster, refused, same, says, stale, unchanged};
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn an_apply_creates_changes_and_removes_only_its_own_fields() {
     let space = Space::new("apply");
     let writer = cluster().await.writer();
@@ -32,7 +32,7 @@ async fn an_apply_creates_changes_and_removes_only_its_own_fields() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_write_is_refused_if_the_object_is_not_as_expected() {
     let space = Space::new("expect");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -58,7 +58,7 @@ async fn a_write_is_refused_if_the_object_is_not_as_expected() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_field_of_another_manager_is_a_conflict_with_its_name() {
     let space = Space::new("conflict");
     let writer = cluster().await.writer();
@@ -72,7 +72,7 @@ async fn a_field_of_another_manager_is_a_conflict_with_its_name() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_secret_keeps_its_values_when_only_its_labels_are_applied() {
     let space = Space::new("secret");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
@@ -97,7 +97,7 @@ async fn a_secret_keeps_its_values_when_only_its_labels_are_applied() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_secret_that_changed_since_it_was_read_is_not_applied() {
     let space = Space::new("secret-stale");
     let writer = cluster().await.writer();
@@ -121,7 +121,7 @@ async fn a_secret_that_changed_since_it_was_read_is_not_applied() {
 /// Values are sent as `data`: those in `stringData` would be stored there without
 /// an owner, so that a later apply could not remove them.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn a_value_that_is_no_longer_sent_is_removed_from_a_secret() {
     let space = Space::new("secret-less");
     let writer = cluster().await.writer();
@@ -137,7 +137,7 @@ async fn a_value_that_is_no_longer_sent_is_removed_from_a_secret() {
 /// An apply creates or changes, and no precondition can require that an object
 /// does not exist: only the status code shows which it was.
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn if_many_runs_create_an_object_at_once_one_succeeds_and_the_others_learn_so() {
     let space = Space::new("at-once");
     let cluster = cluster().await;
@@ -155,7 +155,7 @@ async fn if_many_runs_create_an_object_at_once_one_succeeds_and_the_others_learn
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn labels_can_be_applied_to_an_empty_secret() {
     let space = Space::new("secret-empty");
     let writer = cluster().await.writer();
@@ -165,7 +165,7 @@ async fn labels_can_be_applied_to_an_empty_secret() {
 }
 
 #[tokio::test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 async fn an_error_of_the_server_names_the_field() {
     let space = Space::new("invalid");
     let writer = cluster().await.writer();

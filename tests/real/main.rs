@@ -1,6 +1,6 @@
 //! The tool on a real Kubernetes with real etcd: rings 2 and 3.
 //!
-//! `tests/cluster/enter` gives the cluster; `make test` runs the tests that `.github/promises.md` names,
+//! `tests/cluster/enter` gives the cluster; `make test` runs those in the table of `.github/promises.md`,
 //! and `tests/parts` says which part runs each of the others.
 
 #![expect(clippy::print_stdout, reason = "numbers that a reader of the log wants")]

@@ -26,7 +26,7 @@ fn scales(place: &Place, load: &Load, from: usize, to: usize, rest: &str, flags:
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn one_to_five_and_back_and_up_and_down_again() {
     let place = founded("scale", 1);
     let load = Load::start(&place);

@@ -280,7 +280,7 @@ fn is_held(place: &Place, acts: &[Act], takes: bool) -> Result<usize, String> {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn an_apply_never_changes_a_field_that_its_plan_did_not_show() {
     let count = std::env::var("HISTORIES").map_or(12, |count| count.parse().expect("a number"));
     let place = Place::new("history", "[cluster]\nmembers = 1\n");

@@ -24,7 +24,7 @@ fn holds(place: &Place, ordinal: usize) -> Value {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn two_of_three_volumes_are_wiped_and_the_third_keeps_the_data() {
     if !may_break("a wiped volume") {
         return;
