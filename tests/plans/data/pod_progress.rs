@@ -105,7 +105,7 @@ fn a_full_volume_is_named_with_its_member() {
     let body = json!({
         "metadata": { "uid": "7" },
         "spec": {
-            "containers": [container("proxy", "cache"), container("restore", "data")],
+            "containers": [{ "name": "proxy" }, container("restore", "data")],
             "volumes": [volume("cache", "shared"), volume("data", "data-orders-0")],
         },
         "status": { "containerStatuses": [{ "name": "restore", "state": { "terminated": ended } }] },

@@ -49,11 +49,14 @@ fn choice(cluster: u64, revision: i64, source: Option<&str>, left: &[(&str, i64)
 }
 
 #[test]
-fn a_timeline_continues_a_snapshot_from_its_first_moment_but_none_from_before() {
+fn a_timeline_continues_a_snapshot_from_its_first_moment_until_it_has_been_quiet_for_too_long() {
     let log = [timeline("log", Origin::First, (100, 0), (200, 10))];
-    for (minutes, continued_by) in [(0, vec![0]), (-1, vec![])] {
-        let all = backups(&[snapshot("a.db", 100, minutes)], &log);
-        assert_eq!(Lineage::of(&all, None).copies[1].continued_by, continued_by);
+    let (second, last) = (jiff::SignedDuration::from_secs(1), at(10) + lineage::QUIET);
+    for (saved_at, continues) in
+        [(at(0) - second, false), (at(0), true), (last, true), (last + second, false)]
+    {
+        let all = backups(&[KnownSnapshot { saved_at, ..snapshot("a.db", 100, 0) }], &log);
+        assert_eq!(Lineage::of(&all, None).copies[1].continued_by == [0], continues, "{saved_at}");
     }
 }
 
