@@ -369,7 +369,7 @@ fn remedy(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
 fn size_to_keep(moves: &[Moved]) -> Option<usize> {
     let (first, last) = (&moves.first()?.before, &moves.last()?.after);
     let grows_first = can_lose(first.voters()) == 0 && last.size() > first.size();
-    (first.size() != last.size() && !grows_first).then_some(first.size())
+    (!grows_first && first.size() != last.size()).then_some(first.size())
 }
 
 /// Members that run two minor versions: an upgrade or downgrade is half done, and until
