@@ -371,7 +371,12 @@ impl Names {
         self.host(ordinal) + &self.client_domain()
     }
 
-    /// What that has after `.svc`.
+    /// The name by which one side connects to a pod, and which that side's certificate must have.
+    pub(crate) fn host_for(&self, side: Side, ordinal: usize) -> String {
+        if side == Side::Client { self.client_host(ordinal) } else { self.host(ordinal) }
+    }
+
+    /// What the name for clients has after `.svc`.
     pub(crate) fn client_domain(&self) -> String {
         if self.existing.names_with_domain { format!(".{}", self.domain) } else { String::new() }
     }

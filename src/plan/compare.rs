@@ -33,7 +33,7 @@ use super::{
 use crate::{
     desired::{Desired, SecretRequest, data_folder, token},
     value::{
-        certificate::Usage,
+        certificate::{Side, Usage},
         field::Owned,
         object::{Object, ObjectKey},
     },
@@ -96,7 +96,11 @@ pub fn compare(given: Given<'_>) -> Comparison {
     let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
     // Members of another tool do not use ours.
     let runs = observed.members != Members::NotRunning && theirs.is_none();
-    result.cut_off = runs && result.issues.iter().any(|(key, reason)| cuts_off(desired, key, reason));
+    result.cut_off = runs
+        && result
+            .issues
+            .iter()
+            .any(|(key, reason)| cuts_off(desired, key, reason) || lacks_a_member(given, key));
     result.unread.extend(unread(observed));
     result.unread.extend(missing_dry_runs(given));
     result.left_over(given);
@@ -144,6 +148,17 @@ fn cuts_off(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
             | IssueReason::Expiring(0..)
     );
     used && !works
+}
+
+/// Whether this is a certificate that members present, and it does not name one that has a pod. Whoever connects to
+/// that member refuses it.
+fn lacks_a_member(Given { desired, observed, roster, .. }: Given<'_>, key: &ObjectKey) -> bool {
+    let names = &desired.names;
+    let side = Side::BOTH.into_iter().find(|side| names.mounted(*side) == *key);
+    side.zip(facts::certificate_in(&observed.live, key)).is_some_and(|(side, certificate)| {
+        let mut with_pods = roster.members().filter(|known| known.pod.is_some());
+        with_pods.any(|known| !certificate.is_for(&names.host_for(side, known.ordinal)))
+    })
 }
 
 /// Failed reads without which no step can be decided. Those with a check of their own,

@@ -188,10 +188,7 @@ fn missing(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
         let may_be_wild = !sides.contains(&Side::Peer) || !names.inherited.is_nothing();
         facts.dns_names.contains(host) || (may_be_wild && facts.is_for(host))
     };
-    let host = |side: &Side, ordinal| {
-        if *side == Side::Client { names.client_host(ordinal) } else { names.host(ordinal) }
-    };
-    let hosts = sides.iter().flat_map(|side| (0..members).map(move |ordinal| host(side, ordinal)));
+    let hosts = sides.iter().flat_map(|side| (0..members).map(move |ordinal| names.host_for(*side, ordinal)));
     Vec::from_iter(hosts.filter(|host| !is_named(host)).collect::<BTreeSet<_>>())
 }
 
