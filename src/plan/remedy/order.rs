@@ -34,7 +34,7 @@ const RULES: &[Rule] = &[
     // A stray endpoint takes clients' writes, and a member outside the Services would be taken for a broken one.
     path::to_the_members,
     // With certificates that do not fit, this tool sees nothing else as it is.
-    |given, _| surroundings::misfit(given),
+    surroundings::misfit,
     // etcd may still run on a silent node, so its member is neither replaced nor given up.
     |given, _| nodes::silent(given),
     // Claims that Velero has restored are not the recorded ones, and `repair` would replace members that have data.

@@ -6,20 +6,23 @@
 //! For example, the pod of `orders-2` was deleted while an admission webhook is down, and the API server refuses
 //! the new pod. The advice is to fix what refuses the pod, and not to replace the member, whose data is intact.
 
-use super::Remedy;
+use super::{Remedy, describe};
 use crate::{
-    plan::{Plan, model::given::Given, trust::fit},
+    plan::{Code, Plan, model::given::Given, trust::fit},
     world::rules::certificates::Misfit,
 };
 
-/// Advises fixing provided certificates with which this tool cannot connect, and so cannot see any other fault.
-/// `None` if the members could be asked, or nothing shows that the certificates do not fit.
-pub fn misfit(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Remedy> {
+/// Advises fixing certificates with which this tool cannot connect, and so cannot see any other fault: provided ones
+/// that do not fit, or a CA of the stack that has not issued the members' certificates. `None` if the members could
+/// be asked, or nothing shows either.
+pub fn misfit(Given { desired, observed, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     if roster.reading.is_some() {
         return None;
     }
-    let misfit = fit::misfit(desired, observed)?;
-    Some(Remedy::ByHand { what: format!("{misfit}, so this tool cannot connect: {}", Misfit::HELP) })
+    let provided = fit::misfit(desired, observed)
+        .map(|misfit| format!("{misfit}, so this tool cannot connect: {}", Misfit::HELP));
+    let own = || plain_plan.blocked.iter().find(|reason| reason.is(Code::AuthorityReplaced)).map(describe);
+    Some(Remedy::ByHand { what: provided.or_else(own)? })
 }
 
 /// Advises removing a finalizer that holds the pod of a member that does not answer, or the claim of a member that

@@ -18,7 +18,7 @@ use jiff::Timestamp;
 use super::rotation;
 use crate::{
     desired::{CERTIFICATE_KEYS, Desired, SecretRequest},
-    plan::{Blocked, Code, IssueReason},
+    plan::{Blocked, Code, IssueReason, model::facts::certificate_in},
     value::{
         binding,
         certificate::{Authority, Facts, Request, Side, Usage},
@@ -156,7 +156,11 @@ impl Judge<'_> {
         let is_known = signs.is_some_and(|signs| trusts.iter().any(|one| one.key_sha256 == signs.key_sha256));
         let is_copied_over =
             authority.copy_of.is_some() && trusts.first().is_some_and(|old| old.not_after < now);
-        if is_another && !is_known && bootstrapped && !is_copied_over {
+        // If the leaf names the present CA as its issuer, and `ca.crt` did not sign it, only `ca.crt` was replaced.
+        let has_wrong_bundle = certificate_in(live, &secret.object.key)
+            .zip(signs)
+            .is_some_and(|(leaf, signs)| leaf.signed_by.is_none() && leaf.issuer == signs.subject);
+        if is_another && !is_known && bootstrapped && !is_copied_over && !has_wrong_bundle {
             return Verdict::Stop(replaced_authority(secret, authority));
         }
         let certificate = match certificate(secret, live) {
