@@ -1,4 +1,4 @@
-//! Does a Service select other pods than the stack file says, and what puts that right without an `apply`?
+//! Does a Service select other pods than the last apply left it with, and what puts that right without an `apply`?
 //!
 //! An `apply` cannot always do it. It is blocked while no member answers, and it leaves alone a field that someone has
 //! only added.
@@ -9,17 +9,22 @@
 use serde_json::{Map, Value, json};
 
 use super::{Remedy, causes::kubectl};
-use crate::{desired::STACK_LABEL, plan::model::given::Given, value::object::Kind};
+use crate::{
+    desired::{self, STACK_LABEL, applied_stack},
+    plan::{model::given::Given, objects::settle::settle},
+};
 
-/// Advises patching the first of the stack's Services whose choice of pods differs from the stack file's.
+/// Advises patching the first of the stack's Services whose choice of pods differs from the last run's. A change of
+/// the stack file is left to `apply`, which makes it together with the pods' labels.
 pub fn patched(Given { desired, observed, .. }: Given<'_>) -> Option<Remedy> {
-    let mut services = desired.objects().into_iter().filter(|object| object.key.kind == Kind::Service);
-    services.find_map(|wanted| {
+    let run = observed.live.journal.found()?.run.as_ref()?;
+    let applied = settle(&desired::desired(&applied_stack(&run.stack)?), &observed.live);
+    [applied.peer_service, applied.client_service].iter().find_map(|wanted| {
         let live = observed.live.object(&wanted.key).filter(|live| live.label(STACK_LABEL).is_some())?;
         let patch = json!({ "spec": patch(&live.body["spec"], &wanted.body["spec"])? }).to_string();
         let (namespace, name) = (&desired.names.namespace, &wanted.key.name);
         let purpose =
-            format!("lets Service {name} choose its pods as the stack file says. No member restarts");
+            format!("lets Service {name} choose its pods as it did after the last apply. No member restarts");
         kubectl(&["-n", namespace, "patch", "service", name, "--type=merge", "-p"], &[&patch], purpose)
     })
 }
