@@ -73,12 +73,6 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     let roster = Roster::of(&desired.names, observed);
     super::stops::check(&mut plan, desired, observed, &roster, now);
     mixups::check(&mut plan, &roster);
-    // An object that a run writes twice meets the same conflict twice.
-    for reason in std::mem::take(&mut plan.blocked) {
-        if !plan.blocked.contains(&reason) {
-            plan.blocked.push(reason);
-        }
-    }
     if applications::are_due(&plan, intent) {
         plan.warnings.extend(applications::notes(desired, &observed.live));
     }

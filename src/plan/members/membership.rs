@@ -135,11 +135,13 @@ impl<'a> DraftMoves<'a> {
         } else {
             findings.blocked.extend_from_slice(self.state.reasons());
         }
-        let DraftMoves { moves, endless, unread, .. } = self;
+        let DraftMoves { found, moves, endless, unread, .. } = self;
         findings.blocked.extend(endless.into_iter().chain(reasons));
         // Scaling up by hand settles who owns the replicas, too.
         let too_few = needs_our_stateful_set(given, &moves);
-        findings.blocked.extend(too_few.map_or_else(|| shared_fields(given, &moves), |reason| vec![reason]));
+        let shared = too_few.map_or_else(|| shared_fields(given, &moves), |reason| vec![reason]);
+        // The dry run of an object may have met the same fields.
+        findings.blocked.extend(shared.into_iter().filter(|reason| !found.blocked.contains(reason)));
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
         findings.warnings.extend(tolerates_no_failure(voters));
         let can_lose = state.map_or(0, |state| state.tally().can_lose);

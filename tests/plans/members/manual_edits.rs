@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     plan::{Action, Tally},
     value::member::{Id, Member, Role},
-    world::observed::Lookup,
+    world::observed::{Conflict, Lookup, Proposal},
 };
 use serde_json::json;
 
@@ -95,6 +95,11 @@ fn a_window_that_somebody_else_wrote_into_stops_before_the_join() {
     ]);
     let reason = "`data.initial-cluster` of `ConfigMap/etcd-orders/orders-bootstrap` was set by \
                   kubectl-patch, and the plan would change it";
+    assert_eq!(reasons(&world.plan()), [("plan::conflict", reason)]);
+    // The dry run may meet the same field.
+    let conflicts = vec![Conflict { field: "data.initial-cluster".into(), manager: "kubectl-patch".into() }];
+    let forced = Box::new(world.observed().proposals[&key].clone());
+    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
     assert_eq!(reasons(&world.plan()), [("plan::conflict", reason)]);
     let take = "ConfigMap/orders-bootstrap:data.initial-cluster@kubectl-patch";
     world.intent.take.insert(take.parse().expect("a field"));
