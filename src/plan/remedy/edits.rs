@@ -44,18 +44,19 @@ pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     take_all(given, plain_plan, |_| true, "be the cause")
 }
 
-/// Advises taking back all fields that block the plain plan because another manager owns them. `effect` says what the
-/// first suspect may do. `None` if no field is a suspect, or if the plan would still be blocked.
+/// Advises taking back all fields that block the plain plan because another manager owns them, or has added them and
+/// they are dangerous. `effect` says what the first suspect may do. `None` if no field is a suspect, or if the plan
+/// would still be blocked by more than the API server.
 fn take_all(
     given: Given<'_>,
     plain_plan: &Plan,
     is_suspect: impl Fn(&Owned) -> bool,
     effect: &str,
 ) -> Option<Remedy> {
-    // A dangerous field that others have added blocks the plan too, and `--take` removes it.
-    let added = plain_plan.foreign.iter().filter(|field| field.blocks() && field.removable);
-    let added = added.filter(|field| field.key.kind != Kind::Service).map(Foreign::owned);
-    let take: Vec<Owned> = plain_plan.blocked.iter().filter_map(contested).chain(added).collect();
+    let blocking = plain_plan.foreign.iter().filter(|field| field.blocks() && field.removable);
+    let blocking = blocking.filter(|field| field.key.kind != Kind::Service).map(Foreign::owned);
+    let mut take: Vec<Owned> = plain_plan.blocked.iter().filter_map(contested).chain(blocking).collect();
+    take.extend(added_alongside(plain_plan, &take));
     let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
     let purpose = format!(
         "undoes what {manager} has changed in {kind}/{name}, which may {effect}. Stop that program first, or it may do \
@@ -63,7 +64,25 @@ fn take_all(
     );
     let planned =
         PlannedAdvice::with(given, Intent { take: take.iter().cloned().collect(), ..Intent::default() });
-    planned.plan.is_applicable().then(|| planned.advise(&purpose))
+    // The API server may refuse a field of the stack beside one that was added, as with two handlers of one probe. A
+    // person has to undo that edit, and no later advice would work before.
+    let is_refused = matches!(planned.plan.blocked.as_slice(), [only] if only.is(Code::Refused));
+    (planned.plan.is_applicable() || is_refused).then(|| planned.advise(&purpose))
+}
+
+/// What the managers of these fields have added to the same pod template. The `apply` restarts every member with the
+/// template that is left, so a part of the edit that stayed would reach the healthy members too.
+fn added_alongside(plain_plan: &Plan, taken: &[Owned]) -> Vec<Owned> {
+    let is_in_template = |owned: &Owned| owned.field.starts_with("spec.template.");
+    let is_alongside = |added: &Owned| {
+        let mut in_template = taken.iter().filter(|owned| is_in_template(owned));
+        in_template.any(|owned| {
+            (owned.kind, &owned.name, &owned.manager) == (added.kind, &added.name, &added.manager)
+        })
+    };
+    let added =
+        plain_plan.foreign.iter().filter(|field| field.removable && !field.tolerated).map(Foreign::owned);
+    added.filter(|added| is_in_template(added) && is_alongside(added)).collect()
 }
 
 /// The field that a reason is about, in the form that `--take` needs. `None` unless someone else owns that field.
