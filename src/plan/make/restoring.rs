@@ -27,7 +27,7 @@ use crate::{
             membership::{DraftMoves, MemberFindings, Moves},
             procedures::{Recreation, Restoring, State},
         },
-        model::given::Given,
+        model::{facts::recorded_cluster, given::Given},
         new_defaults,
         order::StepsAround,
         trust::{access, arriving_users, lost_authority},
@@ -146,12 +146,8 @@ fn state(
     };
     let Remains { answering, volumes, stops_first } =
         restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|reason| vec![reason])?;
-    if roster.serves_unseen() && snapshot.is_owed() {
-        return Err(vec![Blocked::because(
-            Code::NoSnapshot,
-            "the members seem to be serving clients, but cannot be asked for a snapshot",
-            "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
-        )]);
+    if let Some(reason) = cannot_be_saved(given).filter(|_| snapshot.is_owed()) {
+        return Err(vec![reason]);
     }
     let mut to_delete = restore::too_small(given, recreate);
     to_delete.extend(roster.at(0).filter(|known| known.volume_is_gone()).map(|known| known.ordinal));
@@ -175,5 +171,27 @@ fn state(
         recreate: Recreation { is_due: recreate, ..Recreation::default() },
         claims: roster.members().filter(|known| known.claim.is_some()).map(unused).collect(),
         ..objects(given)
+    })
+}
+
+/// Why a run could not save a snapshot of members that serve; `None` if it could, or if none serves.
+fn cannot_be_saved(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
+    if roster.serves_unseen() {
+        return Some(Blocked::because(
+            Code::NoSnapshot,
+            "the members seem to be serving clients, but cannot be asked for a snapshot",
+            "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
+        ));
+    }
+    let serves = roster.reading.filter(|_| roster.has_quorum())?.membership.cluster_id;
+    let recorded = recorded_cluster(desired, &observed.live).ok()??;
+    (serves != recorded).then(|| {
+        Blocked::because(
+            Code::NoSnapshot,
+            format!(
+                "the members belong to cluster {serves}, and a run only saves the recorded cluster {recorded}"
+            ),
+            "save their data with `etcdctl-stack backup FILE`, and add `--skip-snapshot`",
+        )
     })
 }

@@ -57,6 +57,17 @@ fn pods_of_another_cluster_are_not_this_one() {
 }
 
 #[test]
+fn a_restore_over_another_cluster_promises_no_snapshot_of_it() {
+    let mut world = World::founded();
+    world.reading().membership.cluster_id = Id(0xd2);
+    world.intent.restore = crate::harness::records::snapshot();
+    let reason = "the members belong to cluster d2, and a run only saves the recorded cluster c1";
+    assert_eq!(reasons(&world.plan()), [("plan::no_snapshot", reason)]);
+    world.intent.skip_snapshot = true;
+    assert!(world.plan().is_applicable());
+}
+
+#[test]
 fn the_list_of_another_cluster_says_nothing_of_this_ones_claims_and_pods() {
     let mut world = World::founded();
     world.reading().membership.cluster_id = Id(0xd2);

@@ -25,8 +25,12 @@ pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
         Blocked::because(
             Code::OtherCluster,
             format!("the pods belong to cluster {serves}, but the journal records cluster {id}"),
-            "another cluster was bootstrapped in its place; do not write to it until you know where the \
-             recorded cluster's data is",
+            format!(
+                "another cluster was bootstrapped in its place; do not write to it until you know where the \
+                 recorded cluster's data is. `etcdctl-stack backup FILE` saves the new cluster's data. After that, \
+                 {} with `--skip-snapshot` continues from a snapshot of either cluster",
+                Command::restore_any()
+            ),
         )
     })
 }
