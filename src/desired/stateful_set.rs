@@ -132,8 +132,12 @@ pub fn run_as_members_do(spec: &mut Value, stack: &Stack) {
     // would be kept when the account is removed, and the server would restore
     // it from there. (`Convert_v1_PodSpec_To_core_PodSpec`)
     set_if_any(spec, "serviceAccount", &stack.pod.service_account);
-    let secrets: Value = stack.image.pull_secrets.iter().map(|name| json!({ "name": name })).collect();
-    set_if_any(spec, "imagePullSecrets", secrets);
+    set_if_any(spec, "imagePullSecrets", pull_secrets(stack));
+}
+
+/// The `imagePullSecrets` of a pod.
+pub fn pull_secrets(stack: &Stack) -> Value {
+    stack.image.pull_secrets.iter().map(|name| json!({ "name": name })).collect()
 }
 
 /// Who the processes of a pod run as.

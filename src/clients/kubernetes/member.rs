@@ -86,11 +86,7 @@ impl Reader {
     pub(crate) async fn log(&self, pod: &ObjectKey, query: &str) -> Result<String, Error> {
         let path = format!("{}/log?container={CONTAINER}&{query}&limitBytes={LOG_BYTES}", path::object(pod));
         let answer = tokio::time::timeout(KUBELET, self.http.get(&path)).await;
-        Ok(match answer.map_err(|_| Error::Timeout { seconds: KUBELET.as_secs() })??.body {
-            Value::String(log) => log,
-            // A single line is read as JSON.
-            line => line.to_string(),
-        })
+        Ok(log_text(answer.map_err(|_| Error::Timeout { seconds: KUBELET.as_secs() })??.body))
     }
 
     /// The room on a member's volume, as its kubelet last measured it.
@@ -136,4 +132,12 @@ impl Reader {
 
 fn is_cut_short(log: &str) -> bool {
     log.len() >= LOG_BYTES as usize || log.lines().count() >= LOG_LINES
+}
+
+/// A log, from the body of the answer that has it. A single line is read as JSON.
+pub(super) fn log_text(body: Value) -> String {
+    match body {
+        Value::String(log) => log,
+        line => line.to_string(),
+    }
 }

@@ -6,7 +6,7 @@ use futures::future::join_all;
 use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
-use super::{Error, Reader, Writer, evidence::shown, parse, path, permissions::may};
+use super::{Error, Reader, Writer, evidence::shown, member::log_text, parse, path, permissions::may};
 use crate::{
     desired::probe::DEADLINE,
     value::object::{ObjectKey, items},
@@ -82,12 +82,8 @@ impl Reader {
         let logs = containers.iter().map(async |name| {
             let log =
                 self.http.get(&format!("{}/log?container={name}&tailLines=20", path::object(key))).await;
-            let log = match log.map_err(|error| format!("the pod's log cannot be read: {error}"))?.body {
-                Value::String(log) => log,
-                // A single line is read as JSON.
-                line => line.to_string(),
-            };
-            Ok::<_, String>((name.clone(), log))
+            let log = log.map_err(|error| format!("the pod's log cannot be read: {error}"))?;
+            Ok::<_, String>((name.clone(), log_text(log.body)))
         });
         let logs = join_all(logs).await.into_iter().collect::<Result<_, _>>()?;
         Ok(Printed { node: pod["spec"]["nodeName"].as_str().map(str::to_owned), logs })

@@ -136,7 +136,6 @@ pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &
     );
     let containers: Vec<Value> =
         targets.map(|(name, url)| container(desired, sender, &name, &url, &mounts)).collect();
-    let pulls: Value = stack.image.pull_secrets.iter().map(|name| json!({ "name": name })).collect();
     let spec = json!({
         "restartPolicy": "Never",
         "activeDeadlineSeconds": DEADLINE.as_secs(),
@@ -144,7 +143,7 @@ pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &
         "automountServiceAccountToken": false,
         "enableServiceLinks": false,
         "securityContext": stateful_set::security(stack),
-        "imagePullSecrets": pulls,
+        "imagePullSecrets": stateful_set::pull_secrets(stack),
         // Nobody sets this condition, so no Service sends clients here, whatever labels the pod has.
         "readinessGates": [{ "conditionType": "etcdctl-stack/never" }],
         "containers": containers,

@@ -1,4 +1,5 @@
-//! The clients that members have rejected lately. They are notes: one client's mistake is no fault of the stack.
+//! The clients that members have rejected lately. They are only notes, because one client's mistake does not make
+//! the stack unhealthy.
 
 use std::collections::BTreeSet;
 

@@ -33,7 +33,7 @@ impl Known<'_> {
 
 impl Roster<'_> {
     /// Whether too few voters answer this tool to judge the cluster, while nothing else speaks against any voter.
-    /// A member that had really lost the others would say that it has no leader.
+    /// A member that had really lost the others says so after an election timeout: it has no leader.
     pub(crate) fn is_out_of_reach(&self) -> bool {
         let Some(reading) = self.reading else { return false };
         let mut silent = self.members().filter(|known| known.is_voter() && known.answer().is_none());

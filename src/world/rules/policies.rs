@@ -47,7 +47,7 @@ pub fn keep_out(policies: &[&Value], port: u16, client: Client<'_>) -> bool {
     !policies.is_empty() && !policies.iter().any(may_admit)
 }
 
-/// In a rule, an empty list stands for everything.
+/// In a rule, an empty list matches everything.
 fn any_or_empty(list: &Value, holds: impl Fn(&Value) -> bool) -> bool {
     items(list).next().is_none() || items(list).any(holds)
 }
