@@ -55,6 +55,11 @@ impl Line {
         self.peers.iter().any(is_it) || self.text.contains(&format!("{name}."))
     }
 
+    /// Whether the process has ended after writing it.
+    pub(crate) fn is_fatal(&self) -> bool {
+        self.weight == Weight::Fatal
+    }
+
     /// Whether it reports an error that is not vague.
     pub(crate) fn is_specific(&self) -> bool {
         self.weight >= Weight::Specific

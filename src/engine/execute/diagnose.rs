@@ -107,11 +107,7 @@ impl<W: World> Run<'_, W> {
         let pods = join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
         let pods: Vec<&Pod> = pods.iter().filter_map(Lookup::found).collect();
         let cause = causes::shown(&name, &evidence, &pods, &self.names.peer_url(ordinal));
-        details.extend(
-            cause
-                .iter()
-                .map(|cause| if cause.is_only_likely() { cause.hedged() } else { format!("cause: {cause}") }),
-        );
+        details.extend(cause.iter().map(Cause::as_line));
         let cure = cause.filter(Cause::is_of_network).map(|cause| cause.cure(&name));
         details.extend(cure.map(|cure| format!("before you resume: {cure}")));
         details.extend(Clue::lines(&evidence.clues(pod.found()), &mut [].into()));

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use crate::world::{
     observed::Clue,
     roster::{Known, Roster},
+    rules::causes::Cause,
 };
 
 /// A warning for each, with a line for its cause and for each piece of evidence.
@@ -13,7 +14,7 @@ pub fn warnings(roster: &Roster<'_>) -> Vec<String> {
     let warning = |known: &Known<'_>| {
         let clues = Some(known.clues()).filter(|clues| !clues.is_empty())?;
         let cause = || known.verdict().or_else(|| known.why_down()).map(|cause| format!("cause: {cause}"));
-        let cause = known.likely().map(|likely| format!("likely: {likely}")).or_else(cause);
+        let cause = known.likely().map(Cause::as_line).or_else(cause);
         let lines: Vec<String> = cause.into_iter().chain(Clue::lines(&clues, &mut shown)).collect();
         Some(format!("what is reported about {}:\n{}", known.name, lines.join("\n")))
     };

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Remedy;
+use super::{Remedy, unexplained::new_pods_offer};
 use crate::{
     plan::{
         Blocked, Plan, Step,
@@ -149,20 +149,17 @@ pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let template_changes = fields.any(|field| field.path.starts_with("spec.template"));
     let down = || roster.members().filter(|known| known.answer().is_none());
     let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
-    let pod_with_trouble = |is_sought: fn(&Trouble) -> bool| {
-        down()
-            .filter_map(|known| known.pod)
-            .filter(keeps_its_template)
-            .find(|pod| pod.trouble.as_ref().is_some_and(is_sought))
-    };
-    if let Some(pod) = pod_with_trouble(|trouble| trouble.hindrance() == Some(Hindrance::VolumeUnwritable)) {
-        let how = Hindrance::VolumeUnwritable.meaning();
-        return Some(Remedy::ByHand { what: format!("let {} write: {how}", pod.name) });
+    let as_wanted = || down().filter(|known| known.pod.iter().any(keeps_its_template));
+    if let Some(Known { name, .. }) = as_wanted().find(|known| known.may_not_write()) {
+        // On storage that honours fsGroup, the kubelet gives a new pod access to the files.
+        let (how, offer) = (Hindrance::VolumeUnwritable.meaning(), new_pods_offer(given));
+        return Some(Remedy::ByHand { what: format!("let {name} write: {how}{offer}") });
     }
+    let lacks_memory = as_wanted().find(|known| known.trouble().is_some_and(Trouble::is_of_memory));
     let (mut set, mut why): (BTreeMap<&str, Quantity>, _) = (BTreeMap::new(), Vec::new());
-    if let Some((pod, limit)) = pod_with_trouble(Trouble::is_of_memory).zip(stack.more_memory()) {
+    if let Some((known, limit)) = lacks_memory.zip(stack.more_memory()) {
         set.insert("resources.limits.memory", limit);
-        why.push(format!("{} runs out of memory", pod.name));
+        why.push(format!("{} runs out of memory", known.name));
     }
     let has_no_room = |known: &&Known<'_>| {
         let has_wanted_size = known.claim.and_then(|claim| claim.requested) >= Some(stack.storage.size);

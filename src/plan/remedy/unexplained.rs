@@ -165,7 +165,7 @@ fn recovery(given: Given<'_>) -> PlannedAdvice {
 /// A sentence that offers to delete the pods of members that do not answer; empty if there is none whose data a new
 /// pod would keep. A fix does not reach a pod that hangs or has no node, and reaches a crashing pod only minutes
 /// later.
-fn new_pods_offer(Given { desired, roster, .. }: Given<'_>) -> String {
+pub fn new_pods_offer(Given { desired, roster, .. }: Given<'_>) -> String {
     let is_silent = |known: &&Known<'_>| {
         let is_there =
             known.pod.is_some_and(|pod| !pod.ready && !pod.terminating) && known.unseen_on().is_none();

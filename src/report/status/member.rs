@@ -64,7 +64,7 @@ fn member(
         healthy: if problem.is_none() && reading.is_none() { None } else { Some(problem.is_none()) },
         problem,
         cause: known.verdict(),
-        likely: known.likely().map(Likely),
+        likely: known.likely().map(|cause| Likely(cause.to_string())),
         evidence: known.clues(),
         version: answer.map(|status| status.version.clone()),
         node: known.pod.and_then(|pod| pod.node.clone()),

@@ -390,6 +390,11 @@ impl Known<'_> {
         self.hindrances().any(Hindrance::spares_data)
     }
 
+    /// Whether the member does not answer, because its user may not write to its volume.
+    pub(crate) fn may_not_write(&self) -> bool {
+        self.answer().is_none() && self.hindrances().any(|hindrance| hindrance == Hindrance::VolumeUnwritable)
+    }
+
     /// What the operating system has refused the member, according to its log and its last words.
     fn hindrances(&self) -> impl Iterator<Item = Hindrance> {
         let logged = match self.shown_cause() {
@@ -451,8 +456,13 @@ impl Known<'_> {
     }
 
     /// What the evidence suggests, and does not prove.
-    pub(crate) fn likely(&self) -> Option<String> {
-        self.shown_cause().filter(|cause| cause.is_only_likely()).map(Cause::to_string)
+    pub(crate) fn likely(&self) -> Option<&Cause> {
+        self.shown_cause().filter(|cause| cause.is_only_likely())
+    }
+
+    /// The cause that the failing program gives itself.
+    pub(crate) fn certain_cause(&self) -> Option<&Cause> {
+        self.shown_cause().filter(|cause| !cause.is_only_likely())
     }
 
     /// What to tell the user about the cause: the cause that the evidence shows, unless that is only `likely`, or the
@@ -469,8 +479,7 @@ impl Known<'_> {
         let unknown = || self.evidence().filter(|_| is_open).map(|_| "not known to this tool".to_owned());
         let is_told =
             |cause: &String| self.trouble().is_some_and(|trouble| trouble.describe().contains(cause));
-        let certain = self.shown_cause().filter(|cause| !cause.is_only_likely());
-        certain.map(Cause::to_string).filter(|cause| !is_told(cause)).or_else(unknown)
+        self.certain_cause().map(Cause::to_string).filter(|cause| !is_told(cause)).or_else(unknown)
     }
 }
 

@@ -37,6 +37,8 @@ pub enum Cause {
     LooksIn(String),
     /// The operating system refuses the member something.
     Hindered(Hindrance),
+    /// The member has exited since Kubernetes last reported on its pod. The text says what its last line means.
+    Exited(&'static str),
     /// The member and a peer belong to different clusters.
     OtherCluster,
     /// Writes to the member's disk stall.
@@ -60,6 +62,7 @@ impl fmt::Display for Cause {
                 return write!(f, "it looks for the other members in namespace `{namespace}`, where its data is from");
             }
             Cause::Hindered(hindrance) => hindrance.meaning(),
+            Cause::Exited(meaning) => meaning,
             Cause::OtherCluster => crash_log::OTHER_CLUSTER,
             Cause::SlowDisk => {
                 "writes to its disk stall for more than a second: check the disk, or move the member to another one"
@@ -91,7 +94,12 @@ impl Cause {
 
     /// The words for this cause, which say so if it is only likely.
     pub(crate) fn hedged(&self) -> String {
-        if self.is_only_likely() { format!("likely: {self}") } else { self.to_string() }
+        if self.is_only_likely() { self.as_line() } else { self.to_string() }
+    }
+
+    /// The words for this cause, after the label for their kind of sentence.
+    pub(crate) fn as_line(&self) -> String {
+        format!("{}: {self}", if self.is_only_likely() { "likely" } else { "cause" })
     }
 
     /// What a person has to do about this cause, for the member with this name.
@@ -116,6 +124,7 @@ impl Cause {
             ),
             Cause::LooksIn(_)
             | Cause::Hindered(_)
+            | Cause::Exited(_)
             | Cause::OtherCluster
             | Cause::SlowDisk
             | Cause::Unpublished => {
@@ -154,6 +163,7 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
     when(own().next().is_some_and(|last| last.starts_with("db file is flocked")), Cause::Locked)
         .or_else(|| own().find_map(|text| other_namespace(text, peer_url)).map(Cause::LooksIn))
         .or_else(logged)
+        .or_else(|| evidence.log.iter().flatten().find_map(exit))
         // A member that its peers refuse cannot announce itself either.
         .or_else(|| link.clone().filter(|link| matches!(link, Cause::Link(Link::Tls, _))))
         .or_else(|| when(is_ready && evidence.is_unpublished, Cause::Unpublished))
@@ -194,6 +204,12 @@ fn is_stalled_handshake(text: &str) -> bool {
 fn lasting_fault(line: &str) -> Option<Cause> {
     let of_cluster = line.contains(crash_log::ID_MISMATCH).then_some(Cause::OtherCluster);
     Hindrance::lasting(line).map(Cause::Hindered).or(of_cluster)
+}
+
+/// Why a member has exited with this line; `None` if it has not, or if the line is not known.
+fn exit(line: &Line) -> Option<Cause> {
+    let text = line.is_fatal().then_some(&line.text)?;
+    crash_log::hindrance(text).map(Cause::Hindered).or_else(|| crash_log::fault(text).map(Cause::Exited))
 }
 
 /// Why a member exits again and again without joining the members that are Ready. `None` if it has not failed often

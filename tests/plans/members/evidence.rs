@@ -183,3 +183,17 @@ fn nobody_is_led_to_replace_a_member_whose_volume_only_refuses_to_be_written() {
         assert!(!reasons(&plan).iter().any(|(code, _)| *code == "plan::member_lost"), "{refusal}");
     }
 }
+
+#[test]
+fn a_member_that_has_exited_since_its_pod_was_read_keeps_its_cause() {
+    let mut world = World::founded();
+    let refusal = Some("open /var/lib/etcd/data: permission denied");
+    silent(&mut world, 1, 60).log = Some(logged("fatal", "failed to list data directory", refusal));
+    let words = ["cause: its volume must be writable", "Next: let orders-1 write", "delete pod orders-1`"];
+    says(&world, &words, &["not known", "--replace"]);
+    silent(&mut world, 1, 60).log = Some(logged("fatal", "discovery failed", Some("address already in use")));
+    says(&world, &["cause: another process is using its port"], &["not known"]);
+    // A member that runs on has not been ended by what it warns of.
+    silent(&mut world, 1, 60).log = Some(logged("warn", "failed to list data directory", refusal));
+    says(&world, &["cause: not known"], &["writable"]);
+}
