@@ -5,10 +5,14 @@ use serde_json::Value;
 
 use super::{path::Changed, short_name};
 use crate::{
-    desired::Desired,
+    desired::{Desired, desired},
     plan::{self, Drift, applications::foreign_policies},
+    stack::parse_and_check,
     value::{field, object::Named},
-    world::{observed::Observed, roster::Roster},
+    world::{
+        observed::{Live, Observed, journal::Run},
+        roster::Roster,
+    },
 };
 
 /// How many changes are shown.
@@ -16,6 +20,27 @@ const MOST: usize = 5;
 
 /// What passes by itself, such as a run or a restart, is no news after this time.
 const NEWS: SignedDuration = SignedDuration::from_hours(1);
+
+/// What differs from the last apply, and how much of it others changed.
+pub fn by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize)> {
+    let journal = observed.live.journal.found()?;
+    let run = journal.run.as_ref().filter(|run| run.intended.end.is_none())?;
+    let since = run.finished_at?;
+    let since = journal.before_repairs().and_then(|run| run.finished_at).unwrap_or(since);
+    let drift = plan::drift(desired, observed, since);
+    // If the file has changed since then, the difference is no drift, but looks like
+    // a field that someone removed.
+    let count = if is_applied(desired, &observed.live, run) { drift.count() } else { drift.by_others() };
+    Some((drift, count))
+}
+
+/// Whether a run applied the stack file as it is now.
+fn is_applied(wanted: &Desired, live: &Live, run: &Run) -> bool {
+    let applied = parse_and_check("applied", &run.stack);
+    // As JSON, a stack does not say where its file was read.
+    let wanted = serde_json::json!(wanted.stack);
+    applied.is_ok_and(|one| serde_json::json!(plan::settle(&desired(&one.stack), live).stack) == wanted)
+}
 
 /// The latest changes: drift, Secrets, foreign NetworkPolicies, the last run, and what has happened to pods and nodes.
 pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now: Timestamp) -> Vec<Changed> {
@@ -67,7 +92,7 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
 /// A NetworkPolicy as a change. `whom` names the pods that it selects.
 pub fn of_policy(policy: &Value, whom: &str) -> Changed {
     let metadata = &policy["metadata"];
-    let last = field::managers(policy).into_iter().max_by_key(|owner| owner.time.clone());
+    let last = field::last_manager(policy);
     let by = last.as_ref().map(|owner| format!(", by {}", owner.manager)).unwrap_or_default();
     let [namespace, name] = ["namespace", "name"].map(|part| metadata[part].as_str().unwrap_or_default());
     Changed {

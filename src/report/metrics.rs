@@ -2,7 +2,10 @@
 
 use jiff::Timestamp;
 
-use super::status::{ClusterStatus, State, changed_by_others, last_backup};
+use super::{
+    changed,
+    status::{ClusterStatus, State, last_backup},
+};
 use crate::{
     desired::Desired,
     plan::{bindings, running_quota},
@@ -161,7 +164,7 @@ pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Ti
             .map(|(key, trouble)| flag(BOUND, trouble.is_none()).with("secret", key)),
     );
     all.extend(last_backup(desired, live).map(|time| sample(BACKUP, seconds(time))));
-    let drift = changed_by_others(desired, observed);
+    let drift = changed::by_others(desired, observed);
     all.extend(drift.map(|(drift, _)| sample(DRIFTED, drift.objects() as f64)));
     all.extend(live.journal.found().map(|journal| flag(RUN_UNFINISHED, journal.unfinished().is_some())));
     all

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::{
     changed,
     path::{Changed, Checked, Failure, Seen, Verdict},
-    status::{self, ClusterStatus, PendingState, State},
+    status::{ClusterStatus, PendingState, State},
 };
 use crate::{
     desired::{Desired, probe::Sender},
@@ -141,7 +141,7 @@ pub fn judge(probing: Probing<'_>, attempts: &[Attempt], own_policies: &[Value],
         next: None,
     };
     if probed.has_failed() {
-        let drift = status::changed_by_others(desired, observed).map(|(drift, _)| drift);
+        let drift = changed::by_others(desired, observed).map(|(drift, _)| drift);
         let egress = applying.into_iter().map(|policy| changed::of_policy(policy, "this pod"));
         probed.changed =
             changed::latest(egress.chain(changed::around(desired, observed, drift.as_ref(), now)).collect());

@@ -13,9 +13,8 @@ use super::{
     unread::grouped,
 };
 use crate::{
-    desired::{Desired, desired},
-    plan::{self, Against, Code, Drift, Plan, Remedy, days_left, new_defaults, recorded_cluster},
-    stack::parse_and_check,
+    desired::Desired,
+    plan::{self, Against, Code, Plan, Remedy, days_left, new_defaults, recorded_cluster},
     value::{
         certificate::{Handshake, Side},
         member::{Alarm, Id, Role, quorum},
@@ -24,11 +23,8 @@ use crate::{
         vitals::Performance,
     },
     world::{
-        observed::{
-            EtcdReading, Journal, KnownSnapshot, Live, Lookup, Members, Observed, Unread,
-            journal::{Ending, Run},
-        },
-        roster::{Known, Roster},
+        observed::{Journal, KnownSnapshot, Live, Members, Observed, Unread},
+        roster::Roster,
         rules::links,
     },
 };
@@ -40,12 +36,14 @@ mod differences;
 mod disks;
 mod findings;
 mod guard;
+mod health;
 mod member;
 mod monitoring;
 mod rejected;
 mod schedule;
 mod slowness;
 mod streamer;
+mod trust;
 mod way_in;
 mod within;
 
@@ -252,7 +250,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let roster = Roster::of(&desired.names, observed);
     let reading = roster.reading;
     let mut members = members(desired, observed);
-    let restart = member::handshakes(&mut members, desired, observed, now);
+    let outlived = plan::outlived(desired, observed, &BTreeMap::new(), now);
+    trust::add_handshakes(&mut members, observed, &roster, &outlived);
     if plan.against.is_some() {
         // A recording does not hold what changes all the time.
         members.iter_mut().for_each(|member| (member.db_size, member.db_size_in_use) = (None, None));
@@ -264,30 +263,20 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let (up, can_lose) = (healthy.len(), voters.map(|voters| links::can_lose(&healthy, voters, &cuts)));
     let alarms = reading.map(|reading| reading.alarms.clone()).unwrap_or_default();
     let recorded = recorded_cluster(desired, live).ok().flatten();
-    let (drift, changed_by_others) = changed_by_others(desired, observed).unzip();
+    let (drift, changed_by_others) = changed::by_others(desired, observed).unzip();
     let gone = drift.iter().flat_map(|drift| &drift.gone).filter(|key| key.kind != Kind::Service);
-    let mut path = way_in::links(desired, live, &roster, drift.as_ref(), now);
-    let mut problems = problems(desired, observed, &roster, &members, up);
+    let tls = trust::failures(desired, observed, &roster, &outlived, now);
+    let mut path = way_in::links(desired, live, &roster, drift.as_ref(), tls, now);
+    let mut problems = health::problems(desired, observed, &roster, &members, up);
     problems.extend(cuts.iter().map(ToString::to_string));
     problems.extend(path.iter().flat_map(Checked::failures).map(|failure| failure.problem.clone()));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     // An unfinished restore serves a cluster that it has yet to record.
     let other_cluster = within::other_cluster(&roster, recorded.filter(|_| !is_unfinished), now);
     problems.extend(other_cluster.iter().map(|failure| failure.problem.clone()));
-    let claims = unexplained_claims(desired, observed).join(", ");
-    problems
-        .extend((!claims.is_empty()).then(|| format!("no cluster is recorded, but {claims} may have data")));
-    let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning && claims.is_empty();
+    problems.extend(health::unexplained_data(desired, observed));
     let has_fault = !problems.is_empty() || !alarms.is_empty();
-    let state = match reading {
-        Some(_) if !has_fault && Some(up) == voters => State::Healthy,
-        Some(_) if !has_fault && roster.is_out_of_reach() => State::Unknown,
-        Some(_) => State::Unhealthy,
-        None if claims.is_empty() && is_absent(plan, desired, observed) => State::Absent,
-        None if sleeps => State::Hibernating,
-        None if has_fault => State::Unhealthy,
-        None => State::Unknown,
-    };
+    let state = health::state(plan, desired, observed, &roster, has_fault, up);
     if matches!(state, State::Absent | State::Hibernating) {
         path.retain(Checked::has_failed);
     } else if !members.is_empty() {
@@ -300,7 +289,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let learner = members.iter().any(|member| member.role == Some(Role::Learner));
     let busy =
         live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| holder.identity.as_str());
-    let next = next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
+    let next = advice::next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
     let remedy = advice::remedy(Situation { plan, desired, observed, state, next, busy, now });
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
     let mut status = ClusterStatus {
@@ -325,7 +314,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         notes: notes(plan, learner, busy, remedy.as_ref())
             .into_iter()
             .chain(doubts.iter().map(ToString::to_string))
-            .chain(restart)
+            .chain(trust::restart_note(&roster, &outlived))
             .chain(new_defaults::waiting(desired))
             .collect(),
         alarms,
@@ -373,114 +362,6 @@ impl ClusterStatus {
     }
 }
 
-/// Whether the cluster has not been created yet, unless a PVC is unexplained. Only true if everything that would
-/// show otherwise could be read.
-fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
-    let live = &observed.live;
-    let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
-    let nobody = observed.members == Members::NotRunning;
-    absent && nobody && plan.unread.is_empty() && !has_cluster(desired, live)
-}
-
-/// The names of the PVCs that may have data although neither a StatefulSet nor a cluster is left. The first one of a
-/// move that never served does not count.
-fn unexplained_claims<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
-    let live = &observed.live;
-    let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
-    if !is_gone || observed.members != Members::NotRunning || has_cluster(desired, live) {
-        return Vec::new();
-    }
-    let first = desired.names.claim(0).name;
-    let names = live.claims.found().into_iter().flatten().map(|claim| claim.name.as_str());
-    names.filter(|name| *name != first || plan::folders::is_replaced(desired, live)).collect()
-}
-
-/// Whether a cluster is recorded, or its data is on the first member's volume.
-fn has_cluster(desired: &Desired, live: &Live) -> bool {
-    !matches!(recorded_cluster(desired, live), Ok(None))
-        || plan::folders::has_unrecorded_cluster(desired, live)
-}
-
-/// What is wrong with the cluster, apart from single members.
-fn problems(
-    desired: &Desired,
-    observed: &Observed,
-    roster: &Roster<'_>,
-    members: &[MemberStatus],
-    up: usize,
-) -> Vec<String> {
-    match &observed.members {
-        Members::Read(reading) => {
-            let all = [
-                without_quorum(reading, up).filter(|_| !roster.is_out_of_reach()),
-                not_listed(desired, observed, roster),
-                without_auth(desired, observed, reading),
-            ];
-            all.into_iter().flatten().collect()
-        }
-        Members::NotRunning => {
-            let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
-            let known =
-                stateful_set.is_some_and(|one| one.found().is_some()) || has_cluster(desired, &observed.live);
-            let last = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
-            let destroyed =
-                last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));
-            let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
-                let is_plain = plan::served::gap(desired, observed).is_none()
-                    && plan::move_in::Unfinished::of(desired, observed).is_none();
-                let back = if is_plain { "; if all PVCs were kept, `apply` brings it back" } else { "" };
-                format!("it was destroyed by {}{back}", short_name(&run.who))
-            });
-            (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
-        }
-        Members::Failed(_) if !members.is_empty() && members.iter().all(|one| one.healthy == Some(false)) => {
-            let runs = roster.members().any(|known| known.pod.is_some_and(|pod| pod.runs()));
-            vec![if runs { "no member answers" } else { "no member is running" }.to_owned()]
-        }
-        Members::Failed(_) => Vec::new(),
-    }
-}
-
-/// Pods that should be members, but are not: someone removed them, or an
-/// interrupted run did.
-fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<String> {
-    let set = observed.live.object(&desired.names.stateful_set())?;
-    let started = roster.members().take(set.replicas().unwrap_or(1));
-    let moved = |known: &Known<'_>| {
-        Some(format!("etcd lists {} at {}", known.name, roster.moved(known)?.peer_urls.join(", ")))
-    };
-    if let Some(moved) = roster.members().find_map(moved) {
-        return Some(format!("{moved}, which is not the address of its pod"));
-    }
-    let missing: Vec<&str> =
-        started.filter(|known| known.listed.is_none()).map(|known| known.name.as_str()).collect();
-    let is = if missing.len() == 1 { "is" } else { "are" };
-    (roster.has_quorum() && !missing.is_empty())
-        .then(|| format!("{} {is} not in etcd's member list", missing.join(", ")))
-}
-
-/// Someone disabled auth, which no client notices.
-fn without_auth(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
-    let wanted = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
-    let is_off = reading.auth.found().is_some_and(|auth| !auth.enabled);
-    (wanted && is_off && observed.live.journal.found().is_some_and(plan::had_auth)).then(|| {
-        "auth was disabled since the last apply: every client with a certificate can read and write everything"
-            .to_owned()
-    })
-}
-
-fn without_quorum(reading: &EtcdReading, up: usize) -> Option<String> {
-    let voters = reading.membership.voters();
-    let needed = quorum(voters);
-    if !reading.linearizable && up < needed {
-        return Some(format!("there is no quorum: {up} of {voters} voters healthy, {needed} needed"));
-    }
-    if !reading.linearizable {
-        return Some("the member list is not confirmed by a quorum".to_owned());
-    }
-    reading.leader().is_none().then(|| "the members do not agree on a leader".to_owned())
-}
-
 fn unread(plan: &Plan, observed: &Observed) -> Vec<String> {
     let mut all = plan.unread.clone();
     if let Members::Failed(reason) = &observed.members
@@ -514,23 +395,6 @@ fn notes(plan: &Plan, learner: bool, busy: Option<&str>, remedy: Option<&Remedy>
     note.into_iter().chain(safe.and_then(|blocked| blocked.help.clone())).collect()
 }
 
-/// `unfinished` says whether a run was interrupted; `busy`, whether one is in
-/// progress.
-fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<Next> {
-    let forbidden = plan.blocked.iter().any(|blocked| blocked.is(Code::MissingPermissions));
-    match state {
-        _ if busy => None,
-        State::Absent | State::Unknown if forbidden => Some(Next::Rights),
-        State::Absent if plan.is_applicable() => Some(Next::Apply),
-        State::Absent | State::Unknown => Some(Next::Plan),
-        State::Healthy | State::Unhealthy | State::Hibernating if plan.is_applicable() && unfinished => {
-            Some(Next::ApplyAgain)
-        }
-        State::Unhealthy if !plan.is_empty() || !plan.blocked.is_empty() => Some(Next::Plan),
-        State::Healthy | State::Unhealthy | State::Hibernating => None,
-    }
-}
-
 fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
     let held = live
         .secrets
@@ -543,27 +407,6 @@ fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
         days_left: days_left(facts, now),
     })
     .collect()
-}
-
-/// What differs from the last apply, and how much of it others changed.
-pub(super) fn changed_by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize)> {
-    let journal = observed.live.journal.found()?;
-    let run = journal.run.as_ref().filter(|run| run.intended.end.is_none())?;
-    let since = run.finished_at?;
-    let since = journal.before_repairs().and_then(|run| run.finished_at).unwrap_or(since);
-    let drift = plan::drift(desired, observed, since);
-    // If the file has changed since then, the difference is no drift, but looks like
-    // a field that someone removed.
-    let count = if is_applied(desired, &observed.live, run) { drift.count() } else { drift.by_others() };
-    Some((drift, count))
-}
-
-/// Whether a run applied the stack file as it is now.
-fn is_applied(wanted: &Desired, live: &Live, run: &Run) -> bool {
-    let applied = parse_and_check("applied", &run.stack);
-    // As JSON, a stack does not say where its file was read.
-    let wanted = serde_json::json!(wanted.stack);
-    applied.is_ok_and(|one| serde_json::json!(plan::settle(&desired(&one.stack), live).stack) == wanted)
 }
 
 fn pending(plan: &Plan, unread: &[String]) -> Pending {

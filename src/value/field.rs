@@ -114,6 +114,11 @@ pub(crate) fn managers(body: &Value) -> Vec<Owner> {
     entries(body).map(without_fields).collect()
 }
 
+/// The owner that has written last, without its fields.
+pub(crate) fn last_manager(body: &Value) -> Option<Owner> {
+    managers(body).into_iter().max_by_key(|owner| owner.time.clone())
+}
+
 fn entries(body: &Value) -> impl Iterator<Item = &Value> {
     body.pointer("/metadata/managedFields").and_then(Value::as_array).into_iter().flatten()
 }

@@ -4,6 +4,7 @@ use super::*;
 use crate::{
     engine::stack_file::StackFile,
     plan::{Against, Intent},
+    report::status,
     world::recording::Recording,
 };
 

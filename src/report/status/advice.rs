@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use super::{Next, State};
 use crate::{
     desired::Desired,
-    plan::{self, Plan, Remedy, move_in::Unfinished},
+    plan::{self, Code, Plan, Remedy, move_in::Unfinished},
     world::{observed::Observed, roster::Roster},
 };
 
@@ -34,6 +34,23 @@ pub fn remedy(
         .or_else(|| (state == State::Unknown).then(|| out_of_reach(desired, observed))?)
         .or_else(|| resuming(plan, next))
         .or_else(|| needs_advice.then(|| plan::last_resort(plan, busy, now)))
+}
+
+/// The plain command that comes next. `unfinished` says whether a run was interrupted; `busy`, whether one is in
+/// progress.
+pub fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<Next> {
+    let forbidden = plan.blocked.iter().any(|blocked| blocked.is(Code::MissingPermissions));
+    match state {
+        _ if busy => None,
+        State::Absent | State::Unknown if forbidden => Some(Next::Rights),
+        State::Absent if plan.is_applicable() => Some(Next::Apply),
+        State::Absent | State::Unknown => Some(Next::Plan),
+        State::Healthy | State::Unhealthy | State::Hibernating if plan.is_applicable() && unfinished => {
+            Some(Next::ApplyAgain)
+        }
+        State::Unhealthy if !plan.is_empty() || !plan.blocked.is_empty() => Some(Next::Plan),
+        State::Healthy | State::Unhealthy | State::Hibernating => None,
+    }
 }
 
 /// The command that resumes a run, if it needs allowances.

@@ -25,7 +25,7 @@ fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observ
     let live = &observed.live;
     if let Some(newest) = &status.snapshot {
         status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
-        status.problems.push(if super::unexplained_claims(desired, observed).is_empty() {
+        status.problems.push(if super::health::unexplained_claims(desired, observed).is_empty() {
             format!("it does not exist, but snapshots of it do; the newest has {newest}")
         } else {
             format!("its newest snapshot has {newest}")

@@ -1,13 +1,11 @@
 //! One member: what is known about it, and what is wrong with it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use jiff::Timestamp;
+use std::collections::BTreeMap;
 
 use super::MemberStatus;
 use crate::{
     desired::Desired,
-    plan::{Outlived, outlived, running_quota},
+    plan::running_quota,
     report::path::Likely,
     value::{member::Member, object::Object},
     world::{
@@ -79,33 +77,6 @@ fn member(
             .and_then(|it| Some(it.vitals.get(&known.name)?.as_ref().ok()?.performance.clone())),
     }
 }
-
-/// Adds what members say in TLS handshakes. Returns a note if some have to restart soon.
-pub fn handshakes(
-    members: &mut [MemberStatus],
-    desired: &Desired,
-    observed: &Observed,
-    now: Timestamp,
-) -> Option<String> {
-    let Outlived { refusing, soon } = outlived(desired, observed, &BTreeMap::new(), now);
-    let is_one =
-        |all: &BTreeSet<usize>, member: &str| all.iter().any(|one| desired.names.member(*one) == member);
-    for member in members.iter_mut() {
-        member.tls = observed.handshakes.get(&member.name).cloned().unwrap_or_default();
-        if is_one(&refusing, &member.name) {
-            member.healthy = Some(false);
-            member.problem.get_or_insert_with(|| REFUSES.to_owned());
-        }
-    }
-    let soon: Vec<&str> =
-        members.iter().map(|member| member.name.as_str()).filter(|name| is_one(&soon, name)).collect();
-    (!soon.is_empty()).then(|| {
-        format!("{} must restart soon: the loaded CA is expiring or being replaced", soon.join(", "))
-    })
-}
-
-const REFUSES: &str = "refuses new connections: the CA that it has loaded is not valid, or did not issue \
-                       the certificates in use; only a restart helps";
 
 /// What is wrong with a member, in words that follow its name. What its pod says is
 /// more to the point than that it does not answer.

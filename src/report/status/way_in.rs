@@ -26,11 +26,13 @@ use crate::{
 const API_SERVER: &str = "the API server";
 
 /// Each link up to the login, and the peer Service if that fails. None for a stack that has never had a Service.
+/// `tls` are the known failures of TLS.
 pub fn links(
     desired: &Desired,
     live: &Live,
     roster: &Roster<'_>,
     drift: Option<&Drift>,
+    tls: Vec<Failure>,
     now: Timestamp,
 ) -> Vec<Checked> {
     let service = service(desired, live, drift, now);
@@ -63,7 +65,7 @@ pub fn links(
     };
     let from_guard =
         roster.unreached_by_guard(live, now).into_iter().map(|it| unreached(it, live, now)).collect();
-    let tls = Verdict::of(Vec::from_iter(unnamed_service(desired, live, now)), untried_and(logs));
+    let tls = Verdict::of(tls, untried_and(logs));
     let mut links = vec![
         Checked::of_clients(Link::Name, untried()),
         Checked::of_clients(Link::Service, Verdict::of(service, Verdict::Ok)),
@@ -173,7 +175,7 @@ fn stranger(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) -> Failure {
         return Failure::new(problem, Seen::new(pod, now, "Ready, with the members' labels"));
     };
     let address = address.unwrap_or_else(|| "an address".to_owned());
-    let last = field::managers(slice).into_iter().max_by_key(|owner| owner.time.clone());
+    let last = field::last_manager(slice);
     let text = [Some(format!("{address} is ready")), pod.map(|pod| format!("for {pod}"))];
     let text = text.into_iter().chain([last.map(|owner| format!("last written by {}", owner.manager))]);
     let source = format!("EndpointSlice {}", slice["metadata"]["name"].as_str().unwrap_or_default());
@@ -190,22 +192,4 @@ fn unreached(Unreached { member, address, error, .. }: &Unreached, live: &Live, 
         Seen::new("the guard", now, error),
     )
     .likely(Some(format!("the pod network to {node}, or a NetworkPolicy")))
-}
-
-/// A server certificate of the stack's own that lacks the name of the Service.
-fn unnamed_service(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
-    let names = &desired.names;
-    let (secret, host) =
-        (names.server_secret(), format!("{}.{}.svc", names.client_service().name, names.namespace));
-    let facts =
-        live.secrets.get(&secret).filter(|_| desired.has(&secret))?.certificate.as_ref()?.as_ref().ok()?;
-    (facts.not_after > now && !facts.dns_names.contains(&host)).then(|| {
-        let has = Vec::from_iter(facts.dns_names.iter().map(String::as_str)).join(", ");
-        Failure::new(
-            format!(
-                "the certificate in `{secret}` does not name {host}, so clients of that address refuse it"
-            ),
-            Seen::new(format!("Secret {}", secret.name), now, format!("its names are [{has}]")),
-        )
-    })
 }

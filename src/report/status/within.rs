@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
-use super::{MemberStatus, without_quorum};
+use super::{MemberStatus, health::without_quorum};
 use crate::{
     report::path::{Checked, Failure, Seen, Verdict},
     value::{link::Link, member::Id},

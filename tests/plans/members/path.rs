@@ -3,15 +3,19 @@
 use etcdctl_stack::{
     output::render::{self, Style},
     report::status::{self, ClusterStatus, State},
-    value::{certificate::Usage, member::Id},
-    world::observed::{Lookup, Members, Pod, Rejection},
+    value::{
+        certificate::{Refused, Side, Usage},
+        member::Id,
+    },
+    world::observed::{Lookup, Members, Pod, Proposal, Rejection, journal::Run},
 };
 use jiff::SignedDuration;
 use serde_json::{Value, json};
 
 use crate::harness::{
-    edits::{edits_pod, sets},
-    worlds::{NOW, World},
+    edits::{edits_etcd, edits_pod, sets},
+    records::run,
+    worlds::{NOW, World, days, titles},
 };
 
 const APP: &str = "[[tls.users]]\nname = \"app\"\nnamespace = \"shop\"\nsecret = \"etcd\"\n";
@@ -48,6 +52,23 @@ fn slices(world: &mut World) -> &mut Vec<Value> {
 
 fn sets_in_service(world: &mut World, fields: Value) {
     sets(world, &world.desired.names.client_service(), "kubectl-patch", json!({ "f:spec": fields }));
+}
+
+/// The journal records a finished run of a stack file with these lines.
+fn was_applied_with(world: &mut World, rest: &str) {
+    let stack = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{rest}");
+    world.journal().run = Some(Run { stack, finished_at: Some(days(-100)), ..run(Default::default(), None) });
+}
+
+/// Every member has restarted five minutes ago, and none is Ready or answers.
+fn none_answers(world: &mut World) {
+    for pod in world.pods() {
+        (pod.ready, pod.unready_since) = (false, Some(NOW - SignedDuration::from_mins(5)));
+    }
+    for ordinal in 0..3 {
+        world.live.evidence.insert(world.desired.names.member(ordinal), Default::default());
+    }
+    world.members = Members::Failed("no connection within 5 s".into());
 }
 
 fn status(world: &World) -> ClusterStatus {
@@ -271,6 +292,7 @@ fn ready_members_that_only_this_tool_cannot_reach_are_not_called_down() {
 #[test]
 fn a_service_that_leads_to_an_unready_pod_is_patched() {
     let mut world = routed();
+    was_applied_with(&mut world, APP);
     world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
     let pod = &mut world.pods()[2];
     (pod.ready, pod.readiness_changed) = (false, Some(NOW - SignedDuration::from_mins(1)));
@@ -283,10 +305,8 @@ fn a_service_that_leads_to_an_unready_pod_is_patched() {
 #[test]
 fn the_peer_service_is_patched_if_no_member_answers_to_let_an_apply_do_it() {
     let mut world = routed();
-    for pod in world.pods() {
-        (pod.ready, pod.unready_since) = (false, Some(NOW - SignedDuration::from_mins(5)));
-    }
-    world.members = Members::Failed("no connection within 5 s".into());
+    was_applied_with(&mut world, APP);
+    none_answers(&mut world);
     slices(&mut world).clear();
     world.body(&world.desired.names.peer_service())["spec"]["selector"]["team"] = json!("a");
     says(
@@ -304,7 +324,7 @@ fn another_cluster_in_the_place_of_the_recorded_one_is_not_healthy() {
     says(
         &world,
         State::Unhealthy,
-        &["members: another cluster answers in the place of c1", "do not write to it"],
+        &["members: another cluster answers in the place of c1", "do not write to it", "--restore SNAPSHOT"],
     );
 }
 
@@ -317,4 +337,83 @@ fn an_added_container_is_taken_back_before_the_pod_that_it_holds_up_is_restarted
     edits_pod(&mut world, fields, |pod| pod["initContainers"] = json!([{ "name": "wait" }]));
     world.live.evidence.insert("orders-2".into(), Default::default());
     says(&world, State::Healthy, &["Next: etcdctl-stack apply orders.toml --take", "initContainers"]);
+
+    // The rest of that edit would reach the healthy members with their restart.
+    let fields = json!({ "f:resources": { "f:limits": { "f:cpu": {} } } });
+    edits_etcd(&mut world, fields, |etcd| etcd["resources"]["limits"]["cpu"] = json!("10m"));
+    let advice = format!("{:?}", status(&world).remedy);
+    assert!(advice.contains("initContainers") && advice.contains(".resources"), "{advice}");
+
+    let rejected = Proposal::Rejected { message: "more than 1 handler".into(), fields: Vec::new() };
+    world.answers.insert(key, rejected);
+    says(
+        &world,
+        State::Healthy,
+        &["would help, but is blocked", "use kubectl to undo what someone else set"],
+    );
+}
+
+#[test]
+fn a_selector_that_only_the_stack_file_changes_is_not_patched() {
+    let mut world = routed();
+    was_applied_with(&mut world, APP);
+    none_answers(&mut world);
+    slices(&mut world).clear();
+    world.desired.peer_service.body["spec"]["selector"]["team"] = json!("a");
+    assert!(!format!("{:?}", status(&world).remedy).contains("patch"));
+}
+
+#[test]
+fn a_certificate_that_does_not_name_the_members_is_issued_although_none_answers() {
+    for side in Side::BOTH {
+        let mut world = routed();
+        none_answers(&mut world);
+        let secret = world.desired.names.mounted(side);
+        world.certificate(&secret).dns_names.insert("old.example.com".into());
+        assert!(!world.plan().is_applicable(), "a name too many keeps no member from answering");
+
+        world.certificate(&secret).dns_names = ["*.orders-peer.other.example".to_owned()].into();
+        assert!(world.plan().is_applicable());
+        sets(&mut world, &secret, "kubectl-patch", json!({ "f:data": { "f:tls.crt": {} } }));
+        was_applied_with(&mut world, APP);
+        let changed = format!("changed: 2026-11-17 09:12:44 Secret/{}, by kubectl-patch", secret.name);
+        let next =
+            format!("Next: etcdctl-stack apply orders.toml --take Secret/{}:data.tls.crt", secret.name);
+        says(&world, State::Unhealthy, &[&changed, &next]);
+    }
+}
+
+/// The members have restarted with a CA for clients that has signed nothing of this stack.
+fn trusting_another_authority() -> World {
+    let mut world = routed();
+    none_answers(&mut world);
+    let other = &mut world.trusts(&world.desired.names.server_secret())[0];
+    (other.name, other.sha256, other.key_sha256) = ("other".into(), "other".into(), "other key".into());
+    for said in world.handshakes.values_mut().filter_map(|said| said.get_mut(&Side::Client)) {
+        (said.accepts, said.refused) = (Some(vec!["other".into()]), Some(Refused::Authority));
+    }
+    world
+}
+
+#[test]
+fn members_that_refuse_the_stacks_certificates_fail_tls_and_get_their_authority_back() {
+    let mut world = trusting_another_authority();
+    let names = world.desired.names.clone();
+    let issuer = world.certificate(&names.client_authority()).subject.clone();
+    let leaf = world.certificate(&names.server_secret());
+    (leaf.issuer, leaf.signed_by) = (issuer, None);
+    let words =
+        ["TLS: orders-0, orders-1, orders-2 refuse", "accepts are [other]", "Next: etcdctl-stack apply"];
+    says(&world, State::Unhealthy, &words);
+    assert_eq!(titles(&world.plan()).len(), 2, "the Secret is written, and the members restart");
+    assert!(
+        status(&world).members.iter().all(|member| !member.cause.as_ref().unwrap().contains("not known"))
+    );
+}
+
+#[test]
+fn a_secret_that_is_wholly_of_another_authority_is_left_to_a_person() {
+    let mut world = trusting_another_authority();
+    world.certificate(&world.desired.names.server_secret()).signed_by = Some("other key".into());
+    says(&world, State::Unhealthy, &["Next: `Secret/etcd-orders/orders-client-ca` holds a different CA"]);
 }

@@ -110,7 +110,9 @@ fn a_leaf_that_is_gone_is_issued_and_one_without_a_certificate_too() {
 
 #[test]
 fn a_note_says_how_long_ago_a_certificate_ended_and_how_soon_one_ends() {
-    for (end, words) in [(-3, "it expired 3 days ago"), (5, "it expires in 5 days")] {
+    let table =
+        [(-3, "it expired 3 days ago"), (-1, "it expired within the last day"), (5, "it expires in 5 days")];
+    for (end, words) in table {
         let mut world = World::founded();
         let key = world.desired.names.operator_secret();
         world.certificate(&key).not_after = days(end);
@@ -251,7 +253,7 @@ fn members_that_refuse_the_certificates_in_use_restart_together_and_status_says_
     }
     let told = status(&world);
     let problem = "refuses new connections: the CA that it has loaded is not valid, or did not issue \
-                   the certificates in use; only a restart helps";
+                   the certificates in use; it loads a CA only when it starts";
     assert_eq!((told.healthy, told.members[2].problem.as_deref()), (Some(false), Some(problem)));
     let plan = world.plan();
     assert!(

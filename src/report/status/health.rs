@@ -1,0 +1,150 @@
+//! Is the cluster healthy, and what is wrong with it as a whole?
+
+use super::{MemberStatus, State};
+use crate::{
+    desired::Desired,
+    plan::{self, Plan, recorded_cluster},
+    report::short_name,
+    value::member::quorum,
+    world::{
+        observed::{EtcdReading, Live, Lookup, Members, Observed, journal::Ending},
+        roster::{Known, Roster},
+    },
+};
+
+/// The state in a word. `has_fault` says whether there is a problem or an alarm, and `up` is the number of healthy
+/// voters.
+pub fn state(
+    plan: &Plan,
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    has_fault: bool,
+    up: usize,
+) -> State {
+    let is_explained = unexplained_claims(desired, observed).is_empty();
+    let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
+    match roster.reading {
+        Some(reading) if !has_fault && up == reading.membership.voters() => State::Healthy,
+        Some(_) if !has_fault && roster.is_out_of_reach() => State::Unknown,
+        Some(_) => State::Unhealthy,
+        None if is_explained && is_absent(plan, desired, observed) => State::Absent,
+        None if is_explained && sleeps => State::Hibernating,
+        None if has_fault => State::Unhealthy,
+        None => State::Unknown,
+    }
+}
+
+/// The problem of PVCs that may have data although no cluster is recorded; `None` if there is none.
+pub fn unexplained_data(desired: &Desired, observed: &Observed) -> Option<String> {
+    let claims = unexplained_claims(desired, observed).join(", ");
+    (!claims.is_empty()).then(|| format!("no cluster is recorded, but {claims} may have data"))
+}
+
+/// Whether the cluster has not been created yet, unless a PVC is unexplained. Only true if everything that would
+/// show otherwise could be read.
+fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
+    let live = &observed.live;
+    let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
+    let nobody = observed.members == Members::NotRunning;
+    absent && nobody && plan.unread.is_empty() && !has_cluster(desired, live)
+}
+
+/// The names of the PVCs that may have data although neither a StatefulSet nor a cluster is left. The first one of a
+/// move that never served does not count.
+pub fn unexplained_claims<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
+    let live = &observed.live;
+    let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
+    if !is_gone || observed.members != Members::NotRunning || has_cluster(desired, live) {
+        return Vec::new();
+    }
+    let first = desired.names.claim(0).name;
+    let names = live.claims.found().into_iter().flatten().map(|claim| claim.name.as_str());
+    names.filter(|name| *name != first || plan::folders::is_replaced(desired, live)).collect()
+}
+
+/// Whether a cluster is recorded, or its data is on the first member's volume.
+fn has_cluster(desired: &Desired, live: &Live) -> bool {
+    !matches!(recorded_cluster(desired, live), Ok(None))
+        || plan::folders::has_unrecorded_cluster(desired, live)
+}
+
+/// What is wrong with the cluster, apart from single members.
+pub fn problems(
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    members: &[MemberStatus],
+    up: usize,
+) -> Vec<String> {
+    match &observed.members {
+        Members::Read(reading) => {
+            let all = [
+                without_quorum(reading, up).filter(|_| !roster.is_out_of_reach()),
+                not_listed(desired, observed, roster),
+                without_auth(desired, observed, reading),
+            ];
+            all.into_iter().flatten().collect()
+        }
+        Members::NotRunning => {
+            let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
+            let known =
+                stateful_set.is_some_and(|one| one.found().is_some()) || has_cluster(desired, &observed.live);
+            let last = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+            let destroyed =
+                last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));
+            let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
+                let is_plain = plan::served::gap(desired, observed).is_none()
+                    && plan::move_in::Unfinished::of(desired, observed).is_none();
+                let back = if is_plain { "; if all PVCs were kept, `apply` brings it back" } else { "" };
+                format!("it was destroyed by {}{back}", short_name(&run.who))
+            });
+            (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
+        }
+        Members::Failed(_) if !members.is_empty() && members.iter().all(|one| one.healthy == Some(false)) => {
+            let runs = roster.members().any(|known| known.pod.is_some_and(|pod| pod.runs()));
+            vec![if runs { "no member answers" } else { "no member is running" }.to_owned()]
+        }
+        Members::Failed(_) => Vec::new(),
+    }
+}
+
+/// Pods that should be members, but are not: someone removed them, or an
+/// interrupted run did.
+fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<String> {
+    let set = observed.live.object(&desired.names.stateful_set())?;
+    let started = roster.members().take(set.replicas().unwrap_or(1));
+    let moved = |known: &Known<'_>| {
+        Some(format!("etcd lists {} at {}", known.name, roster.moved(known)?.peer_urls.join(", ")))
+    };
+    if let Some(moved) = roster.members().find_map(moved) {
+        return Some(format!("{moved}, which is not the address of its pod"));
+    }
+    let missing: Vec<&str> =
+        started.filter(|known| known.listed.is_none()).map(|known| known.name.as_str()).collect();
+    let is = if missing.len() == 1 { "is" } else { "are" };
+    (roster.has_quorum() && !missing.is_empty())
+        .then(|| format!("{} {is} not in etcd's member list", missing.join(", ")))
+}
+
+/// Someone disabled auth, which no client notices.
+fn without_auth(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
+    let wanted = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
+    let is_off = reading.auth.found().is_some_and(|auth| !auth.enabled);
+    (wanted && is_off && observed.live.journal.found().is_some_and(plan::had_auth)).then(|| {
+        "auth was disabled since the last apply: every client with a certificate can read and write everything"
+            .to_owned()
+    })
+}
+
+pub fn without_quorum(reading: &EtcdReading, up: usize) -> Option<String> {
+    let voters = reading.membership.voters();
+    let needed = quorum(voters);
+    if !reading.linearizable && up < needed {
+        return Some(format!("there is no quorum: {up} of {voters} voters healthy, {needed} needed"));
+    }
+    if !reading.linearizable {
+        return Some("the member list is not confirmed by a quorum".to_owned());
+    }
+    reading.leader().is_none().then(|| "the members do not agree on a leader".to_owned())
+}

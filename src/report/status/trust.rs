@@ -1,0 +1,105 @@
+//! TLS, as far as handshakes through port-forwards and the certificates themselves show it.
+
+use jiff::Timestamp;
+
+use super::MemberStatus;
+use crate::{
+    desired::Desired,
+    plan::Outlived,
+    report::path::{Failure, Seen},
+    value::certificate::Side,
+    world::{
+        observed::{Live, Observed},
+        roster::{Known, Roster},
+    },
+};
+
+const REFUSES: &str = "refuses new connections: the CA that it has loaded is not valid, or did not issue the \
+                       certificates in use; it loads a CA only when it starts";
+
+/// Adds what members say in TLS handshakes. A member that refuses connections is not healthy.
+pub fn add_handshakes(
+    members: &mut [MemberStatus],
+    observed: &Observed,
+    roster: &Roster<'_>,
+    outlived: &Outlived,
+) {
+    for member in members {
+        member.tls = observed.handshakes.get(&member.name).cloned().unwrap_or_default();
+        let Some(known) = refusing(roster, outlived).find(|known| known.name == member.name) else {
+            continue;
+        };
+        member.healthy = Some(false);
+        if member.problem.is_none() {
+            member.problem = Some(REFUSES.to_owned());
+        } else if known.certain_cause().is_none() {
+            member.cause = Some(format!("it {REFUSES}"));
+        }
+    }
+}
+
+/// Names the members that have to restart soon; `None` if there is none.
+pub fn restart_note(roster: &Roster<'_>, outlived: &Outlived) -> Option<String> {
+    let soon = roster.members().filter(|known| outlived.soon.contains(&known.ordinal));
+    let names = Vec::from_iter(soon.map(|known| known.name.as_str())).join(", ");
+    (!names.is_empty())
+        .then(|| format!("{names} must restart soon: the loaded CA is expiring or being replaced"))
+}
+
+/// How TLS is known to fail for clients.
+pub fn failures(
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    outlived: &Outlived,
+    now: Timestamp,
+) -> Vec<Failure> {
+    let unnamed = unnamed_service(desired, &observed.live, now);
+    unnamed.into_iter().chain(refused_certificate(observed, roster, outlived, now)).collect()
+}
+
+fn refusing<'a, 'r>(roster: &'a Roster<'r>, outlived: &'a Outlived) -> impl Iterator<Item = &'a Known<'r>> {
+    roster.members().filter(|known| outlived.refusing.contains(&known.ordinal))
+}
+
+/// Members that have just refused the admin certificate, although nothing is wrong with it.
+fn refused_certificate(
+    observed: &Observed,
+    roster: &Roster<'_>,
+    outlived: &Outlived,
+    now: Timestamp,
+) -> Option<Failure> {
+    let refusals = refusing(roster, outlived).filter_map(|known| {
+        let said = observed.handshakes.get(&known.name)?.get(&Side::Client)?;
+        said.refused.map(|_| (known.name.as_str(), said))
+    });
+    let (names, handshakes): (Vec<&str>, Vec<_>) = refusals.unzip();
+    let accepted = handshakes.first()?.accepts.as_deref().unwrap_or_default().join(", ");
+    let refuse = if names.len() == 1 { "refuses" } else { "refuse" };
+    Some(Failure::new(
+        format!("{} {refuse} the stack's admin certificate", names.join(", ")),
+        Seen::new(
+            format!("a handshake with {}", names[0]),
+            now,
+            format!("the CAs that it accepts are [{accepted}]"),
+        ),
+    ))
+}
+
+/// A server certificate of the stack's own that lacks the name of the Service.
+fn unnamed_service(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
+    let names = &desired.names;
+    let (secret, host) =
+        (names.server_secret(), format!("{}.{}.svc", names.client_service().name, names.namespace));
+    let facts =
+        live.secrets.get(&secret).filter(|_| desired.has(&secret))?.certificate.as_ref()?.as_ref().ok()?;
+    (facts.not_after > now && !facts.dns_names.contains(&host)).then(|| {
+        let has = Vec::from_iter(facts.dns_names.iter().map(String::as_str)).join(", ");
+        Failure::new(
+            format!(
+                "the certificate in `{secret}` does not name {host}, so clients of that address refuse it"
+            ),
+            Seen::new(format!("Secret {}", secret.name), now, format!("its names are [{has}]")),
+        )
+    })
+}
