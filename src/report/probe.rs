@@ -5,7 +5,7 @@
 //! For example, the attempts at the Service and at `orders-0` end with `dial tcp …: i/o timeout`, and the others are
 //! answered. Every name has resolved, the connection fails to those two, and what follows it is not checked for them.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -20,13 +20,17 @@ use crate::{
     plan::Remedy,
     value::{crash_log::shortened, link::Link, member::Id},
     world::{
-        observed::{Journal, Observed},
+        observed::{Journal, Lookup, Observed},
         rules::policies::{Client, isolates, keep_out, restricts},
     },
 };
 
 /// The links in the order in which a read passes them. etcd waits for a quorum before it checks a permission.
 const ORDER: [Link; 6] = [Link::Name, Link::Connection, Link::Tls, Link::Quorum, Link::Login, Link::Member];
+
+/// What is left to do if every link has passed.
+const BEYOND_THE_LINKS: &str = "if an application still fails, read its log. This pod has not tried its settings, its \
+                                access to the Secret's files, or its requests";
 
 /// One container's request.
 pub struct Attempt {
@@ -41,7 +45,7 @@ pub struct Attempt {
 pub struct Probing<'a> {
     pub desired: &'a Desired,
     pub observed: &'a Observed,
-    /// The stack, as this tool saw it through port-forwards just before.
+    /// The stack, as this tool saw it through port-forwards.
     pub status: &'a ClusterStatus,
     pub sender: &'a Sender<'a>,
 }
@@ -108,7 +112,12 @@ pub fn pointless(
 }
 
 /// Judges the attempts. `own_policies` are the NetworkPolicies of the pod's namespace.
-pub fn judge(probing: Probing<'_>, attempts: &[Attempt], own_policies: &[Value], now: Timestamp) -> Probed {
+pub fn judge(
+    probing: Probing<'_>,
+    attempts: &[Attempt],
+    own_policies: &Lookup<Vec<Value>>,
+    now: Timestamp,
+) -> Probed {
     let Probing { desired, observed, status, sender } = probing;
     let ends: Vec<(&str, End)> = attempts
         .iter()
@@ -124,7 +133,8 @@ pub fn judge(probing: Probing<'_>, attempts: &[Attempt], own_policies: &[Value],
     let misleads =
         |checked: &&Checked| matches!(checked.link, Link::Service | Link::Endpoints) && checked.has_failed();
     let path = status.path.iter().filter(misleads).cloned().chain(path);
-    let egress: Vec<&Value> = own_policies.iter().filter(|policy| restricts(policy, "Egress")).collect();
+    let egress: Vec<&Value> =
+        own_policies.found().into_iter().flatten().filter(|policy| restricts(policy, "Egress")).collect();
     let (applying, others): (Vec<&Value>, Vec<&Value>) =
         egress.iter().partition(|policy| isolates(policy, "Egress", &json!(sender.labels)));
     let unclassified = ends.iter().filter_map(|(whom, end)| match end {
@@ -137,7 +147,13 @@ pub fn judge(probing: Probing<'_>, attempts: &[Attempt], own_policies: &[Value],
         path: path.filter(is_in_use).collect(),
         unclassified: Vec::from_iter(unclassified),
         changed: Vec::new(),
-        note: untested(&others),
+        note: match own_policies {
+            Lookup::Failed(why) => Some(format!(
+                "NetworkPolicies in {} may treat the application differently from this pod, and are unknown: {why}",
+                sender.namespace
+            )),
+            Lookup::Found(_) | Lookup::Absent => untested(&others),
+        },
         next: None,
     };
     if probed.has_failed() {
@@ -146,6 +162,8 @@ pub fn judge(probing: Probing<'_>, attempts: &[Attempt], own_policies: &[Value],
         probed.changed =
             changed::latest(egress.chain(changed::around(desired, observed, drift.as_ref(), now)).collect());
         probed.next = Some(Remedy::ByHand { what: next(probing, &probed, &ends) });
+    } else if probed.has_passed() {
+        probed.next = Some(Remedy::ByHand { what: BEYOND_THE_LINKS.to_owned() });
     }
     probed
 }
@@ -237,16 +255,11 @@ fn failure<'a>(
     now: Timestamp,
     problem: impl Fn(&str) -> String,
 ) -> Option<Failure> {
-    let (mut all, mut kinds) = (Vec::new(), BTreeMap::new());
-    for (whom, text) in attempts {
-        all.push(whom);
-        kinds
-            .entry(text.replace(char::is_numeric, ""))
-            .or_insert((all.len(), Seen::new(format!("etcdctl to {whom}"), now, text)));
-    }
-    let mut seen: Vec<(usize, Seen)> = kinds.into_values().collect();
-    seen.sort_by_key(|(position, _)| *position);
-    let mut seen = seen.into_iter().map(|(_, seen)| seen);
+    let attempts = Vec::from_iter(attempts);
+    let all = Vec::from_iter(attempts.iter().map(|(whom, _)| *whom));
+    let mut kinds = BTreeSet::new();
+    let distinct = attempts.iter().filter(|(_, text)| kinds.insert(text.replace(char::is_numeric, "")));
+    let mut seen = distinct.map(|(whom, text)| Seen::new(format!("etcdctl to {whom}"), now, *text));
     let mut failure = Failure::new(problem(&all.join(", ")), seen.next()?);
     failure.seen.extend(seen);
     Some(failure)

@@ -12,6 +12,11 @@ const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
 /// What comes of these logs: the Service's, and then one for each member. `CLUSTER` and `MEMBER` stand for the right IDs.
 fn probed(logs: &[&str]) -> Probed {
+    probed_among(&Lookup::Found(Vec::new()), logs)
+}
+
+/// The same with these NetworkPolicies in the pod's namespace.
+fn probed_among(policies: &Lookup<Vec<Value>>, logs: &[&str]) -> Probed {
     let loaded = StackFile::of("stack.toml", include_str!("../../stacks/quickstart.toml")).unwrap();
     let recording = Recording::read(include_str!("../../state/quickstart.json")).unwrap();
     let (now, against) = (recording.applied_at().unwrap(), Against { file: String::new(), applied_at: None });
@@ -27,7 +32,7 @@ fn probed(logs: &[&str]) -> Probed {
     let attempts: Vec<Attempt> = logs.iter().zip(members).map(attempt).collect();
     let sender = &Sender { namespace: "shop", user: None, labels: [].into() };
     let status = &status::of(&planned.plan, desired, observed, now);
-    judge(Probing { desired, observed, status, sender }, &attempts, &[], NOW)
+    judge(Probing { desired, observed, status, sender }, &attempts, policies, NOW)
 }
 
 const ANSWER: &str = r#"{"header":{"cluster_id":CLUSTER,"member_id":MEMBER,"revision":1}}"#;
@@ -81,4 +86,12 @@ fn unknown_words_are_a_failure_at_no_link() {
 #[test]
 fn a_certificate_that_cannot_be_loaded_proves_nothing_about_the_network() {
     assert_eq!(states(&probed(&["Error: tls: private key does not match public key"; 4])), "??x???");
+}
+
+#[test]
+fn a_pass_says_what_it_leaves_open() {
+    let passed = probed(&[ANSWER; 4]);
+    assert!(advice(&passed).starts_with("if an application still fails") && passed.note.is_none());
+    let unread = probed_among(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
+    assert!(unread.has_passed() && unread.note.unwrap().ends_with("are unknown: not allowed"));
 }

@@ -18,7 +18,7 @@ use crate::{
     plan::Remedy,
     report::probe::{Attempt, Probing, judge, pointless},
     value::object::Object,
-    world::observed::Observed,
+    world::observed::{Lookup, Observed},
 };
 
 /// Exits with 2 if a link fails, and with 1 if not every link could be checked.
@@ -53,14 +53,19 @@ pub async fn from(
     ));
     let Printed { node, mut logs } = run(&cluster, &pod, &containers, output).await?;
 
+    let ended_at = output.now();
     let attempt = |(container, member): (String, _)| Attempt {
         member,
         log: logs.remove(&container).unwrap_or_default(),
     };
     let attempts: Vec<Attempt> = targets.into_iter().map(attempt).collect();
-    let policies = cluster.reader().policies(namespace).await.ok();
-    let policies = policies.as_ref().and_then(|listed| listed.found()).map_or(&[][..], Vec::as_slice);
-    let mut probed = judge(probing, &attempts, policies, output.now());
+    // The pod may have run for half a minute, and the advice says how the members are now.
+    let planned = status::read(loaded, &cluster).await.map_err(|error| output.cluster_error(&error))?;
+    let status = &status::status_of(loaded, &planned, global, output.now());
+    let probing = Probing { observed: &planned.observed, status, ..probing };
+    let policies = cluster.reader().policies(namespace).await;
+    let policies = policies.unwrap_or_else(|error| Lookup::Failed(error.to_string()));
+    let mut probed = judge(probing, &attempts, &policies, ended_at);
     if let Some(Remedy::ByHand { what }) = &mut probed.next {
         *what = output.with_commands(what);
     }
