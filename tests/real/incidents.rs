@@ -1,6 +1,7 @@
 //! Ring 3: incidents from public bug reports, with clients writing. Whoever is paged types what the tool
 //! prints. Each test says which commands those were, and how many acknowledged writes are missing.
 
+mod broken_links;
 mod clients;
 mod damage;
 mod deletions;
