@@ -43,6 +43,7 @@ mod edits;
 mod identity;
 mod last_copy;
 mod last_resort;
+mod new_pods;
 mod nodes;
 mod order;
 mod path;

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Remedy, unexplained::new_pods_offer};
+use super::{Remedy, new_pods::new_pods_offer};
 use crate::{
     plan::{
         Blocked, Plan, Step,
