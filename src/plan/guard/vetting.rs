@@ -107,7 +107,7 @@ fn repair_allows(
         }
         Action::Restart { ordinal, .. } => repair == Repair::LostVolume && scope.recreate == Some(*ordinal),
         Action::Snapshot => repair.needs_snapshot(names.data_in_pods),
-        Action::Bind { binds: Binds::Values, .. } => repair == Repair::Certificates,
+        Action::Bind { binds: Binds::Renewal, .. } => repair == Repair::Certificates,
         Action::Compact => repair == Repair::History,
         Action::Defragment { .. } | Action::Disarm => repair.defragments(),
         _ => false,

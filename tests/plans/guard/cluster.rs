@@ -1,7 +1,10 @@
 //! What a guard does about a full database, certificates that are due, and changed replicas.
 
 use etcdctl_stack::{
-    plan::guard::Reason,
+    plan::{
+        Action,
+        guard::{Reason, Task},
+    },
     value::{
         member::{Alarm, Id},
         repair::Repair,
@@ -54,6 +57,21 @@ fn a_leaf_that_is_due_is_renewed_at_once_and_alone() {
     guard.world.certificate(&key).not_after = days(3);
     let steps = guard.steps(0);
     assert!(steps.len() == 1 && steps[0].starts_with("renew 1 certificate:"), "{steps:#?}");
+}
+
+#[test]
+fn a_users_leaf_is_renewed_together_with_the_secret_that_its_application_mounts() {
+    let user = "[[tls.users]]\nname = 'app'\nnamespace = 'shop'\nsecret = 'etcd'";
+    let mut guard = Guard::with(&format!("repairs = [\"certificates\"]\n{user}"));
+    let desired = &guard.world.desired;
+    let key = desired.names.user_secret(&desired.stack.tls.users[0]);
+    guard.world.certificate(&key).not_after = days(3);
+    let Some(Task::Repair(_, plan)) = guard.decides(0).task else { panic!("nothing is repaired") };
+    assert!(
+        matches!(plan.steps[0].actions[..], [Action::Issue { .. }, Action::Bind { .. }]),
+        "{:#?}",
+        plan.steps
+    );
 }
 
 #[test]
