@@ -79,6 +79,7 @@ pub use prometheus::prometheus;
 pub use remedy::remedy;
 pub(crate) use status::status_with;
 pub use status::{status, statuses};
+pub(crate) use stream::run_event_json;
 pub use stream::{
     Lock, event_json, events_schema, lock_json, planned_json, report_json, stopped_json, version_json,
 };

@@ -20,12 +20,15 @@ use crate::{
         status::{self, MemberStatus},
     },
     value::transfer::Transfer,
+    world::observed::journal::Ending,
 };
 
 /// Shows events.
 pub struct Progress {
     output: Output,
     form: Form,
+    /// Whether the run destroys or releases the stack.
+    end: Option<Ending>,
     step: RefCell<Option<Running>>,
     /// The members, and when they were asked.
     members: RefCell<(Vec<MemberStatus>, Instant)>,
@@ -54,7 +57,7 @@ struct Running {
 
 impl Progress {
     /// Chooses by flag and terminal.
-    pub fn new(output: &Output, json: bool) -> Self {
+    pub fn new(output: &Output, json: bool, end: Option<Ending>) -> Self {
         let form = match (json, output.live) {
             (true, _) => Form::Json,
             (false, true) => Form::Live,
@@ -64,6 +67,7 @@ impl Progress {
         Progress {
             output: output.clone(),
             form,
+            end,
             step: RefCell::default(),
             members,
             throttle: Throttle::default(),
@@ -79,9 +83,10 @@ impl Progress {
         }
         match (self.form, &*event) {
             (Form::Json, _) => {
-                let _printed = self
-                    .output
-                    .answer(&format!("{}\n", render::event_json(event, elapsed, self.output.now())));
+                let _printed = self.output.answer(&format!(
+                    "{}\n",
+                    render::run_event_json(event, self.end, elapsed, self.output.now())
+                ));
             }
             (Form::Live, Event::StepStart { .. } | Event::StepProgress { .. }) => self.draw(),
             (Form::Live, Event::StepTransfer { transfer, .. }) if !transfer.is_done() => self.draw(),
@@ -191,10 +196,9 @@ impl Progress {
                 hint.iter().for_each(|hint| self.say(&self.output.with_commands(hint)));
             }
             self.say(&render::report_with(report, plan.intended.end, target, flags, style));
-            self.outage
-                .get()
-                .into_iter()
-                .for_each(|way_back| self.say(&render::cluster_down_with(way_back, target, flags, style)));
+            self.outage.get().into_iter().for_each(|way_back| {
+                self.say(&render::cluster_down_with(way_back, self.end, target, flags, style))
+            });
         }
     }
 }

@@ -102,17 +102,19 @@ impl<W: World> Run<'_, W> {
         let is_old = |pod: &Pod| template.is_none() || pod.revision != template;
         let mut old = Vec::new();
         for ordinal in ordinals {
-            let Some(pod) = self.pod(*ordinal).await?.filter(is_old) else { continue };
-            let key = self.names.pod(*ordinal);
-            if !pod.terminating {
-                self.require_data_survives(*ordinal).await?;
-                self.disarm_stop_hook(*ordinal).await?;
-                self.delete(&key, &pod.uid).await?;
-            }
-            old.push((key, pod.uid));
+            old.extend(self.pod(*ordinal).await?.filter(is_old).map(|pod| (*ordinal, pod)));
         }
-        for (key, uid) in old {
-            self.gone(&key, &uid).await?;
+        // Halting between two deletions would leave some members closed to clients, so all checks come first.
+        let running = || old.iter().filter(|(_, pod)| !pod.terminating);
+        for (ordinal, _) in running() {
+            self.require_data_survives(*ordinal).await?;
+            self.disarm_stop_hook(*ordinal).await?;
+        }
+        for (ordinal, pod) in running() {
+            self.delete(&self.names.pod(*ordinal), &pod.uid).await?;
+        }
+        for (ordinal, pod) in &old {
+            self.gone(&self.names.pod(*ordinal), &pod.uid).await?;
         }
         Ok(())
     }
@@ -266,6 +268,19 @@ mod tests {
 
     fn restart(fake: &Fake) -> Result<(), Halt> {
         fake.run(async |run| run.restart(1, "orders-1", "pod-1", RestartReason::Asked, &[]).await)
+    }
+
+    #[test]
+    fn restarting_together_deletes_no_pod_if_a_later_member_would_lose_its_data() {
+        let fake = Fake::of(3);
+        fake.template_seen(2, "closed-to-clients");
+        fake.state().claims.get_mut(&2).unwrap().terminating = true;
+        let ended = fake.run(async |run| run.restart_together(&[0, 1, 2]).await);
+        assert!(
+            matches!(&ended, Err(Halt::Stopped { reason, .. }) if reason.contains("data-orders-2")),
+            "{ended:?}"
+        );
+        assert!(fake.state().log.is_empty());
     }
 
     #[test]

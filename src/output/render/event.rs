@@ -15,7 +15,7 @@ type Next = (&'static str, &'static str);
 /// commands that resume it and that show what is left.
 pub(super) struct Words {
     pub(super) done: &'static str,
-    resume: Next,
+    pub(super) resume: Next,
     look: Next,
 }
 
@@ -27,6 +27,8 @@ pub(super) fn words(end: Option<Ending>) -> Words {
     };
     Words { done, resume: (resume, "to resume"), look: (look, "to see what is left and why") }
 }
+
+const ROLLBACK: &str = " --allow-rollback";
 
 /// Columns of how long a step took.
 const TIME: usize = 8;
@@ -119,6 +121,11 @@ pub(crate) fn report_with(
     let mut text = format!("{how}\n");
     if let Some(command) = command {
         let flags = if command == words.resume { flags } else { "" };
+        let command = if flags.contains(ROLLBACK) {
+            (command.0, "to resume, which gives up any writes that the planned data lacks")
+        } else {
+            command
+        };
         text.push_str(&next(left, command, &format!("{target}{flags}"), style));
     }
     text
@@ -126,19 +133,21 @@ pub(crate) fn report_with(
 
 /// The last lines of a run that leaves the cluster down. The commands are never wrapped.
 pub fn cluster_down(way_back: Option<WayBack>, target: &str, style: Style) -> String {
-    cluster_down_with(way_back, target, "", style)
+    cluster_down_with(way_back, None, target, "", style)
 }
 
 /// The same for a run that needs these flags to resume.
 pub(crate) fn cluster_down_with(
     way_back: Option<WayBack>,
+    end: Option<Ending>,
     target: &str,
     resume: &str,
     style: Style,
 ) -> String {
     let mut text = format!("{}\n", style.bad("The cluster is down, and stays down until you act."));
+    let (verb, _) = words(end).resume;
     for (purpose, flags) in ways_out(way_back, resume) {
-        let _infallible = writeln!(text, "  {purpose}:\n    etcdctl-stack apply {target}{flags}");
+        let _infallible = writeln!(text, "  {purpose}:\n    etcdctl-stack {verb} {target}{flags}");
     }
     text
 }
@@ -149,14 +158,19 @@ pub(super) fn ways_out(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static
         None => None,
         Some(WayBack::Abandon) => Some(("To start the members with the data that they had", " --abandon")),
         Some(WayBack::Previous) => Some((
-            "To return to the data that they had",
+            "To return to the data that they had, which gives up any writes to the restored data",
             " --restore previous --allow-downtime --allow-rollback",
         )),
         Some(WayBack::Revert) => {
             return vec![("Correct or revert the image in the stack file, and then run", resume)];
         }
     };
-    [("To resume", resume)].into_iter().chain(back).collect()
+    let purpose = if resume.contains(ROLLBACK) {
+        "To resume, which gives up any writes that the planned data lacks"
+    } else {
+        "To resume"
+    };
+    [(purpose, resume)].into_iter().chain(back).collect()
 }
 
 /// Which parts of an interrupted step were done, and which were not.
@@ -181,4 +195,21 @@ fn next(left: &[String], (verb, does): Next, target: &str, style: Style) -> Stri
     let between = if fits { "  " } else { "\n      " };
     let _infallible = writeln!(text, "{command}{between}{does}");
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_destroy_that_leaves_the_cluster_down_is_resumed_with_destroy() {
+        let text = cluster_down_with(
+            None,
+            Some(Ending::Destroy),
+            "orders.toml",
+            "",
+            Style { color: false, width: 100 },
+        );
+        assert!(text.ends_with("To resume:\n    etcdctl-stack destroy orders.toml\n"), "{text}");
+    }
 }

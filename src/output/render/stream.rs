@@ -330,6 +330,11 @@ pub fn lock_json(state: Lock, holder: &str, now: Timestamp) -> Value {
 
 /// An event as one line, with the time since its step began.
 pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
+    run_event_json(event, None, elapsed, now)
+}
+
+/// Like `event_json`. `end` says whether the run destroys or releases the stack, and so which command resumes it.
+pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Duration, now: Timestamp) -> Value {
     let (message, rest) = match event.clone() {
         Event::StepStart { number, of, title } => {
             (format!("step {number} of {of}: {title}"), Line::StepStart { number, of, title })
@@ -362,9 +367,10 @@ pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
         }
         Event::Warning { code, text } => return diagnostic(Diagnostic::warning(&code, text), now),
         Event::ClusterDown { way_back } => {
+            let (verb, _) = words(end).resume;
             let ways: Vec<String> = ways_out(way_back, " ALLOWANCES")
                 .into_iter()
-                .map(|(purpose, flags)| format!("{purpose}: `etcdctl-stack apply FILE{flags}`"))
+                .map(|(purpose, flags)| format!("{purpose}: `etcdctl-stack {verb} FILE{flags}`"))
                 .collect();
             return stopped_json("apply::cluster_down", "the cluster is down", Some(&ways.join(". ")), now);
         }

@@ -89,7 +89,7 @@ impl Applying<'_> {
         let mut output = self.output.clone();
         // A picture would be drawn over the questions of a move.
         output.live &= locked.world.person.is_none();
-        let progress = Progress::new(&output, self.approving.arguments.how.json);
+        let progress = Progress::new(&output, self.approving.arguments.how.json, ready.intent().end);
         let reader = self.cluster.reader();
         let mut stopped_by = 2;
         let (report, plan) = {
