@@ -93,6 +93,9 @@ pub(crate) const OWN_FOLDER: &str = "etcdctl-stack/own-folder";
 /// The annotation on the first member's claim that says which of the folders on the volumes has served.
 pub(crate) const VOLUME_RECORD: &str = "etcdctl-stack/folders";
 
+/// The annotation on the peer Service that names the snapshot whose keys a new cluster has yet to receive.
+pub(crate) const MISSING_KEYS: &str = "etcdctl-stack/missing-keys";
+
 /// A stack in Kubernetes' terms.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Desired {

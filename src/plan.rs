@@ -84,7 +84,7 @@ pub use data::keys::to_compare;
 pub use data::restore::restoring_pod;
 pub(crate) use data::restore::{recovering_pod, snapshot_pods};
 pub(crate) use data::{
-    backup_test, folders, move_in, served, vanished::snapshot as snapshot_of_vanished, way_back,
+    backup_test, folders, missing_keys, move_in, served, vanished::snapshot as snapshot_of_vanished, way_back,
 };
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
@@ -112,7 +112,7 @@ pub use ownership::field_owner::forces;
 pub use ownership::foreign::Foreign;
 pub use ownership::renamed_stack::renamed;
 pub use remedy::{Remedy, remedy};
-pub(crate) use remedy::{last_resort, template_of_the_unwell};
+pub(crate) use remedy::{last_resort, rollback_caveat, template_of_the_unwell};
 pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
 pub use trust::certificates::days_left;

@@ -62,6 +62,7 @@ mod protect;
 mod put_back;
 mod read_volumes;
 mod record_bootstrap;
+mod record_missing_keys;
 mod record_objects;
 mod record_run;
 mod record_served;
@@ -162,6 +163,7 @@ struct Run<'a, W> {
     stop: &'a Stop,
     events: &'a mut dyn FnMut(Event),
     journal: Journal,
+    volumes: record_served::Volumes,
     /// The number of the current step, as the user sees it.
     number: usize,
     /// What had to hold when the current step began. Some actions check these preconditions again.
@@ -261,6 +263,7 @@ impl<'a, W: World> Run<'a, W> {
             stop,
             events,
             journal: Journal::default(),
+            volumes: record_served::Volumes::default(),
             number: 0,
             preconditions: Vec::new(),
             has_begun: false,

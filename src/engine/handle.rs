@@ -286,7 +286,8 @@ impl<'a> Proposal<'a> {
         let Planned { plan, desired, observed } = &self.planned;
         let is_begun = observed.live.journal.found().and_then(Journal::unfinished).is_some();
         // Even without a step, `destroy` records that this copy is given up.
-        let has_copy = Unfinished::of(desired, observed).is_some_and(|moving| moving.stage == Stage::Stopped);
+        let has_copy = Unfinished::of(desired, observed)
+            .is_some_and(|moving| matches!(moving.stage, Stage::Stopped | Stage::CopyLost(_)));
         if plan.is_empty() && self.intent.end.is_some() && !is_begun && !has_copy {
             return Ok(None);
         }

@@ -1,9 +1,9 @@
 //! Where the members' data is, and which data a cluster continues with.
 //!
 //! - `restore`, `move_in` and `keys` bring other data in: a snapshot, an etcd that runs elsewhere, or single keys.
-//! - `served`, `way_back`, `vanished` and `lost_in_pods` say which writes a plan would leave out, and how to get
-//!   them back.
-//! - `data_place`, `folders` and `unused` say what is on the volumes, and where.
+//! - `served`, `missing_keys`, `way_back`, `vanished` and `lost_in_pods` say which writes a plan would leave out,
+//!   and how to get them back.
+//! - `data_place`, `folders`, `misdirected` and `unused` say what is on the volumes, and where.
 //! - `snapshot`, `backup_test`, `backup_claim` and `encryption` say what a plan does and checks about backups.
 
 pub mod backup_claim;
@@ -13,6 +13,8 @@ pub mod encryption;
 pub mod folders;
 pub mod keys;
 pub mod lost_in_pods;
+pub mod misdirected;
+pub mod missing_keys;
 pub mod move_in;
 pub mod restore;
 pub mod served;

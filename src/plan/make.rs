@@ -21,7 +21,9 @@ use super::{
     Intent, Plan, action_hashes,
     check::applications,
     data::{
-        data_place, move_in, restore, served,
+        data_place,
+        misdirected::Misdirected,
+        move_in, restore, served,
         snapshot::{self, Snapshot},
     },
     ending::end_of_stack,
@@ -95,6 +97,7 @@ fn plan_for_intent(
     if intent.end != Some(Ending::Release) {
         blocked.extend(data_place::moved(desired, live));
     }
+    blocked.extend(Misdirected::find(desired, observed).map(Misdirected::into_blocked));
     blocked.extend(giving_up::refused(desired, observed, intent));
     if !blocked.is_empty() {
         return end_of_stack::blocked(desired, observed, intent, blocked, now);

@@ -52,6 +52,7 @@ mod surroundings;
 mod template;
 mod unexplained;
 
+pub(crate) use caveats::rollback as rollback_caveat;
 pub(crate) use last_resort::last_resort;
 pub(crate) use template::of_the_unwell as template_of_the_unwell;
 
@@ -218,6 +219,12 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
 /// `None` if there is nothing of the kind to repair, or if the cluster has no quorum and no added flag brings its
 /// members back.
 fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    // A pending restore gives every member new data, and cannot be combined with a repair.
+    if plain_plan.is_applicable()
+        && restore::pending(given.desired, &given.observed.live, given.intended).is_some()
+    {
+        return None;
+    }
     let (replace, maintain) = (causes::to_replace(given), causes::has_free_space(given));
     let names = replace.iter().cloned().collect::<Vec<_>>().join(", ");
     let purpose = match (replace.is_empty(), maintain) {
@@ -275,6 +282,8 @@ struct PlannedAdvice {
     plan: Plan,
     /// The members whose data the plan gives up, although they are only down because their volumes are full.
     only_full: Vec<String>,
+    /// The caveat about the writes that the plan gives up.
+    rollback: String,
 }
 
 impl PlannedAdvice {
@@ -294,6 +303,7 @@ impl PlannedAdvice {
                 let full = given.roster.members().filter(|known| known.is_out_of_disk()).filter(loses_data);
                 return PlannedAdvice {
                     only_full: full.map(|known| known.name.clone()).collect(),
+                    rollback: caveats::rollback(&plan, given.desired, &given.observed.live),
                     intent,
                     plan,
                 };
@@ -313,7 +323,7 @@ impl PlannedAdvice {
     /// If the plan is blocked, the remedy says why instead. If the plan gives up the data on a volume that is only
     /// full, the remedy is to free space first, because that data is intact.
     fn advise(self, purpose: &str) -> Remedy {
-        let PlannedAdvice { intent, plan, only_full } = self;
+        let PlannedAdvice { intent, plan, only_full, rollback } = self;
         if !plan.is_applicable() {
             let why = plan.blocked.first().map_or("not everything could be read".to_owned(), describe);
             return Remedy::ByHand {
@@ -322,7 +332,7 @@ impl PlannedAdvice {
         }
         let flags = [intent.flags(), needed(&plan).flags()].concat();
         let (others, authority) = (caveats::other_losses(&intent, &plan), caveats::authority(&intent));
-        let purpose = format!("{purpose}{others}{authority}");
+        let purpose = format!("{purpose}{rollback}{others}{authority}");
         if only_full.is_empty() {
             return Remedy::Apply { flags, purpose };
         }

@@ -16,7 +16,7 @@ const FLAGS: &str = include_str!("version/flags.txt");
 
 /// Raised by hand when the same inputs produce a different plan, so that an approval
 /// given under the old meaning does not hold under the new one.
-pub(crate) const PLAN_SEMANTICS: u32 = 15;
+pub(crate) const PLAN_SEMANTICS: u32 = 16;
 
 /// An etcd version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::{
     clients::pki,
-    desired::{CLUSTER_ID, FOLDER, KEPT_FROM_HELM, PROTECTION, STACK_LABEL},
+    desired::{CLUSTER_ID, FOLDER, KEPT_FROM_HELM, MISSING_KEYS, PROTECTION, STACK_LABEL},
     value::{
         access::SecretVersion,
         certificate::{Authority, Credentials, Pair, Usage},
@@ -205,10 +205,11 @@ pub fn without_passwords(command: &str) -> String {
 /// the object, like those of kubectl and kapp, or of a Secret that it uses.
 /// Annotations from the stack file need no entry: the file is meant for a
 /// repository.
-const HARMLESS: [(&str, &str); 8] = [
+const HARMLESS: [(&str, &str); 9] = [
     (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
     (FOLDER, "a name"),
+    (MISSING_KEYS, "the place of a snapshot"),
     ("kubectl.kubernetes.io/restartedAt", "a time"),
     (KEPT_FROM_HELM.0, "one word"),
     ("meta.helm.sh/release-name", "a name"),

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use super::{
     Halt, Run, World,
+    record_served::News,
     until::{Deadline, Probe, SECOND, SOON},
 };
 use crate::{
@@ -191,7 +192,7 @@ impl<W: World> Run<'_, W> {
     /// Applies an object, with the values filled in that the plan could not know. Every attempt reads the live
     /// object again and checks it against the plan. `take` lists the fields to take from other managers.
     ///
-    /// Applying the StatefulSet may let members serve, so the record on the first member's claim is updated first.
+    /// Applying the StatefulSet may let members serve, so the record on the PVCs is updated first.
     /// Applying the bootstrap list may switch the members to another folder, so the journal follows it afterwards.
     pub(super) async fn apply(
         &mut self,
@@ -201,7 +202,7 @@ impl<W: World> Run<'_, W> {
         take: &[Conflict],
     ) -> Result<(), Halt> {
         if object.key == self.names.stateful_set() {
-            Box::pin(self.record_on_volume(self.news_of(object))).await?;
+            Box::pin(self.record_on_volume(News::of(object))).await?;
         }
         self.repeated(SOON, async |run| {
             let live = run.expected(object, expects).await?;
@@ -220,7 +221,11 @@ impl<W: World> Run<'_, W> {
         })
         .await?;
         self.expect_replicas_of(object);
-        if object.key == self.names.bootstrap() { self.follow_folder().await } else { Ok(()) }
+        if object.key == self.names.bootstrap() {
+            let folder = self.folder_of_bootstrap().await?;
+            self.follow_folder(folder);
+        }
+        Ok(())
     }
 
     /// When the first of the certificates in these Secrets expires. `None` if no Secret has a readable certificate.

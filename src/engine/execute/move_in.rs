@@ -37,7 +37,7 @@ use crate::{
         source::{Copied, Fence, Moving, Phase, Position, Question},
     },
     world::{
-        observed::Served,
+        observed::{Lookup, Served},
         rules::source::{Unfit, unfit},
     },
 };
@@ -251,6 +251,19 @@ impl<W: World> Run<'_, W> {
         self.record_move(fence, Phase::Open, None).await
     }
 
+    /// Forgets the copy at the end of a `destroy`, unless it may have writes of its own. The caller writes the journal.
+    pub(super) async fn give_up_copy(&mut self) -> Result<(), Halt> {
+        let claims = self.volume_claims().await?;
+        let served = &mut self.volumes.record.served;
+        if Unfinished::recorded(&self.journal, served, Some(&claims))
+            .is_some_and(Unfinished::is_copy_dispensable)
+        {
+            self.journal.give_up_copy();
+            *served = Served::default();
+        }
+        Ok(())
+    }
+
     /// Lifts the fence that the first member has inherited with its snapshot. That fence keeps clients from writing
     /// until the member's data has been compared with the source's by hash. Fails if the hashes differ.
     ///
@@ -277,7 +290,7 @@ impl<W: World> Run<'_, W> {
                 hash.hash, copied.hash.hash
             )));
         }
-        self.record_on_volume(News::MayServe).await?;
+
         drop(or_later(self.world.change(0, &Change::Disarm(fence.alarm())).await)?);
         // Any change of a pod makes the kubelet probe it at once, instead of up to five seconds later.
         if let Some(pod) = self.pod(0).await? {
@@ -294,9 +307,15 @@ impl<W: World> Run<'_, W> {
         if self.journal.moving.is_none() {
             return;
         }
-        let unknown = Served::by_journal(&self.journal, self.names.data_folder());
-        let served = self.served().await.unwrap_or(unknown);
-        let Some(mut moving) = Unfinished::recorded(&self.journal, &served) else { return };
+        let claims = match self.world.claim(0).await {
+            Lookup::Failed(_) => None,
+            lookup => Some(Vec::from_iter(lookup.found().cloned())),
+        };
+        let Some(mut moving) =
+            Unfinished::recorded(&self.journal, &self.volumes.record.served, claims.as_deref())
+        else {
+            return;
+        };
         let fence = moving.moving.fence.alarm();
         if moving.stage == Stage::MayServe
             && self.world.alarms(0).await.is_ok_and(|alarms| !alarms.contains(&fence))

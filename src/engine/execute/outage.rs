@@ -22,8 +22,8 @@ impl<W: World> Run<'_, W> {
     /// cluster is down. `done` is how many steps of the plan are done.
     ///
     /// The way back from a restore is `--abandon` while the members still have their old folder, and
-    /// `--restore previous` once they have been switched. Without a restore, the only way back offered is to revert
-    /// a wrong image.
+    /// `--restore previous` once this restore or an earlier one has switched them. Without a restore, the only way
+    /// back offered is to revert a wrong image.
     pub(super) async fn report_outage(&mut self, plan: &Plan, done: usize) {
         let instead_of = plan.intended.restore.as_ref().and_then(|restored| restored.instead_of.as_deref());
         let acted = self.has_begun.then_some(self.acted.len());
@@ -43,10 +43,15 @@ impl<W: World> Run<'_, W> {
             Some(Outage::Possible) if !is_passing && self.has_no_quorum().await => {}
             Some(Outage::Possible) | None => return,
         }
-        let way_back = match (instead_of, self.journal.folder.as_deref()) {
-            (None, _) => lacks_image.then_some(WayBack::Revert),
-            (Some(old), Some(used)) if used != old => self.journal.previous().map(|_| WayBack::Previous),
-            (Some(_), _) => Some(WayBack::Abandon),
+        let active = self.folder_in_use();
+        let has_left_served_data = self.volumes.record.served.other_than(active).next().is_some();
+        let has_switched = self.journal.folder.is_some() && instead_of != Some(active);
+        let way_back = match instead_of {
+            None => lacks_image.then_some(WayBack::Revert),
+            Some(_) if has_switched || has_left_served_data => {
+                self.journal.previous().map(|_| WayBack::Previous)
+            }
+            Some(_) => Some(WayBack::Abandon),
         };
         (self.events)(Event::ClusterDown { way_back });
     }

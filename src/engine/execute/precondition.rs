@@ -210,7 +210,14 @@ impl<W: World> Run<'_, W> {
         let claim = self.claim(ordinal).await?;
         let recorded = self.journal.members.get(&self.names.member(ordinal));
         let doubt = doubt(claim.as_ref(), recorded, self.journal.cluster_id);
-        Ok(doubt.filter(|doubt| *doubt != Doubt::Recreated))
+        // Between recording the cluster and its first member, only the bootstrap names that member's claim.
+        let bootstrap_uid = self.journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
+        let is_of_bootstrap = claim.is_some_and(|claim| Some(&claim.uid) == bootstrap_uid);
+        Ok(match doubt {
+            Some(Doubt::Recreated) => None,
+            Some(Doubt::Unrecorded) if is_of_bootstrap && self.journal.members.is_empty() => None,
+            doubt => doubt,
+        })
     }
 }
 

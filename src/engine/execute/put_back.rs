@@ -52,6 +52,7 @@ impl<W: World> Run<'_, W> {
             run.intended.put_back.iter_mut().for_each(|keys| keys.origin = origin.clone());
             run.intended.restore = None;
         }
+
         self.journal = std::mem::take(&mut self.journal).without_cluster();
         self.write_journal().await
     }
@@ -79,6 +80,9 @@ impl<W: World> Run<'_, W> {
             Halt::because(format!("{} could not be written: {why}", count(tally.left.len(), "key")))
         })?;
         self.note(tally.describe(keys));
+        if keys.prefix.0.is_empty() {
+            self.clear_missing_keys().await?;
+        }
         self.journal.run.iter_mut().for_each(|run| run.intended.keys_are_back = true);
         self.write_journal().await
     }

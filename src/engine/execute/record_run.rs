@@ -30,8 +30,9 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn begin(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
         self.is_repair = !plan.intended.repairs.is_empty();
-        self.recall_folders().await?;
-        self.follow_folder().await?;
+        self.reconcile_folders().await?;
+        // The run that this one replaces may be the only record of missing keys.
+        self.annotate_missing_keys().await?;
         self.end_former_pods(plan).await?;
         let place = Some(self.names.data_place());
         if self.journal.place.is_none() {
@@ -98,9 +99,10 @@ impl<W: World> Run<'_, W> {
         // If a stack is destroyed before the copy of a move has served, no member may ever start on that copy.
         let is_destroyed =
             self.journal.run.as_ref().is_some_and(|run| run.intended.end == Some(Ending::Destroy));
-        if is_destroyed && self.journal.moving.is_some() && self.served().await?.is_nothing() {
-            self.journal.give_up_copy();
+        if is_destroyed && self.journal.moving.is_some() {
+            self.give_up_copy().await?;
         }
+        self.clear_missing_keys().await?;
         let now = self.world.now();
         if let Some(run) = &mut self.journal.run {
             run.finished_at = Some(now);
@@ -162,13 +164,14 @@ impl<W: World> Run<'_, W> {
         self.apply(&claim, &Expects::Uid(live_claim.uid), &[Fill::ClusterId], &take).await
     }
 
-    /// Writes the journal, and then the part of it that the first member's PVC keeps. Does nothing once this run
+    /// Writes the journal, and then the part of it that has to outlive it. Does nothing once this run
     /// has deleted the journal and the lock.
     pub(super) async fn write_journal(&mut self) -> Result<(), Halt> {
         if !self.world.has_records() {
             return Ok(());
         }
         self.store_journal().await?;
+        self.annotate_missing_keys().await?;
         self.record_on_volume(News::Journal).await
     }
 

@@ -1,5 +1,5 @@
 //! Which folder on the volumes has served clients, and so may have the newest writes? Keeps the answer in the
-//! *record*, an annotation on the first member's PVC, which survives if the journal is deleted.
+//! *record*, an annotation on the members' PVCs, which survives if the journal is deleted.
 //!
 //! The record also has a copy of what the journal says about folders. A run notes that a folder may serve before it
 //! starts members on that folder, so the record is right wherever the run is killed. For example, in a restore:
@@ -10,14 +10,21 @@
 //! the first member is seen to serve               last: data-7                 News::Serves
 //! ```
 
+use futures::future::join_all;
+
 use super::{Halt, Run, World, until::SOON};
 use crate::{
     desired::{ORDINALS, VOLUME_RECORD},
     plan::{Action, Etcd, Plan, Step, Wait},
-    value::{member::Role, object::Object, source::Demands},
+    value::{
+        member::Role,
+        object::{Object, ObjectKey},
+        source::Demands,
+    },
     world::observed::{
-        Served, VolumeRecord,
+        Claim, Lookup, Reconciled, Served, Sources, VolumeRecord,
         journal::{Ending, RecordedMember, Restored},
+        reconcile,
     },
 };
 
@@ -34,22 +41,56 @@ pub(super) enum News {
     Source(Demands),
 }
 
+impl News {
+    /// What to record for a StatefulSet. Even the fenced copy of a move may serve once it has a pod, because anyone
+    /// can disarm its alarm.
+    pub(super) fn of(stateful_set: &Object) -> Self {
+        if stateful_set.replicas() == Some(0) { News::Journal } else { News::MayServe }
+    }
+}
+
+/// What a run knows about the folders on the volumes.
+#[derive(Default)]
+pub(super) struct Volumes {
+    pub record: VolumeRecord,
+    /// The record as it was when the PVCs were last brought up to date.
+    written: Option<VolumeRecord>,
+    /// A later release may have written a record that cannot be read. It is only replaced once members start.
+    is_stored_unreadable: bool,
+}
+
 impl<W: World> Run<'_, W> {
-    /// Rebuilds the journal from the record on the first member's PVC, if the journal has no run because it was
-    /// deleted. Does nothing if there is no readable record.
-    pub(super) async fn recall_folders(&mut self) -> Result<(), Halt> {
-        if self.journal.run.is_some() || self.names.data_in_pods {
-            return Ok(());
-        }
-        let first = self.claim(0).await?;
-        let Some(Ok(Some(record))) = first.as_ref().map(VolumeRecord::on) else { return Ok(()) };
-        let mut claims = Vec::from_iter(first);
-        for ordinal in 1..ORDINALS {
-            claims.extend(self.claim(ordinal).await?);
-        }
-        let folder = self.folder_of_bootstrap().await?;
-        self.journal = record.into_journal(&claims, folder.as_deref());
+    /// Reconciles the stored journal with the bootstrap ConfigMap and the PVCs, as the plan has done.
+    pub(super) async fn reconcile_folders(&mut self) -> Result<(), Halt> {
+        let bootstrap_folder = self.folder_of_bootstrap().await?;
+        let claims = self.volume_claims().await?;
+        let sources = Sources {
+            journal: std::mem::take(&mut self.journal),
+            bootstrap_folder: bootstrap_folder.as_deref(),
+            claims: &claims,
+        };
+        let Reconciled { journal, record, unreadable } = reconcile(self.names, sources);
+        self.journal = journal;
+        self.volumes = Volumes { record, written: None, is_stored_unreadable: unreadable.is_some() };
+        self.follow_folder(bootstrap_folder);
         Ok(())
+    }
+
+    /// The members' PVCs, ordered by ordinal. Empty if the members have no volumes.
+    pub(super) async fn volume_claims(&mut self) -> Result<Vec<Claim>, Halt> {
+        if self.names.data_in_pods {
+            return Ok(Vec::new());
+        }
+        let lookups = join_all((0..ORDINALS).map(|ordinal| self.world.claim(ordinal))).await;
+        let mut claims = Vec::new();
+        for (ordinal, lookup) in lookups.into_iter().enumerate() {
+            match lookup {
+                Lookup::Found(claim) => claims.push(claim),
+                Lookup::Absent => {}
+                Lookup::Failed(_) => claims.extend(self.claim(ordinal).await?),
+            }
+        }
+        Ok(claims)
     }
 
     /// Records what has become of the members since the last run ended: whether they serve the folder in use, and
@@ -64,7 +105,7 @@ impl<W: World> Run<'_, W> {
                 return Ok(());
             }
             let stateful_set = self.look(&self.names.stateful_set()).await?;
-            let news = stateful_set.map_or(News::Journal, |live| self.news_of(&live));
+            let news = stateful_set.map_or(News::Journal, |live| News::of(&live));
             return self.record_on_volume(news).await;
         };
         let has_changed_folders = self.record_serving().await?;
@@ -86,7 +127,7 @@ impl<W: World> Run<'_, W> {
         if !VolumeRecord::is_kept_for(&self.journal) || self.is_repair {
             return Ok(false);
         }
-        let last = self.served().await?.last;
+        let last = self.volumes.record.served.last.clone();
         self.record_on_volume(News::Serves).await?;
         Ok(last.is_some_and(|last| last != self.folder_in_use()))
     }
@@ -122,13 +163,6 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// What to record for this StatefulSet: `MayServe` if it has replicas, and otherwise `Journal`. The copy of a
-    /// move is an exception: it serves nobody until its fence is lifted, however many pods it has.
-    pub(super) fn news_of(&self, stateful_set: &Object) -> News {
-        let starts = stateful_set.replicas() != Some(0) && !self.journal.has_copy_to_start();
-        if starts { News::MayServe } else { News::Journal }
-    }
-
     /// Notes that the members serve, if this step has waited for that. If they have changed folders, also records
     /// the person's choice of that data.
     pub(super) async fn record_return(&mut self, step: &Step) -> Result<(), Halt> {
@@ -139,52 +173,49 @@ impl<W: World> Run<'_, W> {
         if has_changed_folders && !restores { self.record_choice().await } else { Ok(()) }
     }
 
-    /// Which folders have served, according to the journal and the record together.
-    pub(super) async fn served(&mut self) -> Result<Served, Halt> {
-        let stored = self.stored_record().await?;
-        Ok(VolumeRecord::updated(stored.as_ref(), &self.journal, self.folder_in_use()).served)
-    }
-
-    /// The record on the first member's PVC; `None` if there is no PVC, or no current record that can be read.
-    pub(super) async fn stored_record(&mut self) -> Result<Option<VolumeRecord>, Halt> {
-        Ok(self.claim(0).await?.and_then(|claim| VolumeRecord::on(&claim).ok()?))
-    }
-
-    /// Updates the record on the first member's PVC from the journal and `news`. Writes nothing if there is no PVC,
-    /// if the record would not change, or if the PVC has no record and needs none.
+    /// Updates the record from the journal and `news`, and writes it to every PVC that should have it and does not.
     pub(super) async fn record_on_volume(&mut self, news: News) -> Result<(), Halt> {
+        let folder = self.folder_in_use().to_owned();
+        let Volumes { record, written, is_stored_unreadable } = &mut self.volumes;
+        if record.predates_cluster_of(&self.journal) {
+            record.served = Served::only(&folder);
+        }
+        record.copy_from(&self.journal);
+        match news {
+            News::Journal => {}
+            News::MayServe => {
+                record.served.may_include(&folder);
+                *is_stored_unreadable = false;
+            }
+            News::Serves => record.served = Served::only(&folder),
+            News::Source(demands) => record.demands = Some(demands),
+        }
         // A guard never changes folders, and may not be allowed to change a PVC.
-        if !VolumeRecord::is_kept_for(&self.journal) || !self.world.has_records() || self.is_repair {
+        let may_write = self.world.has_records() && !self.is_repair && !*is_stored_unreadable;
+        if !may_write || !VolumeRecord::is_kept_for(&self.journal) || written.as_ref() == Some(record) {
             return Ok(());
         }
         self.repeated(SOON, async |run| {
-            let Some(claim) = run.claim(0).await? else { return Ok(Ok(())) };
-            let folder = run.folder_in_use();
-            let stored = match (VolumeRecord::on(&claim), news) {
-                (Ok(stored), _) => stored,
-                // A later release may have written a record that cannot be read. Such a record is only replaced
-                // once members start.
-                (Err(_), News::MayServe) => None,
-                (Err(_), _) => return Ok(Ok(())),
-            };
-            let mut record = VolumeRecord::updated(stored.as_ref(), &run.journal, folder);
-            match news {
-                News::Journal => {}
-                News::MayServe => record.served = record.served.with_start(folder),
-                News::Serves => record.served = Served::only(folder),
-                News::Source(demands) => record.demands = Some(demands),
-            }
-            let is_due = claim.record.is_some() || record.is_needed(&run.journal, folder);
-            if !is_due || stored.as_ref() == Some(&record) {
+            let claims = run.volume_claims().await?;
+            let record = &run.volumes.record;
+            if claims.is_empty() || !record.is_due(&run.journal, &folder, &claims) {
                 return Ok(Ok(()));
             }
-            let annotation = [(VOLUME_RECORD.to_owned(), record.text())].into();
-            Ok(run.world.annotate(&run.names.claim(0), &claim.uid, &annotation).await)
+            let text = record.text();
+            let annotation = [(VOLUME_RECORD.to_owned(), text.clone())].into();
+            for claim in claims.iter().filter(|claim| claim.record.as_ref() != Some(&text)) {
+                let key = ObjectKey { name: claim.name.clone(), ..run.names.claim(0) };
+                if let Err(failure) = run.world.annotate(&key, &claim.uid, &annotation).await {
+                    return Ok(Err(failure));
+                }
+            }
+            run.volumes.written = Some(record.clone());
+            Ok(Ok(()))
         })
         .await
     }
 
-    fn folder_in_use(&self) -> &str {
+    pub(super) fn folder_in_use(&self) -> &str {
         self.journal.folder.as_deref().unwrap_or(self.names.data_folder())
     }
 }

@@ -152,7 +152,8 @@ impl<W: World> Run<'_, W> {
     /// Whether each of these ordinals is known to have been a member, by its claim or by the journal.
     ///
     /// A member that has lost its claim since counts too, because its pod only waits without data. The step's
-    /// preconditions say which claims are needed. A claim that may hold other data makes the answer `false`.
+    /// preconditions say which claims are needed. A claim that may hold other data makes the answer `false`,
+    /// except in a `--restore previous`, whose plan has named the members that will lack their data.
     async fn are_recorded(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
         for ordinal in ordinals.clone() {
             // If the journal was deleted, a higher ordinal's claim shows that there was such a member.
@@ -161,6 +162,7 @@ impl<W: World> Run<'_, W> {
             match self.doubt_about_claim(ordinal).await? {
                 None => {}
                 Some(Doubt::Absent) if is_member => {}
+                Some(Doubt::Another | Doubt::Unrecorded) if is_member && self.journal.is_returning() => {}
                 Some(_) => return Ok(false),
             }
         }

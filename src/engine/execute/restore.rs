@@ -156,7 +156,7 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let file = snapshot.cloned().map_or_else(|| self.to_restore(), Ok)?;
         if self.restored(&file.sha256).await?.is_none() {
-            self.claim_exists(claim).await?;
+            let claim_uid = self.claim_to_restore_to(claim).await?;
             let mut pod = for_snapshot(pod.clone(), &file.sha256);
             if let Some(held) = self.look(&holder(self.names)).await?
                 && is_of_use(&held, &pod, SNAPSHOT_LABEL)
@@ -172,7 +172,7 @@ impl<W: World> Run<'_, W> {
                 self.delete_job(&holder(self.names)).await?;
             }
             let uid = restored?;
-            self.record_restored(restored_folder(&uid), &file.sha256).await?;
+            self.record_restored(restored_folder(&uid), &file.sha256, claim_uid).await?;
         }
         // Neither pod writes to the restored folder any more, so the first member need not wait until they are
         // gone.
@@ -200,6 +200,20 @@ impl<W: World> Run<'_, W> {
         Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(folder, _)| folder.clone()))
     }
 
+    /// Creates the first member's claim if it is missing, and returns its uid. A restorer that an earlier run has left
+    /// is deleted first in that case, because what it has written was lost with the old claim.
+    async fn claim_to_restore_to(&mut self, claim: &Object) -> Result<Option<String>, Halt> {
+        if let Some(existing) = self.claim(0).await? {
+            return Ok(Some(existing.uid));
+        }
+        let restorer = restorer(self.names);
+        if let Some(uid) = self.delete_job(&restorer).await? {
+            self.gone(&restorer, &uid).await?;
+        }
+        self.claim_exists(claim).await?;
+        Ok(self.claim(0).await?.map(|created| created.uid))
+    }
+
     /// Creates the first member's claim, unless it exists.
     pub(super) async fn claim_exists(&mut self, claim: &Object) -> Result<(), Halt> {
         self.repeated(SOON, async |run| {
@@ -212,10 +226,21 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Records a restored folder as a dormant cluster that no member has used yet, in place of any earlier such
-    /// folder.
-    async fn record_restored(&mut self, folder: String, sha256: &str) -> Result<(), Halt> {
+    /// folder. Fails if the first member's claim is no longer the one with `claim_uid`.
+    async fn record_restored(
+        &mut self,
+        folder: String,
+        sha256: &str,
+        claim_uid: Option<String>,
+    ) -> Result<(), Halt> {
         let claim = self.claim(0).await?;
-        let claim_uid = claim.as_ref().map(|claim| claim.uid.clone());
+        if claim.as_ref().is_none_or(|claim| Some(&claim.uid) != claim_uid.as_ref()) {
+            let name = self.names.claim(0).name;
+            self.delete_job(&restorer(self.names)).await?;
+            return Err(Halt::because(format!(
+                "PVC `{name}` was deleted while the snapshot was restored to it"
+            )));
+        }
         let founding =
             BootstrapRecord { started_at: self.world.now(), claim_uid, snapshot: Some(sha256.to_owned()) };
         let restored = DormantCluster { is_new: true, founding: Some(founding), ..DormantCluster::default() };
@@ -245,17 +270,14 @@ impl<W: World> Run<'_, W> {
 
     /// Makes the journal describe the cluster in the folder that the bootstrap ConfigMap names. If that cluster was
     /// dormant, it swaps places with the current cluster. The caller writes the journal.
-    pub(super) async fn follow_folder(&mut self) -> Result<(), Halt> {
-        let Some(folder) = self.folder_of_bootstrap().await? else { return Ok(()) };
-        if self.journal.set_aside.contains_key(&folder) {
-            let last_served = self.stored_record().await?.and_then(|record| record.served.last);
-            self.journal.use_folder_after(&folder, last_served.as_deref());
-        }
+    pub(super) fn follow_folder(&mut self, bootstrap_folder: Option<String>) {
+        let Some(folder) = bootstrap_folder else { return };
+        self.journal.use_folder(&folder);
+        self.journal.return_to_served(&self.volumes.record.served);
         // A new journal does not know of an earlier restore.
         if self.journal.folder.is_none() && folder != self.names.data_folder() {
             self.journal.folder = Some(folder);
         }
-        Ok(())
     }
 
     pub(super) async fn folder_of_bootstrap(&mut self) -> Result<Option<String>, Halt> {

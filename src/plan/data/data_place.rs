@@ -12,9 +12,12 @@
 
 use super::folders::has_unrecorded_cluster;
 use crate::{
-    desired::Desired,
+    desired::{Desired, VOLUME_RECORD},
     plan::{Blocked, Code},
-    value::object::{DATA_MOUNT, items},
+    value::{
+        member::DataPlace,
+        object::{DATA_MOUNT, items},
+    },
     world::observed::Live,
 };
 
@@ -39,6 +42,16 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
         let path = items(&etcd["args"]).find_map(|argument| argument.as_str()?.strip_prefix(&flag_prefix));
         return other_own_folder(desired, path.and_then(own_folder));
     };
+    let mut blocked = other_place(desired, recorded, journal?.folder.as_ref())?;
+    if !live.has_records() {
+        blocked.reason += &format!(", according to the annotation `{VOLUME_RECORD}` of their PVCs");
+    }
+    Some(blocked)
+}
+
+/// Compares the stack file with the place that the journal records. `active` is the data directory in use, if
+/// the stack was ever restored.
+fn other_place(desired: &Desired, recorded: &DataPlace, active: Option<&String>) -> Option<Blocked> {
     let wanted = desired.names.data_place();
     if let Some(reason) =
         other_own_folder(desired, own_folder(&recorded.folder)).filter(|_| recorded.claim == wanted.claim)
@@ -53,7 +66,14 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
             ("inherited.claim", format!("on the PVCs `{claim}-{}-*`", desired.names.stack), quoted(claim))
         }
         _ if recorded.folder != wanted.folder => {
-            ("inherited.data_dir", format!("in the folder `{}`", recorded.folder), quoted(&recorded.folder))
+            let place = match active {
+                Some(restored) if *restored != recorded.folder => format!(
+                    "in the folder `{restored}`, which a restore has put in the place of `{}`",
+                    recorded.folder
+                ),
+                _ => format!("in the folder `{}`", recorded.folder),
+            };
+            ("inherited.data_dir", place, quoted(&recorded.folder))
         }
         _ if recorded.log != wanted.log => match &recorded.log {
             Some(log) => ("inherited.wal_dir", format!("with its log in the folder `{log}`"), quoted(log)),

@@ -1,8 +1,7 @@
 //! Which folder on the members' volumes is in use, and what is in the others?
 //!
-//! The bootstrap ConfigMap names the folder that members use. The journal says which cluster is in each folder. The
-//! *record*, an annotation on the first member's PVC, repeats that, and adds which folders clients were served
-//! from. It outlives the journal.
+//! `reconcile` answers that from the journal, the bootstrap ConfigMap and the PVCs. This module applies its answer
+//! to what a plan has read.
 //!
 //! For example, a restore points the ConfigMap at `data-7` and is killed, while the journal still describes the
 //! cluster in `data`. The next plan sees a journal in which `data-7` is in use, and the cluster in `data` is
@@ -11,42 +10,57 @@
 use crate::{
     desired::{self, Desired},
     plan::model::facts::{data_folder, is_scaled_to_zero, recorded_cluster},
-    world::observed::{Claim, Journal, Live, Lookup, VolumeRecord},
+    world::observed::{Claim, Journal, Live, Lookup, Reconciled, Sources, VolumeRecord, reconcile},
 };
 
-/// Returns `live` with a journal that describes the cluster in the folder which the bootstrap ConfigMap names,
-/// because a run may have ended after changing the ConfigMap and before updating the journal. If the journal was
-/// deleted, it is rebuilt from the record on the first member's PVC.
+/// Returns `live` with the journal and the PVCs' record as the next run would store them. The journal then describes
+/// the cluster in the folder that the bootstrap ConfigMap names. A deleted journal is rebuilt from the record.
 pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
-    let recorded = first_claim(desired, &live).and_then(|claim| VolumeRecord::on(claim).ok()?);
-    let last_served = recorded.as_ref().and_then(|record| record.served.last.clone());
-    let folder = live.object(&desired.names.bootstrap()).and_then(desired::data_folder).map(str::to_owned);
-    if let (Lookup::Absent, Some(record), Some(claims)) = (&live.journal, recorded, live.claims.found()) {
-        live.journal = Lookup::Found(record.into_journal(claims, folder.as_deref()));
+    if matches!(live.journal, Lookup::Failed(_)) {
+        return live;
     }
-    if let (Lookup::Found(journal), Some(folder)) = (&mut live.journal, folder) {
-        journal.use_folder_after(&folder, last_served.as_deref());
+    let Reconciled { journal, record, unreadable } = reconciled(desired, &live);
+    if let Lookup::Found(claims) = &mut live.claims
+        && unreadable.is_none()
+        && record.is_due(&journal, journal.folder.as_deref().unwrap_or(desired.names.data_folder()), claims)
+        && let Some(first) = claims.first_mut()
+    {
+        first.record = Some(record.text());
+    }
+    if journal != Journal::default() {
+        live.journal = Lookup::Found(journal);
     }
     live
 }
 
-/// The first member's PVC, which carries the record. `None` if it was not found, or if members have no volumes.
-fn first_claim<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> {
-    live.claim(&desired.names.claim(0).name).filter(|_| !desired.names.data_in_pods)
+fn reconciled(desired: &Desired, live: &Live) -> Reconciled {
+    let sources = Sources {
+        journal: live.journal.found().cloned().unwrap_or_default(),
+        bootstrap_folder: live.object(&desired.names.bootstrap()).and_then(desired::data_folder),
+        claims: live.claims.found().map_or(&[], Vec::as_slice),
+    };
+    reconcile(&desired.names, sources)
 }
 
-/// The record of the first member's PVC, brought up to date with the journal and the StatefulSet. The error says
-/// why the stored record cannot be read.
+/// The first member's PVC. `None` if it was not found, or if members have no volumes.
+fn first_claim<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> {
+    if desired.names.data_in_pods { None } else { live.claim(&desired.names.claim(0).name) }
+}
+
+/// The record of the PVCs, brought up to date. The error says why the stored record cannot be read.
 pub(super) fn record(desired: &Desired, live: &Live) -> Result<VolumeRecord, String> {
-    let stored = first_claim(desired, live).map_or(Ok(None), VolumeRecord::on)?;
-    let (empty_journal, folder) = (Journal::default(), data_folder(desired, live));
-    let journal = live.journal.found().unwrap_or(&empty_journal);
-    let mut record = VolumeRecord::updated(stored.as_ref(), journal, &folder);
+    let Reconciled { mut record, unreadable, .. } = reconciled(desired, live);
     // Someone may have started the members by hand.
-    if !is_scaled_to_zero(desired, live) && !journal.has_copy_to_start() {
-        record.served = record.served.with_start(&folder);
+    if !is_scaled_to_zero(desired, live) {
+        record.served.may_include(&data_folder(desired, live));
     }
-    Ok(record)
+    unreadable.map_or(Ok(record), Err)
+}
+
+/// Whether another folder than the one in use may have newer writes.
+pub(super) fn may_be_outdated(desired: &Desired, live: &Live) -> bool {
+    record(desired, live)
+        .is_ok_and(|record| record.served.other_than(&data_folder(desired, live)).next().is_some())
 }
 
 /// Whether the first member's PVC is the one on which a founding has begun, so that it may have the data of a

@@ -34,7 +34,7 @@ use crate::{
 mod differences;
 mod unfinished;
 
-pub use unfinished::{Stage, Unfinished};
+pub use unfinished::{CopyWrites, Stage, Unfinished, back_to_source};
 
 fn moving(live: &Live) -> Option<&Moving> {
     live.journal.found()?.moving.as_ref()
@@ -95,10 +95,11 @@ pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     let Some(unfinished) = Unfinished::of(desired, observed) else {
         return before_the_fence(desired, live, intent);
     };
-    if is_wanted(live, intent) {
+    if is_wanted(live, intent) && !matches!(unfinished.stage, Stage::CopyLost(_)) {
         return may_continue(desired, live, unfinished).err().map(Err);
     }
     Some(match unfinished.stage {
+        Stage::CopyLost(_) => Err(cannot(unfinished.describe(), unfinished.way_on())),
         Stage::Serves => Err(cannot(
             "the move can no longer be given up: this stack accepts writes, which its source lacks",
             unfinished.way_on(),

@@ -33,11 +33,10 @@ use crate::{
         member::{Contents, Id},
         quantity::Quantity,
         source::Phase,
-        version::Version,
     },
     world::{
         observed::{
-            Claim, DormantCluster, Intended, Journal, Live, Observed,
+            Claim, Intended, Live, Observed,
             journal::{Restored, Run, Source},
         },
         roster::{Known, Roster},
@@ -46,6 +45,8 @@ use crate::{
 
 mod larger;
 mod lost;
+pub mod nothing_to_start;
+pub mod previous;
 mod recover;
 mod room;
 mod saving;
@@ -54,7 +55,7 @@ pub mod stalled;
 mod version;
 
 pub use larger::too_small;
-use lost::is_mostly_lost;
+pub use lost::is_beyond_repair;
 pub use lost::may_revive;
 
 use recover::describe_remains;
@@ -137,7 +138,7 @@ fn requested(
         // An interrupted `--restore previous` is resumed. If it has already switched folders, "previous" now means
         // the data that it has left, and asking again would switch back.
         Some(Restore::Previous) if returns => return (begun, blocked),
-        Some(Restore::Previous) => match previous(desired, live) {
+        Some(Restore::Previous) => match previous::folder(desired, live, roster) {
             Ok(folder) => Source::Folder(folder),
             Err(reason) => return (None, vec![reason]),
         },
@@ -145,7 +146,8 @@ fn requested(
     let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
     let folder = in_use(desired, live);
     // Once members have switched folders, the restore only starts over if that data is lost too.
-    let continues = |begun: &Restored| begun.instead_of == folder || !is_mostly_lost(desired, live, roster);
+
+    let continues = |begun: &Restored| begun.instead_of == folder || !is_beyond_repair(desired, live, roster);
     let restored = match begun.filter(|begun| is_same(begun) && continues(begun)) {
         Some(begun) => Restored { source, ..begun },
         None => {
@@ -260,79 +262,6 @@ pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
         Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
         Source::Folder(folder) => live.journal.found()?.set_aside.get(folder)?.cluster_id,
     }
-}
-
-/// The folder with the data that the members had before the last restore, or why `--restore previous` cannot return
-/// to it.
-fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
-    let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
-    let journal = live.journal.found();
-    let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
-    if begun.is_some_and(|begun| !matches!(begun.source, Source::Folder(_))) {
-        return refuse(
-            "the unfinished restore has not changed the members' data yet, so there is nothing to undo"
-                .to_owned(),
-            "use `--abandon` instead of `--restore previous`: the members start again with the data that they have",
-        );
-    }
-    let Some((folder, previous)) = journal.and_then(|journal| journal.previous()) else {
-        return refuse(
-            format!(
-                "the journal of stack `{}` records no restore, so there is no earlier data to return to",
-                desired.stack.name
-            ),
-            "name a snapshot: `--restore SNAPSHOT`",
-        );
-    };
-    match cannot_return(desired, live, previous) {
-        None => Ok(folder.to_owned()),
-        Some(why) => {
-            refuse(why, "restore a snapshot instead: if the last restore saved one, `history` names the file")
-        }
-    }
-}
-
-/// Why the members cannot start a dormant cluster again: one of its volumes is gone or being deleted, another minor
-/// version of etcd wrote its data, or a member's peer URL has changed. `None` if they can.
-pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
-    let is_there = |uid: &String| {
-        live.claims.found().into_iter().flatten().any(|claim| claim.uid == *uid && claim.phase != "Lost")
-    };
-    let lost = previous.members.iter().filter(|(_, member)| !is_there(&member.claim_uid));
-    let lost: Vec<&str> = lost.map(|(name, _)| name.as_str()).collect();
-    if !lost.is_empty() {
-        return Some(format!(
-            "the data from before the last restore is incomplete: the volume of {} was lost or replaced",
-            lost.join(", ")
-        ));
-    }
-    let mut terminating = live.claims.found().into_iter().flatten().filter(|claim| claim.terminating);
-    if let Some(claim) =
-        terminating.find(|claim| previous.members.values().any(|member| member.claim_uid == claim.uid))
-    {
-        return Some(format!(
-            "PVC `{}`, which has data from before the last restore, is being deleted",
-            claim.name
-        ));
-    }
-    let wanted = desired.stack.version;
-    let version = previous.version.as_deref().and_then(|version| version.parse::<Version>().ok());
-    if let Some(version) = version.filter(|version| version.minor != wanted.minor) {
-        return Some(format!(
-            "the data from before the last restore was written by etcd {version}, but the stack file asks for {wanted}"
-        ));
-    }
-    let moved = previous.members.iter().find(|(name, member)| {
-        let url = desired.names.ordinal_named(name).map(|ordinal| desired.names.peer_url(ordinal));
-        url.is_some_and(|url| url != member.peer_url)
-    });
-    moved.map(|(name, member)| {
-        format!(
-            "before the last restore, {name} had another address: {}. To return to the earlier data, first \
-             revert the setting that changed the address, such as peer TLS",
-            member.peer_url
-        )
-    })
 }
 
 /// The warning of a restore that replaces a cluster on volumes: what becomes of the current data, and whether the

@@ -12,12 +12,12 @@
 
 use super::{
     folders::record,
-    move_in,
-    restore::{self, cannot_return},
+    missing_keys, move_in,
+    restore::{self, previous},
 };
 use crate::{
-    desired::{Desired, VOLUME_RECORD},
-    plan::{Action, Command, Cost, Expects, Intent, Plan, Restore, Step, model::facts::data_folder},
+    desired::Desired,
+    plan::{Action, Command, Cost, Expects, Intent, Plan, Step, model::facts::data_folder},
     world::{
         observed::{Journal, Live, Observed, Served, VolumeRecord, journal::Source},
         roster::Roster,
@@ -37,7 +37,7 @@ impl Gap {
     pub fn of(&self, start: &str) -> String {
         let way = match &self.way_back {
             Some(intent) => {
-                format!("{} returns to the data from before the restore", Command::apply(intent.clone()))
+                format!("{} returns to the data that the members had before", Command::apply(intent.clone()))
             }
             None => {
                 "`etcdctl-stack backups FILE` lists the snapshots, which may have those writes".to_owned()
@@ -60,33 +60,75 @@ pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
         Ok(record) => record,
         Err(why) => {
             let what = format!(
-                "the data in the folder `{folder}`, which may be older than what clients were last served: the \
-                 annotation `{VOLUME_RECORD}` of PVC `{}` cannot be read ({why})",
-                desired.names.claim(0).name
+                "the data in the folder `{folder}`, which may be older than what clients were last served: {why}"
             );
             return Some(Gap { what, way_back: None });
         }
     };
     let journal = live.journal.found()?;
-    let newer = record.served.other_than(&folder).next()?;
-    let can_return = journal
-        .previous()
-        .is_some_and(|(before, cluster)| before == newer && cannot_return(desired, live, cluster).is_none());
-    // Typed again, `--restore previous` would resume the run that has left the newer data.
-    let restore = journal.unfinished().and_then(|run| run.intended.restore.as_ref());
-    let abandon = restore.is_some_and(|restore| matches!(restore.source, Source::Folder(_)));
+    let left_out = left_out(journal, &record, &folder)?;
     Some(Gap {
-        what: format!(
-            "{}, and not {}",
-            describe(journal, &record, &folder),
-            left_out(journal, &record, &folder)?
-        ),
-        way_back: can_return.then(|| Intent {
-            restore: Some(Restore::Previous),
-            abandon,
-            ..Intent::default()
-        }),
+        what: format!("{}, and not {left_out}", describe(journal, &record, &folder)),
+        way_back: previous::intent(desired, live),
     })
+}
+
+/// What `status` says about data that the members have left, or are about to leave, and how to get it back.
+pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
+    let live = &observed.live;
+    if let Some(gap) = gap(desired, observed) {
+        return Some(gap.of("the next start would serve"));
+    }
+    let journal = live.journal.found()?;
+    let roster = Roster::of(&desired.names, observed);
+    if journal.unfinished_restore()?.instead_of.is_none() || roster.has_quorum() {
+        return None;
+    }
+    let is_pending = restore::pending(desired, live, &journal.unfinished()?.intended).is_some();
+    if is_pending && !restore::is_beyond_repair(desired, live, &roster) {
+        return Some(format!(
+            "a restore is unfinished. To give it up, {} starts the members with the data that they have",
+            Command::abandon()
+        ));
+    }
+    let way_back = Command::apply(previous::intent(desired, live)?);
+    Some(format!(
+        "a restore is unfinished. To give it up, {way_back} returns to the data that the members had before"
+    ))
+}
+
+/// Says which writes a plan gives up, as in "gives up any writes that a.db lacks". Advice that includes
+/// `--allow-rollback` always includes this too. `None` if the plan does not need that allowance.
+pub fn given_up(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
+    if !plan.needs().rollback {
+        return None;
+    }
+    let writes =
+        match (plan.intended.restore.as_ref().map(|restore| &restore.source), &plan.intended.put_back) {
+            (Some(Source::Snapshot { .. }), _) => "any writes that the snapshot lacks".to_owned(),
+            (Some(Source::Survivors), _) => "any writes that the recovered database lacks".to_owned(),
+            (Some(Source::Cluster(_)), _) => "any writes that the copy of the source lacks".to_owned(),
+            (Some(Source::Folder(_)), _) => {
+                format!("any writes that are only in the folder `{}`", data_folder(desired, live))
+            }
+            _ if missing_keys::origin(desired, live).is_some() => {
+                "the keys that have not been put back yet".to_owned()
+            }
+            (None, Some(keys)) => format!("the newer values of the keys{}", keys.prefix.under()),
+            (None, None) => format!("any writes that are only in {}", other_served_folders(desired, live)),
+        };
+    Some(format!("gives up {writes}"))
+}
+
+fn other_served_folders(desired: &Desired, live: &Live) -> String {
+    let served = record(desired, live).map(|record| record.served).unwrap_or_default();
+    let active = data_folder(desired, live);
+    let others: Vec<&str> = served.other_than(&active).collect();
+    if others.is_empty() {
+        "another folder on the volumes".to_owned()
+    } else {
+        format!("the folder `{}`", others.join("` or `"))
+    }
 }
 
 /// Describes the data that clients have or may have been served from other folders than `started`. `None` if there
@@ -138,7 +180,7 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
     let warning = of_folder
         .map(|gap| gap.of("this plan starts"))
         .or_else(|| move_in::unchecked_copy(desired, observed, &plan.intended))
-        .or_else(|| without_keys(plan, live));
+        .or_else(|| missing_keys::warning(desired, live, &plan.intended));
     if let Some(warning) = warning
         && let Some(step) = plan.steps.iter_mut().find(|step| lets_clients_in(desired, step))
     {
@@ -162,21 +204,6 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
         Action::Apply { object, .. } => object.key == names.stateful_set() && object.replicas() != Some(0),
         Action::Restart { .. } | Action::RestartTogether { .. } | Action::CreatePod { .. } => true,
         _ => false,
-    })
-}
-
-/// Warns if a plan drops the unfinished run that was putting the keys into a new cluster. A cluster without volumes
-/// only gets its keys after its start, so clients would find some of them missing.
-fn without_keys(plan: &Plan, live: &Live) -> Option<String> {
-    let begun = &live.journal.found()?.unfinished()?.intended;
-    let keys = begun.put_back.as_ref().filter(|keys| keys.cluster_id.is_none() && !begun.keys_are_back)?;
-    (plan.intended.put_back.is_none() && plan.intended.restore.is_none()).then(|| {
-        format!(
-            "this plan opens a new cluster that may lack keys of {}, which the unfinished run was putting back. {} \
-             finishes that run",
-            keys.origin.typed().0,
-            Command::apply(Intent::default())
-        )
     })
 }
 

@@ -9,7 +9,7 @@ use crate::{
     desired::{Desired, Window},
     plan::{
         Change, Command, Intent, Plan, Verb,
-        data::served,
+        data::{folders, served},
         model::object_owner::why_not_ours,
         order::{self, end_of_stack::Target},
         ownership::{inventory::known, prune::delete},
@@ -64,7 +64,8 @@ fn half_joined(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.bootstrap();
     let is_open = Window::read(&desired.names, live.object(&key)?) != Some(Window::Sealed);
     let is_marked = live.claims.found().into_iter().flatten().any(|claim| claim.cluster_id.is_some());
-    (is_open || !is_marked && !live.is_restored() && !desired.names.data_in_pods).then(|| {
+    let has_restored_data = live.is_restored() && folders::has_unrecorded_cluster(desired, live);
+    (is_open || !is_marked && !has_restored_data && !desired.names.data_in_pods).then(|| {
         format!(
             "a run was interrupted while a member joined, so `--adopt` could not take `{key}` back. To avoid that, \
              finish it first with {}",

@@ -13,12 +13,12 @@ use super::request::{Parts, Request};
 use crate::{
     desired::ORDINALS,
     plan::{
-        Blocked, Code, Intent, Plan,
+        Blocked, Code, Command, Intent, Plan,
         actions::Inputs,
         compare::Comparison,
         data::{
             folders, keys, move_in,
-            restore::{self, Delivery, Remains},
+            restore::{self, Delivery, Remains, previous},
             snapshot::Snapshot,
         },
         members::{
@@ -126,24 +126,25 @@ fn state(
     if !blocked.is_empty() {
         return Err(blocked);
     }
-    // For a return to an earlier folder, the ordinals of the members that have data in that folder.
-    let earlier = match &restored.source {
-        Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
-        Source::Folder(folder) => {
-            let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
-            // An unfinished run may have asked for this folder long ago.
-            if let Some(why) = earlier.and_then(|earlier| restore::cannot_return(desired, live, earlier)) {
-                let help = "`--abandon` keeps the current data";
-                return Err(vec![Blocked::because(Code::NothingToRestore, why, help)]);
-            }
-            let names = earlier.into_iter().flat_map(|earlier| earlier.members.keys());
-            let mut members: BTreeSet<usize> =
-                names.filter_map(|name| desired.names.ordinal_named(name)).collect();
-            // A run records the cluster before its first member.
-            members.extend(earlier.and_then(|earlier| earlier.cluster_id).map(|_| 0));
-            Some(members)
+    let mut earlier = None;
+    let mut lost = BTreeSet::new();
+    if let Source::Folder(folder) = &restored.source {
+        let cluster = live
+            .journal
+            .found()
+            .and_then(|journal| journal.set_aside.get(folder))
+            .cloned()
+            .unwrap_or_default();
+        // An unfinished run may have asked for this folder long ago.
+        if let Some(why) = previous::obstacle(desired, live, &cluster) {
+            let help = format!("{} keeps the current data", Command::abandon());
+            return Err(vec![Blocked::because(Code::NothingToRestore, why, help)]);
         }
-    };
+        let voters = previous::Voters::of(desired, live, &cluster);
+        // A cluster without an ID was never seen to serve, so it has no recorded voters.
+        earlier = Some(if cluster.cluster_id.is_some() { voters.all } else { BTreeSet::new() });
+        lost = voters.lost;
+    }
     let Remains { answering, volumes, stops_first } =
         restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|reason| vec![reason])?;
     if let Some(reason) = cannot_be_saved(given).filter(|_| snapshot.is_owed()) {
@@ -168,6 +169,7 @@ fn state(
         // Without a quorum, the members are saved one by one instead.
         snapshot: snapshot.after(!roster.has_quorum()),
         restore: Some(restoring),
+        lost,
         recreate: Recreation { is_due: recreate, ..Recreation::default() },
         claims: roster.members().filter(|known| known.claim.is_some()).map(unused).collect(),
         ..objects(given)

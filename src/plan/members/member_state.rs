@@ -77,6 +77,9 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
         Ok(recorded) => recorded.or(given.recorded),
         Err(reason) => return MemberState::Blocked(vec![reason]),
     };
+    if let Some(reason) = restore::nothing_to_start::reason(given) {
+        return MemberState::Blocked(vec![reason]);
+    }
     let mut outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
     outlived.refusing.extend(with_lost_authority(given));
     let mut plain = State { snapshot, ..objects(given) };

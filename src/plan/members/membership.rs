@@ -16,6 +16,7 @@ use crate::{
         compare::{self, Comparison},
         data::{lost_in_pods, restore, vanished},
         model::{facts, given::Given},
+        objects::between_moves::in_folder,
         ownership::{adopt_cluster, field_owner},
         trust::{lost_authority, rotation},
     },
@@ -252,5 +253,12 @@ fn shared_fields(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let sizes = found(set).filter(is_scaled).map(|live| contested(set, live, &size));
     let window = ["initial-cluster", "initial-cluster-state"].map(|key| Path::of(&["data", key]));
     let windows = if opens { found(list).map(|live| contested(list, live, &window)) } else { None };
-    sizes.into_iter().chain(windows).flatten().collect()
+    let switches = moves.iter().any(|moved| moved.before.restore.is_some());
+    let switched = in_folder(list.clone(), &given.desired.names, given.data_folder().as_deref());
+    let folders = if switches {
+        found(list).map(|live| contested(&switched, live, &facts::folder_fields()))
+    } else {
+        None
+    };
+    sizes.into_iter().chain(windows).chain(folders).flatten().collect()
 }

@@ -101,9 +101,23 @@ pub fn replicas(stateful_set: &Object) -> usize {
 
 /// The claims of others on the replicas of a StatefulSet: whoever has scaled it.
 pub fn scalers(stateful_set: &Object) -> Vec<Owned> {
-    let (path, key) = (Path::of(&["spec", "replicas"]), &stateful_set.key);
-    let owners = field::owners_where(&stateful_set.body, |owner| !owner.is_us()).into_iter();
-    let others = owners.filter(|owner| owner.fields.contains(&path));
+    owned_by_others(stateful_set, &Path::of(&["spec", "replicas"]))
+}
+
+/// The fields of the bootstrap ConfigMap that a switch to another data directory changes.
+pub fn folder_fields() -> [Path; 2] {
+    ["data-folder", desired::LOG_FOLDER].map(|key| Path::of(&["data", key]))
+}
+
+/// The claims of others on those fields: whoever has edited the bootstrap ConfigMap, or put back a copy of it.
+pub fn folder_editors(bootstrap: &Object) -> Vec<Owned> {
+    folder_fields().iter().flat_map(|field| owned_by_others(bootstrap, field)).collect()
+}
+
+fn owned_by_others(object: &Object, path: &Path) -> Vec<Owned> {
+    let key = &object.key;
+    let owners = field::owners_where(&object.body, |owner| !owner.is_us()).into_iter();
+    let others = owners.filter(|owner| owner.fields.contains(path));
     let owned = |Owner { manager, .. }| Owned {
         kind: key.kind,
         name: key.name.clone(),

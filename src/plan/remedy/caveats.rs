@@ -9,9 +9,10 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    plan::{Intent, Plan, model::given::Given, needed},
+    desired::Desired,
+    plan::{Intent, Plan, data::served, model::given::Given, needed},
     world::{
-        observed::KnownSnapshot,
+        observed::{KnownSnapshot, Live},
         roster::{Known, claims_of},
     },
 };
@@ -77,6 +78,11 @@ pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
         return String::new();
     }
     format!(". Other changes in the stack file also make it delete {}", losses.join(", "))
+}
+
+/// Says which writes the plan gives up, if it needs `--allow-rollback`.
+pub fn rollback(plan: &Plan, desired: &Desired, live: &Live) -> String {
+    served::given_up(plan, desired, live).map(|writes| format!(". It {writes}")).unwrap_or_default()
 }
 
 /// If the intent allows a new CA, names the cheaper ways out, with which clients keep their certificates.

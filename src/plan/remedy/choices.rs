@@ -7,11 +7,14 @@
 //! contains the first, so the advice is to restore the snapshot at 250. If the bucket also has a snapshot of an
 //! unrelated cluster with the same names, no backup has every write, and a person has to choose.
 
-use super::{PlannedAdvice, Remedy, caveats};
+use super::{PlannedAdvice, Remedy, caveats, describe, edits};
 use crate::{
     plan::{
         Intent, Plan, Restore,
-        data::{served, way_back},
+        data::{
+            restore::{nothing_to_start, previous},
+            served, way_back,
+        },
         model::given::Given,
     },
     value::member::Contents,
@@ -28,20 +31,41 @@ pub fn going_back(given: Given<'_>) -> Option<Remedy> {
     Some(Remedy::Choose { what: why + &volumes, choices })
 }
 
-/// Offers the choice that is left after a restore was given up when the members already pointed at its folder:
-/// return to the data from before the restore, if that is possible, or start the restored data. A plain `apply`
-/// would do the latter, and leave out writes that clients were served.
+/// Offers the choice between the data that the members point at and the data that clients were last served. A plain
+/// `apply` would start the former. Both commands take back the foreign fields that would block them.
 ///
-/// `None` if the members serve or would start with every write, or if the plain plan is blocked.
+/// `None` if the members serve or would start with every write, or if neither command could be applied.
 pub fn between_folders(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let gap = served::gap(given.desired, given.observed).filter(|_| plain_plan.is_applicable())?;
-    let back = gap.way_back.map(|intent| {
-        PlannedAdvice::with(given, intent).advise("returns to the data from before the restore")
-    });
+    let gap = served::gap(given.desired, given.observed)?;
+    let back = gap.way_back.and_then(|intent| if_applicable(given, plain_plan, intent, RETURNS));
     let onward =
-        PlannedAdvice::with(given, Intent::default()).advise("starts the data that the members point at");
-    let what = "a restore was given up half way".to_owned();
-    Some(Remedy::Choose { what, choices: back.into_iter().chain([onward]).collect() })
+        if_applicable(given, plain_plan, Intent::default(), "starts the data that the members point at");
+    let what = format!(
+        "`data-folder` in `{}` points the members at data that may not be the newest",
+        given.desired.names.bootstrap()
+    );
+    let choices: Vec<Remedy> = back.into_iter().chain(onward).collect();
+    (!choices.is_empty()).then_some(Remedy::Choose { what, choices })
+}
+
+const RETURNS: &str = "returns to the data that the members had before";
+
+/// Advises this intent together with a `--take` for each foreign field that blocks the plain plan. `None` if its plan
+/// is blocked anyway.
+fn if_applicable(given: Given<'_>, plain_plan: &Plan, mut intent: Intent, purpose: &str) -> Option<Remedy> {
+    intent.take.extend(edits::blocking_fields(plain_plan));
+    let undoes = if intent.take.is_empty() { "" } else { ", and undoes the edits that `--take` names" };
+    let planned = PlannedAdvice::with(given, intent);
+    planned.plan.is_applicable().then(|| planned.advise(&format!("{purpose}{undoes}")))
+}
+
+/// Advises returning to the original data, if the members point at a directory in which no cluster can be started.
+pub fn without_restored_data(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let reason = nothing_to_start::reason(given)
+        .filter(|reason| plain_plan.blocked.iter().any(|blocked| blocked.reason == reason.reason))?;
+    let back = previous::intent(given.desired, &given.observed.live);
+    back.and_then(|intent| if_applicable(given, plain_plan, intent, RETURNS))
+        .or_else(|| Some(Remedy::ByHand { what: describe(&reason) }))
 }
 
 /// Advises `planned`, which continues with the members' data. If a backup may have writes that the members lack, or

@@ -53,10 +53,7 @@ fn take_all(
     is_suspect: impl Fn(&Owned) -> bool,
     effect: &str,
 ) -> Option<Remedy> {
-    let blocking = plain_plan.foreign.iter().filter(|field| field.blocks() && field.removable);
-    let blocking = blocking.filter(|field| field.key.kind != Kind::Service).map(Foreign::owned);
-    let mut take: Vec<Owned> = plain_plan.blocked.iter().filter_map(contested).chain(blocking).collect();
-    take.extend(added_alongside(plain_plan, &take));
+    let take = blocking_fields(plain_plan);
     let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
     let purpose = format!(
         "undoes what {manager} has changed in {kind}/{name}, which may {effect}. Stop that program first, or it may do \
@@ -68,6 +65,15 @@ fn take_all(
     // person has to undo that edit, and no later advice would work before.
     let is_refused = matches!(planned.plan.blocked.as_slice(), [only] if only.is(Code::Refused));
     (planned.plan.is_applicable() || is_refused).then(|| planned.advise(&purpose))
+}
+
+/// The foreign fields that a plan has to take before it can be applied.
+pub(super) fn blocking_fields(plain_plan: &Plan) -> Vec<Owned> {
+    let blocking = plain_plan.foreign.iter().filter(|field| field.blocks() && field.removable);
+    let blocking = blocking.filter(|field| field.key.kind != Kind::Service).map(Foreign::owned);
+    let mut take: Vec<Owned> = plain_plan.blocked.iter().filter_map(contested).chain(blocking).collect();
+    take.extend(added_alongside(plain_plan, &take));
+    take
 }
 
 /// What the managers of these fields have added to the same pod template. The `apply` restarts every member with the

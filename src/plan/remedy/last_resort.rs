@@ -14,7 +14,7 @@ use crate::plan::{Command, Intent, Plan, data::restore::stalled, needed};
 /// 2. Follow the help of a reason that blocks the plain plan.
 /// 3. Look again later, if the plain plan is empty or cannot be applied.
 /// 4. Run a plain `apply`. If its plan deletes data or objects, the advice is to read that plan first.
-pub fn last_resort(plain_plan: &Plan, holder: Option<&str>, now: Timestamp) -> Remedy {
+pub fn last_resort(plain_plan: &Plan, rollback_caveat: &str, holder: Option<&str>, now: Timestamp) -> Remedy {
     let again = format!(
         "run `etcdctl-stack status FILE` again at {}",
         stalled::time(now + SignedDuration::from_secs(45))
@@ -29,9 +29,9 @@ pub fn last_resort(plain_plan: &Plan, holder: Option<&str>, now: Timestamp) -> R
             )
         }
         _ if needed.data_loss.is_empty() && needed.delete.is_empty() => {
-            let purpose =
-                "shows how the cluster differs from the stack file, and asks before it changes that"
-                    .to_owned();
+            let purpose = format!(
+                "shows how the cluster differs from the stack file, and asks before it changes that{rollback_caveat}"
+            );
             return Remedy::Apply { flags: needed.flags(), purpose };
         }
         _ => format!(

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::plan::{
     Code, Plan,
-    data::{move_in::Unfinished, vanished},
+    data::{misdirected::Misdirected, missing_keys, move_in::Unfinished, vanished},
     model::given::Given,
 };
 
@@ -23,6 +23,12 @@ type Rule = fn(Given<'_>, &Plan) -> Option<Remedy>;
 const RULES: &[Rule] = &[
     // A source is fenced or stopped, and every other plan is blocked until the move ends.
     unfinished_move,
+    // The members would be taken for those of another cluster, and any restart would serve other data.
+    misdirected_members,
+    // A member that finds its directory empty would be taken for one that has lost its data.
+    choices::without_restored_data,
+    // Any later `apply` would let clients into a cluster without its keys.
+    cluster_without_keys,
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
     mixed_up_volume,
     // Any later advice that starts the members would serve the older data.
@@ -78,6 +84,18 @@ fn unless_restoring(given: Given<'_>, advice: impl FnOnce() -> Option<Remedy>) -
 
 fn unfinished_move(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     Some(Remedy::ByHand { what: Unfinished::of(given.desired, given.observed)?.way_on() })
+}
+
+fn misdirected_members(given: Given<'_>, _: &Plan) -> Option<Remedy> {
+    let Misdirected { reason, patch } = Misdirected::find(given.desired, given.observed)?;
+    Some(Remedy::Kubectl { arguments: patch, purpose: format!("corrects the ConfigMap, because {reason}") })
+}
+
+fn cluster_without_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let command = missing_keys::command(given.desired, &given.observed.live, given.intended)?;
+    let what =
+        format!("{command} puts back the keys that the new cluster may still lack, and then lets clients in");
+    plain_plan.is_applicable().then_some(Remedy::ByHand { what })
 }
 
 /// Without a quorum, or while data is being replaced, a volume that only looks empty must not hold up the others.

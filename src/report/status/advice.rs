@@ -30,10 +30,11 @@ pub fn remedy(
 ) -> Option<Remedy> {
     let is_down = state == State::Unhealthy || Unfinished::of(desired, observed).is_some();
     let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
+    let rollback_caveat = plan::rollback_caveat(plan, desired, &observed.live);
     plan::remedy(desired, observed, plan, now)
         .or_else(|| (state == State::Unknown).then(|| out_of_reach(desired, observed))?)
-        .or_else(|| resuming(plan, next))
-        .or_else(|| needs_advice.then(|| plan::last_resort(plan, busy, now)))
+        .or_else(|| resuming(plan, &rollback_caveat, next))
+        .or_else(|| needs_advice.then(|| plan::last_resort(plan, &rollback_caveat, busy, now)))
 }
 
 /// The plain command that comes next. `unfinished` says whether a run was interrupted; `busy`, whether one is in
@@ -54,9 +55,9 @@ pub fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<N
 }
 
 /// The command that resumes a run, if it needs allowances.
-fn resuming(plan: &Plan, next: Option<Next>) -> Option<Remedy> {
+fn resuming(plan: &Plan, rollback_caveat: &str, next: Option<Next>) -> Option<Remedy> {
     let flags = plan::needed(plan).flags();
-    let purpose = "resumes the run that did not finish".to_owned();
+    let purpose = format!("resumes the run that did not finish{rollback_caveat}");
     (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
 }
 

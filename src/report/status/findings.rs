@@ -35,9 +35,7 @@ fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observ
         let list = if moving.is_outage() { &mut status.problems } else { &mut status.attention };
         list.push(moving.describe());
     }
-    status
-        .attention
-        .extend(plan::served::gap(desired, observed).map(|gap| gap.of("the next start would serve")));
+    status.attention.extend(plan::served::attention(desired, observed));
     status.notes.extend(helm::last_release(live).iter().flat_map(|release| release.warnings()));
     let is_said = |unread: &String| status.notes.iter().any(|note| note.contains(unread));
     let unsearched = live.snapshots.unread.clone().filter(|unread| !is_said(unread));

@@ -24,7 +24,7 @@ pub struct Claim {
     /// `cluster.data_folder`, as recorded on it with the cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_folder: Option<String>,
-    /// What runs have recorded on it about the folders on the volumes, as JSON. Only the first member's has that.
+    /// What runs have recorded on it about the folders on the volumes, as JSON.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
     /// Whether it is being deleted.
@@ -58,6 +58,11 @@ pub struct Claim {
 }
 
 impl Claim {
+    /// Whether the PVC with this UID is among `claims`, and its volume has not been deleted.
+    pub(crate) fn has_volume(claims: &[Claim], uid: &str) -> bool {
+        claims.iter().any(|claim| claim.uid == uid && claim.phase != "Lost")
+    }
+
     /// A pod that holds its member's data itself: it is gone with the pod, as with a claim.
     pub fn of_pod(pod: &Pod) -> Self {
         Claim {

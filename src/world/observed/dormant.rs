@@ -6,17 +6,15 @@
 
 use std::mem;
 
-use super::journal::{DormantCluster, Journal, Made};
+use super::{
+    Claim, Served,
+    journal::{DormantCluster, Journal, Made},
+};
 use crate::value::{access::SecretVersion, member::Id, source::Phase};
 
 impl Journal {
     /// Makes the cluster in this folder the current one, if that is recorded.
     pub fn use_folder(&mut self, folder: &str) {
-        self.use_folder_after(folder, None);
-    }
-
-    /// The same if this folder was the last that was seen to serve.
-    pub(crate) fn use_folder_after(&mut self, folder: &str, last_served: Option<&str>) {
         let Some(next) = self.set_aside.remove(folder) else { return };
         let auth = if next.is_new { self.users_in_other_data() } else { next.auth };
         let old = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
@@ -34,10 +32,18 @@ impl Journal {
         };
         let Some(before) = self.folder.replace(folder.to_owned()) else { return };
         // A restored cluster that never started is nothing to return to.
-        if left.cluster_id.is_some() || !next.is_new || last_served == Some(&before) {
+        if left.cluster_id.is_some() || !next.is_new {
             self.before = Some(before.clone());
         }
         self.set_aside.insert(before, left);
+    }
+
+    /// Makes `--restore previous` lead to the data that clients were last served, if the members have left it.
+    pub(crate) fn return_to_served(&mut self, served: &Served) {
+        let active = self.folder.as_deref().unwrap_or_default();
+        if let Some(folder) = served.other_than(active).find(|folder| self.set_aside.contains_key(*folder)) {
+            self.before = Some(folder.to_owned());
+        }
     }
 
     /// What is known about the users that runs have made, once a snapshot takes the place of the data.
@@ -51,9 +57,14 @@ impl Journal {
         Journal { run, history, version, place, inventory, guard, ..Journal::default() }
     }
 
-    /// Whether the data for the first member is the copy of a move, whose source has stopped.
-    pub(crate) fn has_copy_to_start(&self) -> bool {
-        self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped)
+    /// Whether the PVC with the copy of a move is no longer among `claims`, although the source has been stopped.
+    pub(crate) fn has_lost_copy(&self, claims: &[Claim]) -> bool {
+        let is_stopped = self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped);
+        let mut bootstraps = self.set_aside.values().flat_map(|copy| &copy.founding).chain(&self.founding);
+        is_stopped
+            && bootstraps.any(|bootstrap| {
+                bootstrap.claim_uid.as_ref().is_some_and(|uid| !Claim::has_volume(claims, uid))
+            })
     }
 
     /// Forgets the copy of a move, so that no member ever starts on it. The fence stays known, to be lifted or reused.
@@ -93,9 +104,20 @@ impl Journal {
         Some((folder, previous))
     }
 
+    /// Whether this is the ID of the current cluster or of a dormant one.
+    pub(crate) fn knows_cluster(&self, id: Id) -> bool {
+        self.cluster_id == Some(id) || self.is_dormant(id)
+    }
+
+    /// The data directory of the dormant cluster with this ID.
+    pub(crate) fn dormant_folder(&self, id: Id) -> Option<&str> {
+        let (folder, _) = self.set_aside.iter().find(|(_, cluster)| cluster.cluster_id == Some(id))?;
+        Some(folder)
+    }
+
     /// Whether this is the ID of a dormant cluster.
     pub fn is_dormant(&self, id: Id) -> bool {
-        self.cluster_id != Some(id) && self.set_aside.values().any(|one| one.cluster_id == Some(id))
+        self.cluster_id != Some(id) && self.dormant_folder(id).is_some()
     }
 }
 
@@ -159,7 +181,8 @@ mod tests {
                 .into(),
                 ..Journal::default()
             };
-            journal.use_folder_after("second", Some(last_served));
+            journal.use_folder("second");
+            journal.return_to_served(&Served::only(last_served));
             assert_eq!(journal.before.as_deref(), Some(expected));
         }
     }

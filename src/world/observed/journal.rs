@@ -180,6 +180,22 @@ impl Journal {
         Timestamp::from_second(run.changing_since().as_second()).ok()
     }
 
+    /// What the unfinished run restores, if it is a restore, a recovery or a move.
+    pub(crate) fn unfinished_restore(&self) -> Option<&Restored> {
+        self.unfinished()?.intended.restore.as_ref()
+    }
+
+    /// Whether the unfinished run is a `--restore previous`.
+    pub(crate) fn is_returning(&self) -> bool {
+        self.unfinished_restore().is_some_and(|restore| matches!(restore.source, Source::Folder(_)))
+    }
+
+    /// The keys that the unfinished run has yet to put into a cluster that it creates.
+    pub(crate) fn keys_for_new_cluster(&self) -> Option<&PutBack> {
+        let intended = &self.unfinished()?.intended;
+        intended.put_back.as_ref().filter(|keys| keys.cluster_id.is_none() && !intended.keys_are_back)
+    }
+
     /// The run that has started but not finished its plan.
     pub fn unfinished(&self) -> Option<&Run> {
         self.run.as_ref().filter(|run| run.finished_at.is_none())

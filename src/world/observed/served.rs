@@ -37,7 +37,7 @@ impl Served {
     pub fn by_journal(journal: &Journal, folder: &str) -> Self {
         let may_have_started =
             |last: Option<&str>| Served { last: last.map(str::to_owned), since: [folder.to_owned()].into() };
-        let restore = journal.unfinished().and_then(|run| run.intended.restore.as_ref());
+        let restore = journal.unfinished_restore();
         if let Some(returned) = restore.filter(|it| matches!(&it.source, Source::Folder(to) if to == folder))
         {
             may_have_started(returned.instead_of.as_deref())
@@ -50,12 +50,11 @@ impl Served {
         }
     }
 
-    /// The same once members are started on this folder.
-    pub fn with_start(mut self, folder: &str) -> Self {
+    /// Notes that members may have served clients from this folder since `last`.
+    pub fn may_include(&mut self, folder: &str) {
         if self.last.as_deref() != Some(folder) {
             self.since.insert(folder.to_owned());
         }
-        self
     }
 
     /// Whether clients have certainly not been served from these volumes.

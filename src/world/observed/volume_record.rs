@@ -1,8 +1,13 @@
-//! What the first member's PVC records about the folders on the volumes, in an annotation.
+//! A partial copy of the journal, stored as an annotation on the members' PVCs.
 //!
-//! People delete journals and StatefulSets, and `release` and `destroy` do too. The data stays, so what tells its
-//! folders apart has to stay with it. Every restore and move writes to the first member's volume, so that PVC has
-//! the record. A stack that has only ever used one folder has none.
+//! A restore does not overwrite the members' data. It writes to a new data directory (a "folder" in field names)
+//! and switches the members to it, so one volume can hold several clusters. The journal says which cluster is
+//! in which directory, but the volumes can outlive it: `release` and `destroy` delete it, and so can a user.
+//! We therefore keep that information with the data too, along with which directory last served clients.
+//!
+//! Every PVC gets the same record, so that it survives the loss of a volume. Earlier releases update only the first
+//! PVC's record, or none at all; `reconcile` decides how far a record can be trusted. Most stacks never need a
+//! record: see `is_due`.
 
 use std::collections::BTreeMap;
 
@@ -13,9 +18,9 @@ use super::{
     journal::{DormantCluster, Journal, Made, Source},
     served::Served,
 };
-use crate::value::{member::Id, source::Demands};
+use crate::{desired::VOLUME_RECORD, value::source::Demands};
 
-/// The version of the record. It rises with every new field, value or meaning.
+/// The format version. Increment it whenever you add a field or a value, or change what one means.
 const FORMAT: u32 = 1;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,118 +28,149 @@ const FORMAT: u32 = 1;
 pub(crate) struct VolumeRecord {
     format: u32,
     pub served: Served,
-    /// What the journal says about the clusters in the folders, and about an unfinished move.
-    journal: Journal,
-    /// The names of the snapshots that those clusters began with, by their SHA-256.
+    /// The journal fields that describe each directory's cluster and any unfinished move.
+    pub(super) journal: Journal,
+    /// The file names of the snapshots that those clusters were restored from, keyed by SHA-256.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub snapshots: BTreeMap<String, String>,
-    /// What the data of an unfinished move needs from the stack file. Its source may no longer answer.
+    /// During a move, what the source cluster's data requires of the stack file, such as room for its database.
+    /// We store this because the source may be unreachable by the time the move is resumed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub demands: Option<Demands>,
 }
 
 impl VolumeRecord {
-    /// The record on this PVC, or why it cannot be read.
-    pub fn on(claim: &Claim) -> Result<Option<Self>, String> {
-        let Some(text) = &claim.record else { return Ok(None) };
-        let record: VolumeRecord = serde_json::from_str(text).map_err(|error| error.to_string())?;
-        if record.format > FORMAT {
-            return Err(format!("it has format {}, which a later release has written", record.format));
-        }
-        // An earlier release restores without updating the record, but marks the PVC with the new cluster.
-        let is_outdated = claim.cluster_id.is_some_and(|id| !record.names(id)) && record.has_marked_claim();
-        Ok((!is_outdated).then_some(record))
+    /// Parses the record of the first of these PVCs that has one. Fails if that annotation cannot be parsed, or has
+    /// a newer format than this release supports.
+    pub(super) fn stored_on(claims: &[Claim]) -> Result<Option<Self>, String> {
+        let Some((name, text)) = claims.iter().find_map(|claim| Some((&claim.name, claim.record.as_ref()?)))
+        else {
+            return Ok(None);
+        };
+        let problem = match serde_json::from_str::<VolumeRecord>(text) {
+            Ok(record) if record.format <= FORMAT => return Ok(Some(record)),
+            Ok(record) => format!("it has format {}, which a later release has written", record.format),
+            Err(error) => error.to_string(),
+        };
+        Err(format!("the annotation `{VOLUME_RECORD}` of PVC `{name}` cannot be read ({problem})"))
     }
 
-    /// Whether runs keep a record for the stack with this journal.
+    /// Whether runs maintain a record for this stack: it has more than the default data directory, or a move is in
+    /// progress.
     pub fn is_kept_for(journal: &Journal) -> bool {
         journal.folder.is_some() || !journal.set_aside.is_empty() || journal.moving.is_some()
     }
 
-    /// The record that goes with this journal. `stored` is the one on the PVC, and `folder` the one in use.
-    pub fn updated(stored: Option<&VolumeRecord>, journal: &Journal, folder: &str) -> Self {
-        let served = match stored.filter(|stored| !stored.is_behind(journal)) {
-            None => Served::by_journal(journal, folder),
-            // A cluster ID is only recorded once the first member serves.
-            Some(stored) if journal.cluster_id.is_some_and(|id| !stored.names(id)) => Served::only(folder),
-            Some(stored) => stored.served.clone(),
-        };
-        let mut snapshots = stored.map(|stored| stored.snapshots.clone()).unwrap_or_default();
-        snapshots.extend(snapshot_being_restored(journal));
-        let copy = folders_of(journal);
-        let foundings = copy.set_aside.values().map(|one| &one.founding).chain([&copy.founding]).flatten();
-        let in_use: Vec<&String> = foundings.filter_map(|founding| founding.snapshot.as_ref()).collect();
-        snapshots.retain(|sha256, _| in_use.contains(&sha256));
-        let demands = stored.and_then(|stored| stored.demands).filter(|_| journal.moving.is_some());
-        VolumeRecord { format: FORMAT, served, journal: copy, snapshots, demands }
+    /// Whether the record belongs on these PVCs. `folder` is the active data directory.
+    ///
+    /// Normally each PVC's cluster ID and folder annotations are enough. They fall short during a restore or a move,
+    /// and until the members have been seen serving from `folder`. Once a record exists, it is kept up to date.
+    pub fn is_due(&self, journal: &Journal, folder: &str, claims: &[Claim]) -> bool {
+        let is_needed = journal.unfinished_restore().is_some()
+            || journal.moving.is_some()
+            || self.served != Served::only(folder);
+        Self::is_kept_for(journal) && (is_needed || claims.iter().any(|claim| claim.record.is_some()))
     }
 
-    /// Whether it says more than the marks on the PVCs: the members may change folders, or have just done so.
-    pub fn is_needed(&self, journal: &Journal, folder: &str) -> bool {
-        let restores = journal.unfinished().is_some_and(|run| run.intended.restore.is_some());
-        restores || journal.moving.is_some() || self.served != Served::only(folder)
+    /// Replaces the record's copy of the journal, and drops what no longer applies to that journal.
+    pub fn copy_from(&mut self, journal: &Journal) {
+        self.format = FORMAT;
+        self.journal = subset_to_store(journal);
+        self.snapshots.extend(snapshot_being_restored(journal));
+        self.snapshots.retain(|sha256, _| has_cluster_restored_from(&self.journal, sha256));
+        if journal.moving.is_none() {
+            self.demands = None;
+        }
     }
 
-    /// The journal of a stack whose own was deleted. It has no runs. `folder` is the one that the bootstrap
-    /// ConfigMap names.
-    pub fn into_journal(self, claims: &[Claim], folder: Option<&str>) -> Journal {
-        let mut journal = self.journal;
-        let is_misleading = |uid: &String| {
-            claims.iter().any(|claim| claim.uid == *uid && claim.cluster_id != journal.cluster_id)
-        };
-        let first = journal.founding.iter().flat_map(|founding| &founding.claim_uid);
-        let mut used = journal.members.values().map(|member| &member.claim_uid).chain(first);
-        // A guard replaces members without updating the record, so the marks on the PVCs come first. But marks only
-        // speak for the folder in use, and a restore may have left this one.
-        let is_left = folder.is_some_and(|folder| journal.set_aside.contains_key(folder));
-        if journal.cluster_id.is_some() && !is_left && !used.any(is_misleading) {
-            (journal.members, journal.version) = (BTreeMap::new(), None);
-            journal.founding.iter_mut().for_each(|founding| founding.claim_uid = None);
+    /// Whether the journal's cluster was recorded after this record was written. A run only records a cluster ID once
+    /// the first member serves, so that cluster has served clients since.
+    pub fn predates_cluster_of(&self, journal: &Journal) -> bool {
+        journal.cluster_id.is_some_and(|id| !self.journal.knows_cluster(id))
+    }
+
+    /// Rebuilds a deleted journal from the record. The result has no run history.
+    ///
+    /// `folder` is the data directory named in the bootstrap ConfigMap, if there is one.
+    pub(super) fn to_journal(&self, claims: &[Claim], folder: Option<&str>) -> Journal {
+        let mut journal = self.journal.clone();
+        // The recorded members may be out of date, because the guard replaces members without updating the
+        // record. Where possible we drop them, so that the planner identifies members by their PVCs instead.
+        if pvcs_can_identify_members(&journal, claims, folder) {
+            journal.members.clear();
+            journal.version = None;
+            if let Some(bootstrap) = &mut journal.founding {
+                bootstrap.claim_uid = None;
+            }
         }
         journal
     }
 
+    /// Serializes the record as the annotation's JSON value.
     pub fn text(&self) -> String {
         serde_json::json!(self).to_string()
     }
-
-    fn names(&self, cluster: Id) -> bool {
-        self.journal.cluster_id == Some(cluster) || self.journal.is_dormant(cluster)
-    }
-
-    /// Whether a mark that it does not know can only be a later one.
-    fn has_marked_claim(&self) -> bool {
-        self.journal.cluster_id.is_some() || self.journal.founding.is_some()
-    }
-
-    /// Whether a run has finished in another folder without updating the record, as one of an earlier release does.
-    fn is_behind(&self, journal: &Journal) -> bool {
-        let is_finished = journal.run.as_ref().is_some_and(|run| run.finished_at.is_some());
-        is_finished && journal.folder.is_some() && self.journal.folder != journal.folder
-    }
 }
 
+/// Returns true if the PVCs' cluster ID annotations are enough to tell who the members of the journal's cluster
+/// are. `active_folder` is the data directory named in the bootstrap ConfigMap.
+fn pvcs_can_identify_members(journal: &Journal, claims: &[Claim], active_folder: Option<&str>) -> bool {
+    let Some(cluster_id) = journal.cluster_id else { return false };
+
+    // The annotations only describe the active directory. If a restore has already switched to another one, the
+    // recorded members are all we know about the old cluster, and `--restore previous` needs them.
+    if active_folder.is_some_and(|folder| journal.set_aside.contains_key(folder)) {
+        return false;
+    }
+
+    // Every recorded PVC that still exists must carry this cluster's ID, or we would lose track of its member.
+    let bootstrap_uid = journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
+    let recorded_uids: Vec<&String> =
+        journal.members.values().map(|member| &member.claim_uid).chain(bootstrap_uid).collect();
+    claims
+        .iter()
+        .filter(|claim| recorded_uids.contains(&&claim.uid))
+        .all(|claim| claim.cluster_id == Some(cluster_id))
+}
+
+/// Returns true if the active cluster or a dormant one was restored from the snapshot with this SHA-256.
+fn has_cluster_restored_from(journal: &Journal, sha256: &str) -> bool {
+    journal
+        .set_aside
+        .values()
+        .filter_map(|cluster| cluster.founding.as_ref())
+        .chain(&journal.founding)
+        .any(|bootstrap| bootstrap.snapshot.as_deref() == Some(sha256))
+}
+
+/// If an unfinished run is restoring a snapshot, returns the snapshot's SHA-256 and file name.
 fn snapshot_being_restored(journal: &Journal) -> Option<(String, String)> {
-    let Source::Snapshot { sha256, path, .. } = &journal.unfinished()?.intended.restore.as_ref()?.source
-    else {
-        return None;
-    };
-    Some((sha256.clone(), path.rsplit('/').next()?.to_owned()))
+    let restore = journal.unfinished_restore()?;
+    let Source::Snapshot { sha256, path, .. } = &restore.source else { return None };
+    let file_name = path.rsplit('/').next()?;
+    Some((sha256.clone(), file_name.to_owned()))
 }
 
-/// The part of a journal that is about folders. Of a cluster that no command returns to, only the ID is kept.
-fn folders_of(journal: &Journal) -> Journal {
-    let dormant = |(folder, cluster): (&String, &DormantCluster)| {
-        let kept = if cluster.is_new || journal.before.as_ref() == Some(folder) {
+/// Returns the part of the journal that goes into the record.
+fn subset_to_store(journal: &Journal) -> Journal {
+    let trim_dormant = |(folder, cluster): (&String, &DormantCluster)| {
+        // Only two kinds of dormant cluster can still be started: one that was just restored, and the one that
+        // `--restore previous` goes back to. For the rest, the ID is all we keep.
+        let can_be_started = cluster.is_new || journal.before.as_ref() == Some(folder);
+        let trimmed = if can_be_started {
             DormantCluster { auth: Made::default(), ..cluster.clone() }
         } else {
             DormantCluster { cluster_id: cluster.cluster_id, ..DormantCluster::default() }
         };
-        (folder.clone(), kept)
+        (folder.clone(), trimmed)
     };
-    let in_use = journal.folder.as_deref();
-    let version =
-        in_use.and_then(|folder| journal.version_being_replaced(folder)).or(journal.version.as_deref());
+    // We want the etcd version of the data in the active directory. If a restore is replacing that data, the
+    // version is kept in the unfinished run, which the record does not include.
+    let version = journal
+        .folder
+        .as_deref()
+        .and_then(|folder| journal.version_being_replaced(folder))
+        .or(journal.version.as_deref());
     Journal {
         founding: journal.founding.clone(),
         cluster_id: journal.cluster_id,
@@ -143,7 +179,7 @@ fn folders_of(journal: &Journal) -> Journal {
         members: journal.members.clone(),
         folder: journal.folder.clone(),
         before: journal.before.clone(),
-        set_aside: journal.set_aside.iter().map(dormant).collect(),
+        set_aside: journal.set_aside.iter().map(trim_dormant).collect(),
         moving: journal.moving.clone(),
         ..Journal::default()
     }

@@ -4,10 +4,10 @@
 //! then on, going back to the source loses them. The copy is made from a fenced source, so it begins with the same
 //! fence.
 //!
-//! For example, the source's stop is confirmed, and the run is killed before the copy is served. The stage is
+//! For example, the source's stop is confirmed, and the run is killed before the StatefulSet exists. The stage is
 //! `Stopped`: nobody accepts writes, and a person can finish the move, or `destroy` the stack and return to the
-//! source without loss. Once the first member has a quorum and no fence, the stage is `Serves`, and the move can no
-//! longer be abandoned.
+//! source without loss. Once a member could have started, anyone could have disarmed its alarm, so the stage is
+//! `MayServe`. Once that member is seen with a quorum and no fence, the stage is `Serves`.
 
 use super::finish;
 use crate::{
@@ -15,7 +15,7 @@ use crate::{
     plan::{Command, Ending, Intent, data::folders},
     value::source::{Moving, Phase, SourceReading},
     world::{
-        observed::{Journal, Observed, Served},
+        observed::{Claim, Journal, Observed, Served},
         roster::Roster,
     },
 };
@@ -36,22 +36,54 @@ pub struct Unfinished<'a> {
 pub enum Stage {
     /// The source has all data, and no member may start.
     BeforeTheStop,
-    /// The source has stopped. The copy still has its fence, so it has accepted no write.
+    /// The source has stopped. No member has been started on the copy, so it has accepted no write.
     Stopped,
-    /// The copy's fence may have been lifted, so the copy may have writes that the source lacks.
+    /// A member could have started on the copy, so the copy may have writes that the source lacks.
     MayServe,
     /// The first member accepts writes now.
     Serves,
+    /// The source has stopped, and the volume with the copy is gone.
+    CopyLost(CopyWrites),
+}
+
+/// Whether the copy of a move could have accepted writes of its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CopyWrites {
+    None,
+    Possible,
+}
+
+impl CopyWrites {
+    fn describe_loss(self) -> &'static str {
+        match self {
+            CopyWrites::None => "no member was started on the lost copy, so the source has every write",
+            CopyWrites::Possible => {
+                "the lost copy may have accepted writes of its own, which the source lacks"
+            }
+        }
+    }
+}
+
+/// The advice for a move whose copy is gone.
+pub fn back_to_source(writes: CopyWrites) -> String {
+    format!(
+        "go back to the source: run {}, and start the source; then {BY_HAND}. Note that {}",
+        destroy(),
+        writes.describe_loss()
+    )
 }
 
 impl<'a> Unfinished<'a> {
     /// The move as runs have recorded it, without asking any member or the source. `None` if there is no move, or
-    /// if it has not reached its fence.
-    pub fn recorded(journal: &'a Journal, served: &Served) -> Option<Self> {
+    /// if it has not reached its fence. `claims` is `None` if the PVCs could not be read.
+    pub fn recorded(journal: &'a Journal, served: &Served, claims: Option<&[Claim]>) -> Option<Self> {
         let moving = journal.moving.as_ref()?;
         let stage = match moving.phase {
             Phase::Open => return None,
             Phase::Fenced | Phase::Stopping => Stage::BeforeTheStop,
+            Phase::Stopped if claims.is_some_and(|claims| journal.has_lost_copy(claims)) => {
+                Stage::CopyLost(if served.is_nothing() { CopyWrites::None } else { CopyWrites::Possible })
+            }
             Phase::Stopped if served.is_nothing() => Stage::Stopped,
             Phase::Stopped => Stage::MayServe,
         };
@@ -65,7 +97,7 @@ impl<'a> Unfinished<'a> {
         let journal = live.journal.found().filter(|journal| journal.moving.is_some())?;
         let unknown = || Served::by_journal(journal, desired.names.data_folder());
         let served = folders::record(desired, live).map_or_else(|_| unknown(), |record| record.served);
-        let recorded = Unfinished::recorded(journal, &served)?;
+        let recorded = Unfinished::recorded(journal, &served, live.claims.found().map(Vec::as_slice))?;
         let (fence, roster) = (recorded.moving.fence, Roster::of(&desired.names, observed));
         let serves = roster.has_quorum()
             && roster.reading.is_some_and(|reading| !reading.alarms.contains(&fence.alarm()));
@@ -77,6 +109,11 @@ impl<'a> Unfinished<'a> {
             source: live.source.iter().flatten().find(is_the_source),
             ..recorded
         })
+    }
+
+    /// Whether `destroy` forgets the copy, which it does unless the copy may have writes that only exist there.
+    pub fn is_copy_dispensable(self) -> bool {
+        !matches!(self.stage, Stage::MayServe | Stage::Serves)
     }
 
     /// Whether the source is seen without its fence, so that it accepts writes. `false` if it does not answer.
@@ -119,6 +156,9 @@ impl<'a> Unfinished<'a> {
                     "the move from cluster {id} is unfinished. Its source has no fence now, and accepts writes"
                 )
             }
+            Stage::CopyLost(_) => format!(
+                "the move from cluster {id} cannot be finished, because the PVC with its copy was deleted or replaced"
+            ),
             Stage::Stopped => format!(
                 "a move has fenced its source, cluster {id}, and that was stopped: writes stay down until the move is \
                  finished"
@@ -139,7 +179,7 @@ impl<'a> Unfinished<'a> {
         match self.stage {
             Stage::Serves => self.is_source_open(),
             Stage::MayServe => true,
-            Stage::BeforeTheStop | Stage::Stopped => !self.is_source_open(),
+            Stage::BeforeTheStop | Stage::Stopped | Stage::CopyLost(_) => !self.is_source_open(),
         }
     }
 
@@ -153,6 +193,7 @@ impl<'a> Unfinished<'a> {
                 finish(),
                 Command::abandon()
             ),
+            Stage::CopyLost(writes) => back_to_source(writes),
             Stage::Stopped if self.has_source_changed() => {
                 format!("the copy is outdated. {} gives it up, and then {} starts over", destroy(), finish())
             }
@@ -176,7 +217,10 @@ impl<'a> Unfinished<'a> {
             return format!("To go back instead, run {} first; then {BY_HAND}", destroy());
         }
         let revision = self.copied_revision().unwrap_or_default();
-        format!("Going back to the source would give up every write after revision {revision}")
+        format!(
+            "Going back to the source would give up every write after revision {revision}. To do that anyway, first \
+             destroy this stack with `--delete` for every PVC"
+        )
     }
 
     /// The warning for a plan that destroys or releases the stack: what becomes of the source, its fence and the
@@ -187,6 +231,10 @@ impl<'a> Unfinished<'a> {
             (Stage::BeforeTheStop | Stage::Stopped, Ending::Destroy) => format!(
                 "this gives up the move from cluster {id}. Its copy will never be served, and another `--move-in` starts \
                  over. The source has all data, and stays fenced: once it runs, {BY_HAND}"
+            ),
+            (Stage::CopyLost(writes), _) => format!(
+                "this gives up the move from cluster {id}: {}. The source stays fenced: once it runs, {BY_HAND}",
+                writes.describe_loss()
             ),
             (Stage::BeforeTheStop, Ending::Release) => {
                 format!(

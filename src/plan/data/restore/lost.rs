@@ -12,7 +12,7 @@ use crate::{
     plan::model::facts::replicas,
     value::member::quorum,
     world::{
-        observed::Live,
+        observed::{Claim, Live, journal::Source},
         roster::{Known, Roster},
     },
 };
@@ -59,6 +59,32 @@ fn likely_size(desired: &Desired, live: &Live, roster: &Roster<'_>) -> usize {
 /// Whether too few voters can serve again to ever form a quorum. `false` if no voter is known.
 pub fn is_mostly_lost(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
     are_too_few(desired, live, roster, |known| known.cannot_serve_again())
+}
+
+/// Whether the members can never serve the data directory in use again.
+pub fn is_beyond_repair(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
+    is_mostly_lost(desired, live, roster) || has_lost_restored_volume(live, roster)
+}
+
+/// Whether the volume that a snapshot was restored to is gone, before a second member was recorded.
+pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
+    let (Some(journal), Some(claims)) = (live.journal.found(), live.claims.found()) else { return false };
+    let Some(uid) = journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref()) else {
+        return false;
+    };
+    let is_being_restored = journal.unfinished_restore().is_some_and(|restore| {
+        restore.instead_of != journal.folder && !matches!(restore.source, Source::Folder(_))
+    });
+    let is_only_volume = journal.members.values().all(|member| is_being_restored && member.claim_uid == *uid);
+    // A backup tool may have recreated the PVC around the same data.
+    let is_recreated = claims.iter().any(|claim| {
+        claim.uid != *uid && claim.cluster_id.is_some() && claim.cluster_id == journal.cluster_id
+    });
+    journal.is_restored()
+        && is_only_volume
+        && !Claim::has_volume(claims, uid)
+        && !is_recreated
+        && !roster.has_quorum()
 }
 
 /// Whether enough voters have their data to elect a leader at any moment, if the fault passes. Such a cluster could

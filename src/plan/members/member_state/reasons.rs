@@ -6,14 +6,14 @@ use super::{Listed, Replacing, State};
 use crate::{
     desired::{CLUSTER_ID, Desired, Window},
     plan::{
-        Blocked, Code, Command, Intent, Restore,
+        Blocked, Code, Command, Ending, Intent, Restore,
         members::procedures::due_for_restart,
         model::{blocked::saves, given::Given},
         ownership::adopt_cluster,
     },
     value::member::{Id, Role, quorum},
     world::{
-        observed::{Claim, EtcdReading, Lookup},
+        observed::{Claim, EtcdReading, Journal, Lookup},
         roster::{Known, Roster},
         rules::{claims::Doubt, links},
     },
@@ -136,10 +136,14 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
 /// own pods wait on empty volumes: a sealed cluster starts no member without data.
 pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let listed = super::listed(given);
+    let is_returning = given.intended.restore.is_some()
+        && given.observed.live.journal.found().is_some_and(Journal::is_returning);
     let lost = given.ordinals(|known| match listed.get(&known.ordinal) {
         None => false,
         Some(_) if known.pod.is_some() => known.cannot_start_again(),
         Some((super::NOT_KNOWN, _)) => known.claim.is_none(),
+        // The plan of that run has named the members whose volumes were replaced.
+        Some(_) if is_returning && known.lost_claim() == Some(Doubt::Another) => true,
         // Another claim may hold older data of this member.
         Some(_) => known.lost_claim() == Some(Doubt::Absent),
     });
@@ -412,12 +416,18 @@ pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) 
             "a move has created it, and was given up. {} starts over; for an empty cluster, delete the PVC first",
             Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
         ),
+        None if names.data_in_pods => format!(
+            "if its data is not needed, {} deletes the pod, and you can start over",
+            Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() })
+        ),
         None => "delete the PVC if its data is not needed, or choose another stack name".to_owned(),
     };
+    let holder = if names.data_in_pods { "pod" } else { "PVC" };
     let is_expected = |claim: &Claim| founding.is_some() && claim.name == first || is_dormant(claim);
     blocked.extend(claims.iter().filter(|claim| !is_expected(claim)).map(|Claim { name, .. }| {
-        let reason =
-            format!("PVC `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds");
+        let reason = format!(
+            "{holder} `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds"
+        );
         Blocked::because(Code::ClaimExists, reason, help.as_str())
     }));
     let listed = roster.reading.map_or(0, |reading| reading.membership.members.len());

@@ -92,6 +92,7 @@ impl Move for Restore {
             }
             Phase::Return(members) => {
                 (state.recorded, state.window) = (true, Some(Window::Sealed));
+                state.sick.extend(&state.lost);
                 state.members = members.iter().map(|ordinal| (*ordinal, Listed::Voter)).collect();
                 None
             }
@@ -111,7 +112,7 @@ impl Move for Restore {
                 switch(inputs, left, "switch to the moved data", [])
             }
             Phase::Bring => bring(inputs, left),
-            Phase::Return(members) => go_back(inputs, left, members),
+            Phase::Return(members) => go_back(inputs, left, &(members - &before.lost)),
         }
     }
 }

@@ -1,0 +1,49 @@
+//! Keeps the annotation that says that a new cluster without volumes still lacks the keys of a snapshot.
+//!
+//! The annotation is on the peer Service, because that exists before the first member does, and stays while a
+//! recovery recreates the StatefulSet.
+
+use serde_json::json;
+
+use super::{Halt, Run, World, until::SOON};
+use crate::desired::MISSING_KEYS;
+
+impl<W: World> Run<'_, W> {
+    /// Sets the annotation, if the journal's unfinished run has yet to put a whole snapshot into a new cluster.
+    pub(super) async fn annotate_missing_keys(&mut self) -> Result<(), Halt> {
+        let Some(keys) = self.journal.keys_for_new_cluster().filter(|keys| keys.prefix.0.is_empty()) else {
+            return Ok(());
+        };
+        let path = match self.journal.unfinished_restore() {
+            None => keys.origin.typed().0,
+            // A recovery deletes nothing before it has saved the snapshot that it restores.
+            Some(_) => match self.to_restore() {
+                Ok(snapshot) => snapshot.path,
+                Err(_) => return Ok(()),
+            },
+        };
+        self.set_missing_keys(Some(&path)).await
+    }
+
+    /// Removes the annotation, once the keys are back or the user has allowed clients in without them.
+    pub(super) async fn clear_missing_keys(&mut self) -> Result<(), Halt> {
+        self.set_missing_keys(None).await
+    }
+
+    async fn set_missing_keys(&mut self, snapshot: Option<&str>) -> Result<(), Halt> {
+        if !self.names.data_in_pods || self.is_repair || !self.world.has_records() {
+            return Ok(());
+        }
+        let key = self.names.peer_service();
+        self.repeated(SOON, async |run| {
+            let service =
+                run.look(&key).await?.filter(|service| service.annotation(MISSING_KEYS) != snapshot);
+            let Some(uid) = service.as_ref().and_then(|service| service.uid()) else { return Ok(Ok(())) };
+            Ok(run
+                .world
+                .patch_metadata(&key, uid, &json!({ "annotations": { MISSING_KEYS: snapshot } }))
+                .await)
+        })
+        .await
+    }
+}

@@ -1,0 +1,69 @@
+//! Notices a bootstrap ConfigMap that was pointed at another data directory while the members run.
+//!
+//! Members only read the ConfigMap when they start, so nothing is lost yet. But each member that restarts would come
+//! back with the other directory's data, so every plan is blocked until the ConfigMap has been corrected.
+
+use serde_json::json;
+
+use super::folders;
+use crate::{
+    desired::{Desired, set_folder},
+    plan::{Blocked, Code},
+    value::shell::quoted,
+    world::{
+        observed::Observed,
+        roster::{Known, Roster},
+    },
+};
+
+/// A ConfigMap that names another data directory than the one that the members run on.
+pub struct Misdirected {
+    pub reason: String,
+    /// The arguments of the `kubectl` command that corrects the ConfigMap.
+    pub patch: Vec<String>,
+}
+
+impl Misdirected {
+    pub fn find(desired: &Desired, observed: &Observed) -> Option<Self> {
+        let live = &observed.live;
+        let journal = live.journal.found().filter(|journal| journal.unfinished_restore().is_none())?;
+        let (running, cluster) = journal.previous()?;
+        let roster = Roster::of(&desired.names, observed);
+        let mut statuses = roster.members().filter_map(Known::answer);
+        let is_running = statuses.any(|status| Some(status.cluster_id) == cluster.cluster_id);
+        if !is_running || !folders::may_be_outdated(desired, live) {
+            return None;
+        }
+        let bootstrap = desired.names.bootstrap();
+        let mut patch = json!({ "data": {} });
+        set_folder(&mut patch["data"], &desired.names, running);
+        let patch = patch.to_string();
+        let arguments = [
+            "-n",
+            &desired.names.namespace,
+            "patch",
+            "configmap",
+            &bootstrap.name,
+            "--type=merge",
+            "-p",
+            &patch,
+        ];
+        Some(Misdirected {
+            reason: format!(
+                "the members run on the folder `{running}`, but `data-folder` in `{bootstrap}` names `{}`: a member \
+                 that restarts would come back with other data",
+                journal.folder.as_deref()?
+            ),
+            patch: arguments.map(str::to_owned).into(),
+        })
+    }
+
+    pub fn into_blocked(self) -> Blocked {
+        let arguments: Vec<String> = self.patch.iter().map(|argument| quoted(argument)).collect();
+        Blocked::because(
+            Code::OtherDataFolder,
+            self.reason,
+            format!("`kubectl {}` corrects it", arguments.join(" ")),
+        )
+    }
+}

@@ -1,0 +1,58 @@
+//! Blocks the plan of members that point at a data directory in which no cluster can be started.
+//!
+//! A restore or a move writes to the first member's volume alone, so its data is gone if that volume is lost before
+//! a second member has joined. The data from before is still where it was, and the help leads back to it. It never
+//! advises deleting the journal, which may be the only record of that data.
+
+use super::{lost::has_lost_restored_volume, previous};
+use crate::{
+    plan::{
+        Blocked, Code, Command,
+        data::{move_in, way_back},
+        model::{facts::data_folder, given::Given},
+    },
+    world::observed::Journal,
+};
+
+/// `None` unless the restored volume is lost, or nothing is known about the directory in use.
+pub fn reason(given: Given<'_>) -> Option<Blocked> {
+    let Given { desired, observed, roster, .. } = given;
+    let live = &observed.live;
+    let journal = live.journal.found()?;
+    let folder = data_folder(desired, live);
+    let (code, reason) = if has_lost_restored_volume(live, roster) {
+        let claim = desired.names.claim(0).name;
+        (
+            Code::BootstrapClaim,
+            format!(
+                "the restored data in the folder `{folder}` was only on PVC `{claim}`, which was deleted or replaced"
+            ),
+        )
+    } else if journal.cluster_id.is_none() && journal.founding.is_none() {
+        let (recorded, _) = journal.previous()?;
+        let bootstrap = desired.names.bootstrap();
+        (
+            Code::OtherDataFolder,
+            format!(
+                "`data-folder` in `{bootstrap}` points the members at the folder `{folder}`, but their cluster is recorded in the folder `{recorded}`"
+            ),
+        )
+    } else {
+        return None;
+    };
+    Some(Blocked::because(code, reason, help(given, journal)))
+}
+
+fn help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) -> String {
+    if let Some(intent) = previous::intent(desired, &observed.live) {
+        return format!(
+            "keep the PVCs and the journal: {} returns to the data that the members had before",
+            Command::apply(intent)
+        );
+    }
+    if journal.unfinished().is_some_and(|run| run.intended.moves_in().is_some()) {
+        return move_in::back_to_source(move_in::CopyWrites::Possible);
+    }
+    way_back::help(desired, &observed.live)
+        .unwrap_or_else(|| format!("restore a snapshot with {}", Command::restore_any()))
+}

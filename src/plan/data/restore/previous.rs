@@ -1,0 +1,148 @@
+//! Decides whether `--restore previous` can start the data that the members have left, and with which members.
+//!
+//! A quorum of intact volumes is enough, because one member of any quorum has every acknowledged write. The other
+//! members are replaced afterwards.
+//!
+//! For example, a restore points three members at `data-7` and is killed, and then the first PVC is deleted. The
+//! second and third volumes still have `data`, so those two members can start on it again.
+
+use std::collections::BTreeSet;
+
+use super::{lost::is_beyond_repair, pending};
+use crate::{
+    desired::{Desired, ORDINALS},
+    plan::{Blocked, Code, Command, Intent, Restore, data::folders, model::facts::folder_editors},
+    value::{member::quorum, version::Version},
+    world::{
+        observed::{Claim, DormantCluster, Journal, Live, journal::Source},
+        roster::Roster,
+    },
+};
+
+/// The data directory that `--restore previous` returns to, or why there is none.
+pub(super) fn folder(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Result<String, Blocked> {
+    let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
+    let journal = live.journal.found();
+    let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
+    // An earlier restore may have left the members on data that `--abandon` must not start, or cannot.
+    let is_abandon_enough = || {
+        roster.has_quorum()
+            || !folders::may_be_outdated(desired, live) && !is_beyond_repair(desired, live, roster)
+    };
+    if begun.is_some_and(|begun| !matches!(begun.source, Source::Folder(_))) && is_abandon_enough() {
+        return refuse(
+            "the unfinished restore has not changed the members' data yet, so there is nothing to undo"
+                .to_owned(),
+            &format!("{} starts the members again with the data that they have", Command::abandon()),
+        );
+    }
+    let Some((folder, previous)) = journal.and_then(Journal::previous) else {
+        return refuse(
+            format!(
+                "the journal of stack `{}` records no restore, so there is no earlier data to return to",
+                desired.stack.name
+            ),
+            "name a snapshot: `--restore SNAPSHOT`",
+        );
+    };
+    match obstacle(desired, live, previous) {
+        None => Ok(folder.to_owned()),
+        Some(why) => {
+            refuse(why, "restore a snapshot instead: if the last restore saved one, `history` names the file")
+        }
+    }
+}
+
+/// The flags that return to the data that the members have left. `None` if there is none, or it cannot be started.
+pub fn intent(desired: &Desired, live: &Live) -> Option<Intent> {
+    let journal = live.journal.found()?;
+    let (_, cluster) = journal.previous()?;
+    if obstacle(desired, live, cluster).is_some() {
+        return None;
+    }
+    Some(Intent {
+        restore: Some(Restore::Previous),
+        // Without `--abandon`, a second `--restore previous` would resume the first.
+        abandon: journal.is_returning(),
+        take: live.object(&desired.names.bootstrap()).into_iter().flat_map(folder_editors).collect(),
+        ..Intent::default()
+    })
+}
+
+/// The voters of a dormant cluster, by ordinal.
+pub struct Voters {
+    pub all: BTreeSet<usize>,
+    /// Those whose volumes were deleted or replaced.
+    pub lost: BTreeSet<usize>,
+}
+
+impl Voters {
+    pub fn of(desired: &Desired, live: &Live, cluster: &DormantCluster) -> Self {
+        let names = &desired.names;
+        let claims = live.claims.found().map_or(&[][..], Vec::as_slice);
+        let bootstrap_uid = cluster.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
+        let annotated_id = |ordinal: usize| live.claim(&names.claim(ordinal).name)?.cluster_id;
+        let mut all: BTreeSet<usize> =
+            cluster.members.keys().filter_map(|name| names.ordinal_named(name)).collect();
+        // A run records the cluster before its first member.
+        all.insert(0);
+        // If the journal was deleted, only the PVCs' annotations show who the members were.
+        if cluster.members.is_empty() && cluster.cluster_id.is_some() {
+            let highest = (0..ORDINALS).rfind(|ordinal| annotated_id(*ordinal) == cluster.cluster_id);
+            all.extend(0..=highest.unwrap_or(0));
+        }
+        let is_intact = |ordinal: usize| match (cluster.members.get(&names.member(ordinal)), bootstrap_uid) {
+            (Some(member), _) => Claim::has_volume(claims, &member.claim_uid),
+            (None, Some(uid)) if ordinal == 0 => Claim::has_volume(claims, uid),
+            (None, _) if cluster.cluster_id.is_some() => annotated_id(ordinal).is_some(),
+            (None, _) => cluster.founding.is_some(),
+        };
+        let lost = all.iter().copied().filter(|ordinal| !is_intact(*ordinal)).collect();
+        Voters { all, lost }
+    }
+}
+
+/// Why the members cannot start a dormant cluster again: too few of its volumes are left, one is being deleted,
+/// another minor version of etcd wrote its data, or a member's peer URL has changed. `None` if they can.
+pub fn obstacle(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
+    if previous.cluster_id.is_none() && previous.founding.is_none() {
+        return Some(
+            "nothing records which cluster is in the folder that the members used before".to_owned(),
+        );
+    }
+    let Voters { all, lost } = Voters::of(desired, live, previous);
+    if all.len() - lost.len() < quorum(all.len()) {
+        let lost: Vec<String> = lost.iter().map(|ordinal| desired.names.member(*ordinal)).collect();
+        return Some(format!(
+            "the data from before the last restore is incomplete: the volume of {} was lost or replaced",
+            lost.join(", ")
+        ));
+    }
+    let mut terminating = live.claims.found().into_iter().flatten().filter(|claim| claim.terminating);
+    if let Some(claim) =
+        terminating.find(|claim| previous.members.values().any(|member| member.claim_uid == claim.uid))
+    {
+        return Some(format!(
+            "PVC `{}`, which has data from before the last restore, is being deleted",
+            claim.name
+        ));
+    }
+    let wanted = desired.stack.version;
+    let version = previous.version.as_deref().and_then(|version| version.parse::<Version>().ok());
+    if let Some(version) = version.filter(|version| version.minor != wanted.minor) {
+        return Some(format!(
+            "the data from before the last restore was written by etcd {version}, but the stack file asks for {wanted}"
+        ));
+    }
+    let moved = previous.members.iter().find(|(name, member)| {
+        let url = desired.names.ordinal_named(name).map(|ordinal| desired.names.peer_url(ordinal));
+        url.is_some_and(|url| url != member.peer_url)
+    });
+    moved.map(|(name, member)| {
+        format!(
+            "before the last restore, {name} had another address: {}. To return to the earlier data, first \
+             revert the setting that changed the address, such as peer TLS",
+            member.peer_url
+        )
+    })
+}
