@@ -3,14 +3,15 @@
 use serde_json::json;
 
 use crate::{
-    plan::{Plan, needed},
+    desired::Desired,
+    plan::{Command, Intent, Plan, missing_keys, needed, served},
     stack::{
         Stack,
         helm::{Allow, IN_JOBS, RENDERED, Release},
         parse_stored,
     },
     value::{canonical::sha256, object::Named},
-    world::observed::Live,
+    world::observed::{Intended, Live, Observed},
 };
 
 /// Whether a plan with this file name is carried out by `helm upgrade`.
@@ -67,6 +68,20 @@ pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values:
     )
 }
 
+/// Why a release cannot apply a plan that needs `--allow-rollback`, and the commands that a person can choose from.
+pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String {
+    let keys = || missing_keys::warning(desired, &observed.live, &Intended::default());
+    let route_back = served::attention(desired, observed)
+        .or_else(keys)
+        .map(|text| format!(": {text}"))
+        .unwrap_or_default();
+    format!(
+        "a release never rolls data back, so a person has to choose the data{route_back}. To continue with the planned \
+         data instead, run {}. Then upgrade again",
+        Command::apply(Intent::default())
+    )
+}
+
 /// The warnings for the plan of the file with this name and text.
 pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<String> {
     if is_of_release(file) {
@@ -80,4 +95,24 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Strin
 
 fn is_same(stack: &Stack, file: &str) -> bool {
     parse_stored("applied", file).is_ok_and(|applied| json!(applied.stack) == json!(stack))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{desired::desired, stack::parse_and_check, world::recording::Recording};
+
+    #[test]
+    fn the_refusal_of_a_rollback_names_both_commands() {
+        let file = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n[cluster]\nmembers = 1\n";
+        let desired = desired(&parse_and_check("orders.toml", file).unwrap().stack);
+        // A restore of `monday.db` was killed before its member started, and then the stack was destroyed.
+        let observed = Recording::read(include_str!("../../tests/recordings/1.8.json")).unwrap().observed();
+        let reason = refused_rollback(&desired, &observed);
+        for part in
+            ["monday.db", "`etcdctl-stack apply FILE --restore previous`", "`etcdctl-stack apply FILE`"]
+        {
+            assert!(reason.contains(part), "{reason}");
+        }
+    }
 }

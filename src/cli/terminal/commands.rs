@@ -9,7 +9,7 @@
 //! `--recover`                            `--recover`
 //! ```
 
-use std::mem::take;
+use std::{cell::RefCell, collections::BTreeMap, mem::take};
 
 use clap::Parser as _;
 use jiff::Timestamp;
@@ -53,9 +53,19 @@ impl Commands {
         Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection, values }
     }
 
-    /// The text with whole commands. Without a stack that was `found`, they get no allowances.
+    /// The text with whole commands. Without a stack that was `found`, they get no allowances. A command that
+    /// gets `--allow-rollback` is followed by the writes that it gives up.
     pub fn in_text(&self, text: &str, found: Option<Found<'_>>) -> String {
-        with_commands(text, |words| self.whole(words, found))
+        let rollbacks = RefCell::new(BTreeMap::new());
+        let mut text = with_commands(text, |words| {
+            let Completed { command, given_up } = self.whole(words, found)?;
+            rollbacks.borrow_mut().extend(given_up.map(|writes| (command.clone(), writes)));
+            Some(command)
+        });
+        for (command, writes) in rollbacks.into_inner() {
+            text = text.replace(&format!("`{command}`"), &format!("`{command}` (which {writes})"));
+        }
+        text
     }
 
     /// Completes what a plan advises.
@@ -69,7 +79,11 @@ impl Commands {
         for fact in
             blocked.iter_mut().flat_map(|one| &mut one.facts).filter(|fact| fact.label == Fact::COMMAND)
         {
-            fact.text = self.whole(&fact.text, found).unwrap_or_else(|| take(&mut fact.text));
+            // A fact is a bare command, with no room to say what a rollback gives up.
+            let completed = self.whole(&fact.text, found).filter(|completed| completed.given_up.is_none());
+            if let Some(completed) = completed.or_else(|| self.whole(&fact.text, None)) {
+                fact.text = completed.command;
+            }
         }
         (planned.plan.blocked, planned.plan.warnings) = (blocked, warnings);
     }
@@ -132,20 +146,47 @@ impl Commands {
     }
 
     /// `None` if these words are not a command, or are whole already.
-    fn whole(&self, words: &str, found: Option<Found<'_>>) -> Option<String> {
+    fn whole(&self, words: &str, found: Option<Found<'_>>) -> Option<Completed> {
         let [connection, of_kubectl] = &self.connection;
         if let Some(rest) = words.strip_prefix("kubectl ") {
             // Without an object, it only names a command.
             let is_command =
                 rest.contains(' ') && !rest.starts_with("--context") && !rest.starts_with("--kubeconfig");
-            return is_command.then(|| format!("kubectl{of_kubectl} {rest}"));
+            return is_command
+                .then(|| Completed { command: format!("kubectl{of_kubectl} {rest}"), given_up: None });
         }
         // The engine has already put the file into the advice of plans.
         let (verb, flags) =
             [FILE, &self.stack, &self.file].into_iter().find_map(|stack| verb_and_flags(words, stack))?;
         let flags = flags.strip_prefix(connection.as_str()).unwrap_or(flags);
-        let allowances = found.and_then(|found| allowances(verb, flags, found)).unwrap_or_default();
-        Some(format!("{PROGRAM} {verb} {}{connection}{flags}{allowances}", self.stack))
+        let command = format!("{PROGRAM} {verb} {}{connection}{flags}", self.stack);
+        let mut completed = Completed { command, given_up: None };
+        if let (Some(intents), Some(found)) = (requested(verb, flags), found) {
+            completed.add_allowances(&intents, found);
+        }
+        Some(completed)
+    }
+}
+
+/// A command that works when it is typed.
+struct Completed {
+    command: String,
+    /// Which writes the command gives up, if `--allow-rollback` was added to it.
+    given_up: Option<String>,
+}
+
+impl Completed {
+    /// Adds the allowances that the command's plan needs and `intents` lacks, unless that plan is blocked.
+    fn add_allowances(&mut self, intents: &Intents, Found(planned, now): Found<'_>) {
+        let plan = plan::plan(&planned.desired, &planned.observed, &intents.assumed(), now);
+        if !plan.is_applicable() {
+            return;
+        }
+        let missing = intents.allowances().missing(&plan);
+        self.command.extend(missing.flags().iter().map(|flag| format!(" {flag}")));
+        if missing.rollback {
+            self.given_up = plan::served::given_up(&plan, &planned.desired, &planned.observed.live);
+        }
     }
 }
 
@@ -160,14 +201,6 @@ pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
     } else {
         quoted(&loaded.file)
     }
-}
-
-/// The allowances that a command lacks, each after a space; `None` unless it applies a plan that is not blocked.
-fn allowances(verb: &str, flags: &str, Found(planned, now): Found<'_>) -> Option<String> {
-    let intents = requested(verb, flags)?;
-    let plan = plan::plan(&planned.desired, &planned.observed, &intents.assumed(), now);
-    let missing = intents.allowances().missing(&plan).flags();
-    plan.is_applicable().then(|| missing.iter().map(|flag| format!(" {flag}")).collect())
 }
 
 /// What `apply` or `destroy` would make of these flags.
@@ -205,7 +238,9 @@ mod tests {
         assert_eq!(whole(&replace), replace);
         assert_eq!(
             whole(&plan::Command::restore("a.db").to_string()),
-            format!("`{apply} --restore a.db --allow-downtime --allow-rollback`")
+            format!(
+                "`{apply} --restore a.db --allow-downtime --allow-rollback` (which gives up any writes that the snapshot lacks)"
+            )
         );
         assert_eq!(whole("`kubectl delete node a`"), "`kubectl --context eu delete node a`");
         assert_eq!(

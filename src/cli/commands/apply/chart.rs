@@ -12,7 +12,11 @@ use crate::{
             applied, release,
             stacks::{self, Reported},
         },
-        terminal::{commands::Commands, consent, output::Output},
+        terminal::{
+            commands::{Commands, Found},
+            consent,
+            output::Output,
+        },
     },
     clients::input,
     engine::{handle::Handle, observe::Planned, stack_file::StackFile},
@@ -100,7 +104,12 @@ async fn why(
         Ok(planned) => planned,
         Err(error) => return error.to_string(),
     };
-    Commands::of(loaded, global).in_planned(&mut planned, cluster.now());
+    let commands = Commands::of(loaded, global);
+    if planned.plan.is_applicable() && planned.plan.needs().rollback {
+        let reason = helm::refused_rollback(&planned.desired, &planned.observed);
+        return commands.in_text(&reason, Some(Found(&planned, cluster.now())));
+    }
+    commands.in_planned(&mut planned, cluster.now());
     let Planned { plan, observed, desired } = planned;
     let (given, live) = (arguments.intents.allowances(), &observed.live);
     let mut all = unread(&plan);
