@@ -10,6 +10,10 @@ pub struct Clients {
     pub are_watched: bool,
     /// The keys that the stack had when it last acknowledged a write.
     pub last_served: Vec<u64>,
+    /// The data directory that those keys are in.
+    pub last_folder: String,
+    /// Whether a new cluster without volumes is meant to get the keys of a snapshot before clients reach it.
+    pub expects_snapshot: bool,
     /// Whether a run has `--allow-rollback`, or resumes one that had.
     pub may_go_back: bool,
     /// The folder whose members such a run has started. They come up even if the run is given up.
@@ -39,10 +43,37 @@ impl State {
         if missing > 0 && !is_allowed {
             self.harm(format!("{missing} acknowledged writes are missing, and nobody has allowed that"));
         }
+        if self.clients.expects_snapshot && !self.history.has_whole_snapshot() && !self.clients.may_go_back {
+            self.harm("the keys of the snapshot are missing, and nobody has allowed that".to_owned());
+        }
+        self.clients.expects_snapshot = false;
+        self.clients.last_folder.clone_from(&self.folders.in_use);
         self.clients.have_left_the_source |= is_first_of_a_copy;
         self.clients.last_served = keys;
         if self.source.as_ref().is_some_and(|source| source.takes_writes()) {
             self.judge_source();
+        }
+    }
+
+    /// A stack without volumes gets a new cluster. That cluster only owes its clients the snapshot being restored.
+    pub fn watch_new_cluster(&mut self) {
+        if !self.clients.are_watched || !self.names.data_in_pods {
+            return;
+        }
+        let keys = self.journal.as_ref().and_then(|journal| journal.unfinished()?.intended.put_back.as_ref());
+        self.clients.expects_snapshot |= keys.is_some_and(|keys| keys.prefix.0.is_empty());
+        self.clients.last_served.clear();
+        self.acknowledged.clear();
+        self.found_by_clients = false;
+        self.format = Default::default();
+        self.history.start_empty();
+    }
+
+    /// Stops expecting the writes that were last served, if no volume has them any more.
+    pub fn excuse_lost_writes(&mut self) {
+        if self.data_in(&self.clients.last_folder).is_empty() {
+            self.clients.last_served.clear();
+            self.clients.have_left_the_source = false;
         }
     }
 

@@ -23,6 +23,9 @@ use crate::{
     versions::Format,
 };
 
+/// The annotation with the record on the PVCs.
+pub const RECORD: &str = "etcdctl-stack/folders";
+
 /// The time to restore a snapshot.
 const RESTORING: SignedDuration = SignedDuration::from_secs(2);
 
@@ -93,6 +96,27 @@ impl State {
         self.folders.acknowledged.insert(left, acknowledged);
         (self.leader, self.foundings) = (None, self.foundings.max(1));
         self.rules.begins_anew = true;
+    }
+
+    /// What the volumes that still exist have in this data directory.
+    pub fn data_in(&self, folder: &str) -> Vec<&Data> {
+        let claims = self.claims.values();
+        if folder == self.folders.in_use {
+            return claims.filter_map(|claim| claim.data.as_ref()).collect();
+        }
+        claims.filter_map(|claim| self.folders.data.get(folder)?.get(&claim.uid)).collect()
+    }
+
+    /// Deletes a PVC, and the pods that mount it.
+    pub fn lose_volume(&mut self, ordinal: usize) {
+        self.pods.remove(&ordinal);
+        self.claims.remove(&ordinal);
+        if ordinal == 0 {
+            self.objects.remove(&self.restorer());
+            self.folders.received = None;
+            self.folders.due = None;
+        }
+        self.excuse_lost_writes();
     }
 
     /// The pod that restores a snapshot, as the API server shows it.

@@ -1,27 +1,41 @@
-//! Whole histories of a person who does not always resume: up to eight commands, each of which may be killed
-//! at any call, while clients write to whatever serves. In every history:
+//! Whole histories of a person who does not always resume: up to eight commands, while clients write to whatever
+//! serves. Each command may be killed at any call, or meet one of the `hazards`. In every history:
 //!
 //! - no acknowledged write is missing from what is served, unless a plan said so and got its allowance;
+//! - nothing needs `--allow-rollback` unless there was a restore, a recovery or a move;
 //! - the source of a move and its copy never both accept writes;
-//! - what `status` says about serving is true, and its advice ends in a serving cluster or in a question.
+//! - an interrupted restore has a printed route back, as long as a quorum of volumes has the original data;
+//! - what `status` says about serving is true, and its advice says which writes it gives up;
+//! - the advice never goes in a circle, and ends in a serving cluster or in a question.
 //!
 //! The histories are the same each time. `HISTORIES=n` takes that many, from the seed in `SEEDS` on.
 
 mod advice;
 mod dice;
+mod hazards;
 mod person;
+mod route_back;
 
 use std::collections::BTreeMap;
 
 use advice::End;
 use dice::Dice;
+use etcdctl_stack::plan::Intent;
+use hazards::Caller;
 use person::{Act, Person};
 
 use crate::drive::{nothing_wrong, stride};
 
 /// The end of the history with this seed, or what went wrong in it.
 fn history(seed: usize) -> Result<End, String> {
-    let mut person = Person::new(Dice::with(seed));
+    live(seed, Person::with_hazards(seed))
+}
+
+fn history_with_only_kills(seed: usize) -> Result<End, String> {
+    live(seed, Person::new(Dice::with(seed)))
+}
+
+fn live(seed: usize, mut person: Person) -> Result<End, String> {
     let lived = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
         person.begins()?;
         for _ in 0..=person.dice.below(7) {
@@ -113,17 +127,119 @@ fn the_advice_ends_after_rare_histories() {
         &two_volumes_lost_without_a_journal,
         &hibernating_without_a_journal,
     ];
-    nothing_wrong(&seeds.concat().into_iter().filter_map(|seed| history(seed).err()).collect::<Vec<_>>());
+    nothing_wrong(
+        &seeds
+            .concat()
+            .into_iter()
+            .filter_map(|seed| history_with_only_kills(seed).err())
+            .collect::<Vec<_>>(),
+    );
 }
 
 /// Both histories restore into a new stack, are killed, and then ask for a prefix.
 #[test]
 fn keys_are_not_put_back_into_a_restore_that_has_not_started() {
-    nothing_wrong(&[616, 3386].into_iter().filter_map(|seed| history(seed).err()).collect::<Vec<_>>());
+    nothing_wrong(
+        &[616, 3386].into_iter().filter_map(|seed| history_with_only_kills(seed).err()).collect::<Vec<_>>(),
+    );
 }
 
 #[test]
 fn a_move_after_the_advised_way_back_has_the_writes_since() {
     let after = [Act::Destroy, Act::GoBackToSource, Act::Move];
     killed_anywhere(&Person::with(1, true), &[Act::Move], &after);
+}
+
+/// A person with a running stack, whose clients have written since a restore.
+fn after_a_restore(members: usize, caller: Caller) -> Person {
+    let mut person = Person::with(members, false);
+    person.does(Act::Apply, None).expect("a new stack");
+    person.hazards.caller = caller;
+    person.does(Act::Restore, None).expect("a restore");
+    person
+}
+
+#[track_caller]
+fn does_all(person: &mut Person, caller: Caller, acts: &[Act]) {
+    for act in acts {
+        person.hazards.caller = caller;
+        person.does(*act, None).unwrap_or_else(|why| panic!("{why}\n{}", person.diary.join("\n")));
+    }
+}
+
+#[test]
+fn an_old_bootstrap_config_map_does_not_wake_the_old_data_unasked() {
+    for restorer in [Caller::Person, Caller::EarlierRelease] {
+        for also in [&[][..], &[Act::Apply], &[Act::DeleteJournal]] {
+            let mut person = after_a_restore(3, restorer);
+            let acts = [&[Act::Hibernate, Act::PutBackConfigMap], also, &[Act::Hibernate]].concat();
+            does_all(&mut person, Caller::ChartJob, &acts);
+            assert_eq!(person.world.leader(), None);
+            assert_eq!(person.require_route_back(), Ok(()), "{}", person.diary.join("\n"));
+        }
+    }
+}
+
+#[test]
+fn an_old_journal_beside_an_old_config_map_loses_to_the_record() {
+    let mut person = Person::with(3, false);
+    does_all(&mut person, Caller::Person, &[Act::Apply]);
+    let old_journal = person.world.read().journal.clone();
+    does_all(&mut person, Caller::Person, &[Act::Restore, Act::StopByHand, Act::PutBackConfigMap]);
+    person.world.by_hand(|state| state.journal = old_journal);
+    assert!(person.world.plan().needs().rollback);
+    assert_eq!(person.require_route_back(), Ok(()));
+}
+
+#[test]
+fn a_record_that_an_earlier_release_left_behind_does_not_decide() {
+    let mut person = after_a_restore(1, Caller::Person);
+    does_all(&mut person, Caller::EarlierRelease, &[Act::Previous, Act::Destroy]);
+    // The journal shows that the earlier release has gone back.
+    assert!(!person.world.plan().needs().rollback);
+    does_all(&mut person, Caller::ChartJob, &[Act::DeleteJournal, Act::Apply]);
+    assert_eq!(person.world.leader(), None);
+}
+
+#[test]
+fn a_restored_stack_wakes_without_an_allowance() {
+    for restorer in [Caller::Person, Caller::EarlierRelease] {
+        let mut person = after_a_restore(3, restorer);
+        let replace = Intent { replace: ["orders-0".to_owned()].into(), ..Intent::default() };
+        person.hazards.caller = Caller::ChartJob;
+        assert_eq!(person.types(&replace, None), Ok(true));
+        does_all(&mut person, Caller::ChartJob, &[Act::Hibernate, Act::Hibernate]);
+        assert!(person.world.leader().is_some(), "{}", person.diary.join("\n"));
+    }
+}
+
+#[test]
+fn destroy_keeps_the_copy_of_a_move_that_someone_may_have_disarmed() {
+    let after = [Act::DisarmCopy, Act::StopByHand, Act::Destroy, Act::GoBackToSource, Act::Move];
+    killed_anywhere(&Person::with(1, true), &[Act::Move], &after);
+}
+
+#[test]
+fn a_second_interrupted_restore_has_a_route_back() {
+    let mut start = Person::with(1, false);
+    does_all(&mut start, Caller::Person, &[Act::Apply]);
+    let switched = (0..100).find_map(|call| {
+        let mut person = start.clone();
+        person.does(Act::Restore, Some(call)).expect("a restore");
+        let has_switched = person.world.read().folders.in_use != "data";
+        has_switched.then_some(person)
+    });
+    killed_anywhere(&switched.expect("the restore switches folders"), &[Act::Restore], &[]);
+}
+
+#[test]
+fn the_advice_ends_after_the_first_volume_is_lost_in_a_restore_or_a_move() {
+    killed_anywhere(&Person::with(3, false), &[Act::Apply, Act::Restore], &[Act::LoseFirstVolume]);
+    killed_anywhere(&Person::with(1, true), &[Act::Move], &[Act::LoseFirstVolume]);
+}
+
+#[test]
+fn a_cluster_without_volumes_is_not_opened_unasked_while_it_lacks_keys() {
+    killed_anywhere(&Person::in_memory(), &[Act::Restore], &[Act::DeleteJournal, Act::Apply]);
+    killed_anywhere(&Person::in_memory(), &[Act::Restore], &[Act::PutBack]);
 }

@@ -42,10 +42,24 @@ fn key(number: usize) -> Key {
     Key(format!("/app/{number:03}").into_bytes())
 }
 
+fn key_outside_prefix() -> Key {
+    Key(b"/other".to_vec())
+}
+
 impl History {
     /// Makes a key one that was lost, so that there is something to put back.
     pub fn forget_a_key(&mut self) {
         self.old.insert(key(0), "old".into());
+    }
+
+    /// Starts over for a new cluster. Snapshots have a key for it that only a restore without a prefix brings back.
+    pub fn start_empty(&mut self) {
+        self.changes.clear();
+        self.old.insert(key_outside_prefix(), "old".into());
+    }
+
+    pub fn has_whole_snapshot(&self) -> bool {
+        self.changes.iter().any(|change| change.key == key_outside_prefix())
     }
 
     /// The last change of each key by then.
@@ -62,7 +76,7 @@ impl History {
             let seen = is.map_or(0, |is| is.revision);
             (differs && (asked.overwrite || seen == 0)).then(|| KeyWrite { key: key.clone(), value, seen })
         };
-        keys.into_iter().filter_map(write).collect()
+        keys.into_iter().filter(|key| key.0.starts_with(&asked.prefix.0)).filter_map(write).collect()
     }
 
     pub fn compare(&self, asked: &PutBack) -> KeyChanges {

@@ -252,6 +252,7 @@ impl State {
                 }
             }
             Blow::Evict => self.delete_pod(ordinal),
+            Blow::LoseVolume => self.lose_volume(ordinal),
             Blow::Cut => {
                 self.cut.insert(ordinal);
             }

@@ -302,6 +302,7 @@ impl State {
             self.against(format!("the cluster was forgotten with {}", self.last_call()));
         }
         (self.foundings, self.acknowledged, self.found_by_clients) = (0, Vec::new(), false);
+        self.watch_new_cluster();
     }
 
     pub fn judge_removal(&mut self, id: Id) {

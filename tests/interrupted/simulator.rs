@@ -36,9 +36,14 @@ pub enum Fault {
     CrashBefore,
     /// The run dies right after it.
     CrashAfter,
+    /// The server refuses it.
+    Refused,
+    /// The server refuses it, and every later call with the same name.
+    RefusedForGood,
 }
 
 impl Fault {
+    /// The faults that a run, or the next one, must get past without help.
     pub const ALL: [Fault; 4] = [Fault::EffectLost, Fault::AnswerLost, Fault::CrashBefore, Fault::CrashAfter];
 }
 
@@ -53,6 +58,8 @@ pub enum Blow {
     Cut,
     /// Its pod is deleted.
     Evict,
+    /// Its PVC and its pod are deleted.
+    LoseVolume,
 }
 
 /// How a run ended.
@@ -244,6 +251,10 @@ pub struct State {
     pub calls: usize,
     pub log: Vec<String>,
     pub faults: BTreeMap<usize, Fault>,
+    /// The names of the calls that fail until someone fixes the cause.
+    pub refused: BTreeSet<String>,
+    /// Whether the tool neither sees nor writes the record on the PVCs, like a release from before that record.
+    pub hides_record: bool,
     /// What happens to which member, and just before which call.
     pub blow: Option<(usize, Blow, usize)>,
     pub rules: crate::rules::Rules,
@@ -305,6 +316,8 @@ impl Simulator {
             calls: 0,
             log: Vec::new(),
             faults: BTreeMap::new(),
+            refused: BTreeSet::new(),
+            hides_record: false,
             blow: None,
             rules: crate::rules::Rules::at(now),
         };

@@ -30,6 +30,8 @@ const GROWING: SignedDuration = SignedDuration::from_secs(3);
 /// The time until a changed Secret is in the pods that mount it.
 const PROJECTION: SignedDuration = SignedDuration::from_secs(20);
 
+const MISSING_KEYS: &str = "etcdctl-stack/missing-keys";
+
 fn as_authority(facts: &Facts) -> Authority {
     Authority {
         name: facts.subject.clone(),
@@ -81,6 +83,10 @@ impl State {
         if object.key.kind == Kind::StatefulSet {
             self.keep_edit(&mut stored);
             self.generation(&mut stored, live.as_ref());
+        }
+        // An apply keeps an annotation that was added by a patch.
+        if let Some(snapshot) = live.as_ref().and_then(|live| live.annotation(MISSING_KEYS)) {
+            stored.body["metadata"]["annotations"][MISSING_KEYS] = json!(snapshot);
         }
         let is_window = object.key == self.names.bootstrap();
         if let (true, Some(live)) = (is_window, live.filter(|live| live.body["data"] != stored.body["data"]))

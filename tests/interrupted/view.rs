@@ -410,7 +410,11 @@ impl State {
             phase: "Bound".into(),
             cluster_id: claim.recorded,
             own_folder: claim.own_folder.clone(),
-            record: claim.patched["annotations"]["etcdctl-stack/folders"].as_str().map(str::to_owned),
+            record: if self.hides_record {
+                None
+            } else {
+                claim.patched["annotations"][crate::folders::RECORD].as_str().map(str::to_owned)
+            },
             folder: claim.folder.clone(),
             terminating: claim.terminating,
             owners: self.takes_claims_along().then(|| "StatefulSet/orders".to_owned()).into_iter().collect(),

@@ -31,7 +31,10 @@ use etcdctl_stack::{
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use crate::simulator::{Claim, Fault, Simulator, State};
+use crate::{
+    folders::RECORD,
+    simulator::{Claim, Fault, Simulator, State},
+};
 
 impl Simulator {
     /// A call that changes something, with its fault if it has one.
@@ -50,7 +53,14 @@ impl Simulator {
             state.calls += 1;
             state.log.push(name.to_owned());
             state.strike(call);
-            state.faults.remove(&call)
+            let fault = state.faults.remove(&call);
+            if fault == Some(Fault::RefusedForGood) {
+                state.refused.insert(name.to_owned());
+            }
+            if fault == Some(Fault::Refused) || state.refused.contains(name) {
+                return Err(Failure::Refused(format!("{name} is refused")));
+            }
+            fault
         };
         let lost = || Failure::Unknown(format!("no answer to {name}"));
         if fault == Some(Fault::CrashBefore) {
@@ -266,6 +276,9 @@ impl World for Simulator {
         uid: &str,
         annotations: &BTreeMap<String, String>,
     ) -> Result<(), Failure> {
+        if self.read().hides_record && annotations.contains_key(RECORD) {
+            return Ok(());
+        }
         let patch = json!({ "annotations": annotations });
         self.call(&format!("annotate {key}"), |state| state.patch_metadata(key, uid, &patch)).await
     }

@@ -29,23 +29,31 @@ pub fn written() -> Bound {
     Bound { exists: true, is_ours: true, is_current: true, ..Bound::default() }
 }
 
+/// Applies a merge patch to labels and annotations.
+fn merge(metadata: &mut Value, patch: &Value) {
+    for (field, values) in patch.as_object().into_iter().flatten() {
+        for (name, value) in values.as_object().into_iter().flatten() {
+            metadata[field][name] = value.clone();
+        }
+        if let Some(entries) = metadata[field].as_object_mut() {
+            entries.retain(|_, value| !value.is_null());
+        }
+    }
+}
+
 impl State {
     /// Applies a merge patch. Nothing here reads the metadata of a pod.
     pub fn patch_metadata(&mut self, key: &ObjectKey, uid: &str, patch: &Value) -> Result<(), Failure> {
         if key.kind == Kind::Pod {
             return Ok(());
         }
+        if let Some(object) = self.objects.get_mut(key) {
+            merge(&mut object.body["metadata"], patch);
+            return Ok(());
+        }
         let claim = self.ordinal_of(key).and_then(|ordinal| self.claims.get_mut(&ordinal));
         let claim = claim.filter(|claim| claim.uid == uid).ok_or(Failure::Stale("no such claim".into()))?;
-        for (field, values) in patch.as_object().into_iter().flatten() {
-            for (name, value) in values.as_object().into_iter().flatten() {
-                claim.patched[field][name] = value.clone();
-            }
-            claim.patched[field]
-                .as_object_mut()
-                .into_iter()
-                .for_each(|all| all.retain(|_, it| !it.is_null()));
-        }
+        merge(&mut claim.patched, patch);
         claim.prunable &= !missing_protection(&json!({ "metadata": claim.patched })).is_empty();
         Ok(())
     }

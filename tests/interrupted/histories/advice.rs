@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Blocked, Intent, Remedy, Restore, needed},
+    plan::{Blocked, Intent, Plan, Remedy, Restore, needed},
     report::status::{self, ClusterStatus, State},
     world::observed::journal::Ending,
 };
@@ -27,6 +27,21 @@ pub enum End {
 /// Reasons that ask whether data is needed, or where it is.
 const QUESTIONS: [&str; 2] = ["plan::claim_exists", "plan::stateful_set_gone"];
 
+/// Whether the help offers to drop an unfinished run that is in the way of this restore.
+fn must_abandon(help: &str, intent: &Intent) -> bool {
+    help.contains("`--abandon` drops it") && intent.restore.is_some()
+}
+
+fn hides_a_rollback(remedy: &Remedy) -> bool {
+    match remedy {
+        Remedy::Apply { flags, purpose } => {
+            flags.iter().any(|flag| flag == "--allow-rollback") && !purpose.contains("gives up")
+        }
+        Remedy::Choose { choices, .. } => choices.iter().any(hides_a_rollback),
+        _ => false,
+    }
+}
+
 impl Person {
     /// Runs `status`, and fails if it is wrong about what serves.
     pub fn reads_status(&mut self) -> Result<ClusterStatus, String> {
@@ -46,6 +61,11 @@ impl Person {
             ),
             (text.contains("writes stay down") && (stack_serves || source_serves), "writes are not down"),
             (text.to_lowercase().contains("no member runs") && !state.pods.is_empty(), "members have pods"),
+            (
+                status.remedy.as_ref().is_some_and(hides_a_rollback),
+                "it does not say which writes its advice gives up",
+            ),
+            (text.contains("--allow-rollback") && !self.has_changed_data, "there is nothing to roll back"),
         ];
         match lies.into_iter().find(|(is_told, _)| *is_told) {
             Some((_, why)) => Err(format!("`status` is wrong: {why}\n{text}")),
@@ -65,8 +85,13 @@ impl Person {
     }
 
     pub fn follow_advice_to_its_end(&mut self) -> Result<End, String> {
-        for _ in 0..=MOST {
+        // No advice gets past a step that always fails, so the person fixes that first.
+        self.world.state.borrow_mut().refused.clear();
+        for round in 0..=MOST {
             self.waits(45)?;
+            if round == 0 {
+                self.require_route_back()?;
+            }
             let status = self.reads_status()?;
             if let Some(end) = self.has_ended(&status) {
                 return Ok(end);
@@ -81,6 +106,9 @@ impl Person {
                 Some(Remedy::Kubectl { purpose, .. }) if purpose.starts_with("only if that PVC is empty") => {
                     return Ok(End::Question("is that PVC empty".to_owned()));
                 }
+                Some(Remedy::NoCopy { .. }) if self.world.read().clients.last_served.is_empty() => {
+                    return Ok(End::Question("is there a snapshot elsewhere".to_owned()));
+                }
                 Some(other) => self.commands_of(other).into_iter().next().unwrap_or_default(),
                 None => Intent::default(),
             };
@@ -89,6 +117,30 @@ impl Person {
             }
         }
         Err("the advice does not end".to_owned())
+    }
+
+    /// Follows the first command in the help of a blocked plan, and so on. Fails if that leads back to a command
+    /// that was already refused. A help may repeat its own command, after something that the person has to do first.
+    pub fn require_no_circle(&self, intent: &Intent, plan: &Plan) -> Result<(), String> {
+        let mut reader = self.clone();
+        let mut refused = vec![intent.clone()];
+        let mut blocked = plan.blocked.clone();
+        while let Some(help) = blocked.first().and_then(|reason| reason.help.as_ref()) {
+            let last = refused.last().expect("a command");
+            let abandoning = must_abandon(help, last).then(|| Intent { abandon: true, ..last.clone() });
+            let Some(next) = abandoning.or_else(|| reader.commands_in(help).into_iter().next()) else {
+                break;
+            };
+            if *last == next {
+                break;
+            }
+            if refused.contains(&next) || refused.len() > MOST {
+                return Err(format!("the advice goes in a circle: {help}"));
+            }
+            blocked = reader.world.plan_with(&next).blocked;
+            refused.push(next);
+        }
+        Ok(())
     }
 
     fn has_ended(&self, status: &ClusterStatus) -> Option<End> {
@@ -105,7 +157,7 @@ impl Person {
     }
 
     /// Types a command, and does what its plan says while that is blocked. Returns the question that ends this.
-    fn insists(&mut self, mut intent: Intent) -> Result<Option<String>, String> {
+    pub fn insists(&mut self, mut intent: Intent) -> Result<Option<String>, String> {
         for _ in 0..12 {
             let plan = self.world.plan_with(&intent);
             if self.types(&intent, None)? {
@@ -122,8 +174,10 @@ impl Person {
                 return Ok(Some(code.clone()));
             } else if help.contains("`--skip-snapshot`") && !intent.skip_snapshot && self.dice.percent(50) {
                 intent.skip_snapshot = true;
-            } else if help.contains("`--abandon` drops it") && intent.restore.is_some() {
+            } else if must_abandon(&help, &intent) {
                 intent.abandon = true;
+            } else if help.starts_with("if the PVC is empty, delete it") {
+                self.world.by_hand(|state| state.claims.retain(|_, claim| claim.data.is_some()));
             } else if help.contains("start the source or correct") && is_stopped == Some(true) {
                 self.starts_the_source();
             } else if help.starts_with("stop the source") && is_stopped == Some(false) {
@@ -148,7 +202,7 @@ impl Person {
         Ok(intent)
     }
 
-    fn commands_of(&mut self, remedy: &Remedy) -> Vec<Intent> {
+    pub fn commands_of(&mut self, remedy: &Remedy) -> Vec<Intent> {
         match remedy {
             Remedy::Apply { flags, .. } => {
                 Vec::from_iter(self.parse(&format!("apply FILE {}", flags.join(" "))))
@@ -159,7 +213,7 @@ impl Person {
         }
     }
 
-    fn commands_in(&mut self, text: &str) -> Vec<Intent> {
+    pub fn commands_in(&mut self, text: &str) -> Vec<Intent> {
         let quoted = text.split('`').skip(1).step_by(2);
         quoted.filter_map(|command| self.parse(command.strip_prefix("etcdctl-stack ")?)).collect()
     }

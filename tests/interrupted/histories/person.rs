@@ -1,5 +1,7 @@
 //! Someone with a stack file, who types one command after another, and reads what each prints.
 
+use std::collections::BTreeMap;
+
 use etcdctl_stack::{
     desired::{Desired, STACK_LABEL},
     plan::{Intent, Plan, Restore},
@@ -7,12 +9,15 @@ use etcdctl_stack::{
     value::{
         certificate::Side,
         key::Key,
-        object::{Kind, Named},
+        object::{Kind, Named, Object},
     },
     world::observed::journal::Ending,
 };
 
-use super::dice::Dice;
+use super::{
+    dice::Dice,
+    hazards::{Caller, Hazards},
+};
 use crate::{
     drive::stack,
     folders::OWN_FOLDER,
@@ -53,6 +58,14 @@ pub enum Act {
     StartSource,
     /// Starts the source and disarms its alarm, if the last command has said that this is the way back.
     GoBackToSource,
+    /// Disarms the alarm on the copy of a move, so that clients can write to it.
+    DisarmCopy,
+    /// Scales the StatefulSet to zero.
+    StopByHand,
+    /// Deletes the first member's PVC and pod.
+    LoseFirstVolume,
+    /// Puts back a copy of the bootstrap ConfigMap that names another data directory.
+    PutBackConfigMap,
 }
 
 use Act::*;
@@ -87,6 +100,7 @@ pub struct File {
     pub hibernates: bool,
     has_own_folder: bool,
     has_application: bool,
+    pub is_in_memory: bool,
 }
 
 impl File {
@@ -96,6 +110,7 @@ impl File {
             (self.hibernates, "hibernate = true\n".to_owned()),
             (self.has_own_folder, format!("data_folder = \"{OWN_FOLDER}\"\n")),
             (self.has_application, APPLICATION.to_owned()),
+            (self.is_in_memory, "[storage]\nkind = \"memory\"\n".to_owned()),
         ];
         stack(
             self.members,
@@ -108,6 +123,14 @@ impl File {
 pub struct Person {
     pub world: Simulator,
     pub dice: Dice,
+    /// `None` if nothing but kills goes wrong. Hazards have their own dice, so that such a history keeps its seed.
+    pub hazard_dice: Option<Dice>,
+    pub hazards: Hazards,
+    pub has_lost_a_volume: bool,
+    /// Whether a restore, a recovery or a move has begun.
+    pub has_changed_data: bool,
+    /// Copies of the bootstrap ConfigMap, by the data directory that they name.
+    pub config_maps: BTreeMap<String, Object>,
     pub file: File,
     /// The earlier versions of the file, the newest last.
     earlier_files: Vec<File>,
@@ -126,10 +149,28 @@ impl Person {
         Person { dice, ..Person::with(members, has_source) }
     }
 
+    /// Like `new`, but more than kills goes wrong, and the stack may have no volumes.
+    pub fn with_hazards(seed: usize) -> Self {
+        let dice = Dice::with(seed);
+        let mut hazard_dice = Dice::with(!seed);
+        let person =
+            if hazard_dice.percent(12) { Person { dice, ..Person::in_memory() } } else { Person::new(dice) };
+        Person { hazard_dice: Some(hazard_dice), ..person }
+    }
+
+    /// Before a stack without volumes is created.
+    pub fn in_memory() -> Self {
+        let person = Person::of(File { members: 3, is_in_memory: true, ..File::default() }, false);
+        person.world.by_hand(|state| state.history.start_empty());
+        person
+    }
+
     /// Moves the source in, or creates the stack.
     pub fn begins(&mut self) -> Result<(), String> {
         if self.world.read().source.is_some() {
             self.may_be_killed_in(Move)
+        } else if self.file.is_in_memory && self.dice.percent(50) {
+            self.may_be_killed_in(Restore)
         } else if self.dice.percent(20) {
             self.may_be_killed_in(Apply)
         } else {
@@ -139,7 +180,10 @@ impl Person {
 
     /// Before the stack is created.
     pub fn with(members: usize, has_source: bool) -> Self {
-        let file = File { members, ..File::default() };
+        Person::of(File { members, ..File::default() }, has_source)
+    }
+
+    fn of(file: File, has_source: bool) -> Self {
         let world = Simulator::new(file.desired());
         world.by_hand(|state| {
             state.source = has_source.then(Source::default);
@@ -150,6 +194,11 @@ impl Person {
         Person {
             world,
             dice: Dice::with(0),
+            hazard_dice: None,
+            hazards: Hazards::default(),
+            has_lost_a_volume: false,
+            has_changed_data: false,
+            config_maps: BTreeMap::new(),
             file,
             earlier_files: Vec::new(),
             printed: String::new(),
@@ -170,15 +219,21 @@ impl Person {
         // The objects of a new stack come before anything that is about data.
         let objects = if self.world.read().objects.len() < 6 && self.dice.percent(80) { 20 } else { 0 };
         let kill = self.dice.percent(65).then(|| objects + self.dice.below(span));
-        self.does(act, kill)
+        self.draw_hazards(act);
+        self.does(act, kill)?;
+        self.may_interfere()
     }
 
     /// `kill` is the call of its run after which that is killed.
     pub fn does(&mut self, act: Act, kill: Option<usize>) -> Result<(), String> {
         self.diary.push(format!("{act:?}"));
         if let Some(intent) = self.prepare(act) {
+            self.world.state.borrow_mut().hides_record = self.hazards.caller == Caller::EarlierRelease;
             self.types(&intent, kill)?;
+            self.world.state.borrow_mut().hides_record = false;
         }
+        self.hazards = Hazards::default();
+        self.backs_up_the_config_map();
         let pause = self.dice.one_of(&[0, 1, 2, 10]).expect("a pause");
         self.waits(pause)?;
         self.reads_status().map(drop)
@@ -237,6 +292,22 @@ impl Person {
                 self.starts_the_source();
                 return None;
             }
+            DisarmCopy => {
+                self.disarms_the_copy();
+                return None;
+            }
+            StopByHand => {
+                self.stops_the_members();
+                return None;
+            }
+            PutBackConfigMap => {
+                self.puts_back_a_config_map();
+                return None;
+            }
+            LoseFirstVolume => {
+                self.world.by_hand(|state| state.lose_volume(0));
+                return None;
+            }
             GoBackToSource => {
                 self.goes_back_to_the_source();
                 return None;
@@ -246,6 +317,10 @@ impl Person {
     }
 
     fn edits(&mut self, file: File) {
+        let needs_volumes = file.members == 1 || file.hibernates || file.has_own_folder;
+        if file.is_in_memory && needs_volumes {
+            return;
+        }
         self.earlier_files.push(self.file);
         self.uses(file);
     }
@@ -253,6 +328,13 @@ impl Person {
     fn uses(&mut self, file: File) {
         self.diary.push(format!("  {file:?}"));
         (self.file, self.world.desired) = (file, file.desired());
+    }
+
+    /// Whether the stack has volumes, is awake, and has always had the same etcd version and place for its data.
+    pub fn has_plain_file(&self) -> bool {
+        let mut files = self.earlier_files.iter().chain([&self.file]);
+        !self.file.hibernates
+            && files.all(|file| !file.is_in_memory && !file.is_upgraded && !file.has_own_folder)
     }
 
     /// Takes back the last edit, if there is one.
@@ -302,7 +384,7 @@ impl Person {
         self.world.by_hand(|state| state.source.iter_mut().for_each(|source| source.is_stopped = false));
     }
 
-    fn goes_back_to_the_source(&mut self) {
+    pub fn goes_back_to_the_source(&mut self) {
         if self.printed.contains("`etcdctl alarm disarm` at the source lifts the fence") {
             self.diary.push("  starts the source, and disarms its alarm".to_owned());
             self.starts_the_source();
@@ -317,10 +399,13 @@ impl Person {
             self.world.write_a_key();
             self.world.state.borrow_mut().write_to_source();
         }
+        if self.file.is_in_memory && self.world.read().pods.is_empty() {
+            self.world.state.borrow_mut().history.start_empty();
+        }
         self.world.read().clients.harm.clone().map_or(Ok(()), Err)
     }
 
-    /// Runs a command with every allowance that its plan asks for. `false` if the plan is blocked.
+    /// Runs a command with every allowance that the caller can give. `false` if the plan is blocked, or needs more.
     pub fn types(&mut self, intent: &Intent, kill: Option<usize>) -> Result<bool, String> {
         let plan = self.world.plan_with(intent);
         let helps = plan.blocked.iter().flat_map(|reason| &reason.help);
@@ -332,6 +417,19 @@ impl Person {
                 plan.blocked.first().map(|it| (&it.reason, &it.help)),
                 plan.unread
             ));
+            self.require_no_circle(intent, &plan)?;
+            return Ok(false);
+        }
+        if self.hazards != Hazards::default() {
+            self.diary.push(format!("  {:?}", self.hazards));
+        }
+        self.has_changed_data |= intent.restore.is_some();
+        if plan.needs().rollback && !self.has_changed_data {
+            return Err("`--allow-rollback` is needed without a restore, a recovery or a move".to_owned());
+        }
+        if plan.needs().rollback && self.hazards.caller == Caller::ChartJob {
+            self.diary.push("  refused: it needs --allow-rollback".to_owned());
+            self.printed = plan.warnings.join("\n");
             return Ok(false);
         }
         self.has_released_half_a_stack |=
@@ -363,13 +461,23 @@ impl Person {
         if !continues {
             state.end_allowance();
         }
-        state.clients.may_go_back |= plan.needs().rollback;
+        // This release cannot answer for the data that an earlier one starts.
+        state.clients.may_go_back |= plan.needs().rollback || state.hides_record;
+        state.clients.expects_snapshot &= plan.intended.end != Some(Ending::Destroy);
+        self.hazards.schedule(&mut state);
         let (claims, first) = (state.claims.len(), state.calls);
         state.faults.extend(kill.map(|call| (first + call, Fault::CrashAfter)));
         drop(state);
         let ended = world.run_as(plan, resumed.or(plan.digest.clone().map(|it| it.0)).expect("a digest"));
         let mut state = world.state.borrow_mut();
         state.faults.clear();
+        if let Some((_, ordinal)) = self.hazards.lost_volume {
+            // If the run has ended before that call, the volume is lost now.
+            if state.blow.take().is_some() {
+                state.lose_volume(ordinal);
+            }
+            self.has_lost_a_volume = true;
+        }
         if state.journal.as_ref().is_none_or(|journal| journal.unfinished().is_none()) {
             state.end_allowance();
         }

@@ -1,0 +1,57 @@
+//! Checks that the tool prints a route from an interrupted restore back to the data that clients were last served.
+
+use etcdctl_stack::plan::{Intent, Restore};
+
+use super::person::Person;
+
+impl Person {
+    /// Tries each command that `status` prints on a copy of the world. Fails if none brings the data back, although
+    /// a quorum of volumes has it.
+    pub fn require_route_back(&mut self) -> Result<(), String> {
+        if !self.is_owed_a_route_back() {
+            return Ok(());
+        }
+        let original = self.world.read().clients.last_served.clone();
+        let status = self.reads_status()?;
+        let mut commands = self.commands_in(&status.attention.join("\n"));
+        if let Some(remedy) = &status.remedy {
+            commands.extend(self.commands_of(remedy));
+        }
+        // A snapshot lacks the writes between its revision and the stop.
+        commands.retain(|intent| !matches!(intent.restore, Some(Restore::Snapshot { .. })));
+        commands.push(Intent::default());
+        let mut attempts = Vec::new();
+        for intent in commands {
+            let mut person = self.clone();
+            person.diary = vec![format!("tries {:?}", etcdctl_stack::output::render::asked(&intent))];
+            let outcome = person.insists(intent).and_then(|_| person.waits(20));
+            let state = person.world.read();
+            let has_data = state.furthest().is_some_and(|log| log.keys.starts_with(&original));
+            if outcome.is_ok() && state.leader.is_some() && has_data {
+                return Ok(());
+            }
+            attempts.extend(person.diary.clone());
+        }
+        self.diary.push(format!("{:?} {:?}", status.attention, status.remedy));
+        self.diary.extend(attempts);
+        Err("no printed command leads back to the original data".to_owned())
+    }
+
+    fn is_owed_a_route_back(&self) -> bool {
+        let state = self.world.read();
+        let run = state.journal.as_ref().and_then(|journal| journal.unfinished());
+        let is_restoring = run
+            .and_then(|run| run.intended.restore.as_ref())
+            .is_some_and(|restore| restore.instead_of.is_some());
+        let is_interrupted = is_restoring || state.folders.in_use != state.clients.last_folder;
+        let volumes = state.data_in(&state.clients.last_folder);
+        let voters = volumes.iter().map(|data| data.log.voters().count()).max().unwrap_or(0);
+        let intact = volumes.iter().filter(|data| data.log.voters().any(|voter| voter.id == data.id));
+        is_interrupted
+            && state.leader.is_none()
+            && !state.clients.last_served.is_empty()
+            && 2 * intact.count() > voters
+            && self.has_plain_file()
+            && self.released().is_empty()
+    }
+}
