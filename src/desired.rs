@@ -90,7 +90,7 @@ pub const FOLDER: &str = "etcdctl-stack/data-folder";
 /// The annotation of a claim with `cluster.data_folder`, which outlives a `destroy`.
 pub(crate) const OWN_FOLDER: &str = "etcdctl-stack/own-folder";
 
-/// The annotation on the first member's claim that says which of the folders on the volumes has served.
+/// The annotation on the members' claims that says which of the folders on the volumes has served.
 pub(crate) const VOLUME_RECORD: &str = "etcdctl-stack/folders";
 
 /// The annotation on the peer Service that names the snapshot whose keys a new cluster has yet to receive.

@@ -84,7 +84,8 @@ pub use data::keys::to_compare;
 pub use data::restore::restoring_pod;
 pub(crate) use data::restore::{recovering_pod, snapshot_pods};
 pub(crate) use data::{
-    backup_test, folders, missing_keys, move_in, served, vanished::snapshot as snapshot_of_vanished, way_back,
+    backup_test, folders, missing_keys, move_in, reconcile, served,
+    vanished::snapshot as snapshot_of_vanished, way_back,
 };
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;

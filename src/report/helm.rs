@@ -96,23 +96,3 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Strin
 fn is_same(stack: &Stack, file: &str) -> bool {
     parse_stored("applied", file).is_ok_and(|applied| json!(applied.stack) == json!(stack))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{desired::desired, stack::parse_and_check, world::recording::Recording};
-
-    #[test]
-    fn the_refusal_of_a_rollback_names_both_commands() {
-        let file = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n[cluster]\nmembers = 1\n";
-        let desired = desired(&parse_and_check("orders.toml", file).unwrap().stack);
-        // A restore of `monday.db` was killed before its member started, and then the stack was destroyed.
-        let observed = Recording::read(include_str!("../../tests/recordings/1.8.json")).unwrap().observed();
-        let reason = refused_rollback(&desired, &observed);
-        for part in
-            ["monday.db", "`etcdctl-stack apply FILE --restore previous`", "`etcdctl-stack apply FILE`"]
-        {
-            assert!(reason.contains(part), "{reason}");
-        }
-    }
-}

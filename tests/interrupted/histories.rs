@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 
 use advice::End;
 use dice::Dice;
-use etcdctl_stack::plan::Intent;
+use etcdctl_stack::plan::{Intent, Remedy};
 use hazards::Caller;
 use person::{Act, Person};
 
@@ -178,6 +178,30 @@ fn an_old_bootstrap_config_map_does_not_wake_the_old_data_unasked() {
             assert_eq!(person.require_route_back(), Ok(()), "{}", person.diary.join("\n"));
         }
     }
+}
+
+#[test]
+fn an_old_bootstrap_config_map_beside_running_members_is_corrected_first() {
+    let mut person = after_a_restore(3, Caller::Person);
+    person
+        .world
+        .edit(&person.world.desired.names.bootstrap(), |body| body["data"]["data-folder"] = "data".into());
+    assert_eq!(person.world.plan().blocked[0].code, "plan::other_data_folder");
+    let Some(Remedy::Kubectl { arguments, .. }) = person.reads_status().unwrap().remedy else {
+        panic!("no patch is advised")
+    };
+    assert!(arguments.last().unwrap().contains(&person.world.read().folders.in_use));
+}
+
+#[test]
+fn old_data_that_has_come_up_by_itself_is_not_kept_unasked() {
+    let mut person = after_a_restore(1, Caller::Person);
+    does_all(&mut person, Caller::Person, &[Act::StopByHand, Act::PutBackConfigMap]);
+    person.world.scale(1);
+    person.world.let_time_pass(10);
+    assert!(person.world.leader().is_some());
+    assert!(person.world.plan().needs().rollback);
+    assert!(person.reads_status().unwrap().attention.concat().contains("--restore previous"));
 }
 
 #[test]

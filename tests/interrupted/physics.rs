@@ -331,6 +331,7 @@ impl State {
             self.rules.violations.push(format!("{name} founded a second cluster"));
         }
         self.foundings += 1;
+        self.alarms.clear();
         self.watch_new_cluster();
         let id = id_of(&[&url, token]);
         let member = Listed { id, urls: vec![url], ordinal: Some(ordinal), name, role: Role::Voter };

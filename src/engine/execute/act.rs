@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 
 use super::{
     Halt, Run, World,
-    record_served::News,
     until::{Deadline, Probe, SECOND, SOON},
 };
 use crate::{
@@ -202,7 +201,7 @@ impl<W: World> Run<'_, W> {
         take: &[Conflict],
     ) -> Result<(), Halt> {
         if object.key == self.names.stateful_set() {
-            Box::pin(self.record_on_volume(News::of(object))).await?;
+            Box::pin(self.record_on_volume(self.news_of(object))).await?;
         }
         self.repeated(SOON, async |run| {
             let live = run.expected(object, expects).await?;

@@ -15,16 +15,18 @@ use futures::future::join_all;
 use super::{Halt, Run, World, until::SOON};
 use crate::{
     desired::{ORDINALS, VOLUME_RECORD},
-    plan::{Action, Etcd, Plan, Step, Wait},
+    plan::{
+        Action, Etcd, Plan, Step, Wait,
+        reconcile::{Reconciled, Sources, reconcile},
+    },
     value::{
         member::Role,
         object::{Object, ObjectKey},
         source::Demands,
     },
     world::observed::{
-        Claim, Lookup, Reconciled, Served, Sources, VolumeRecord,
+        Claim, Lookup, Served, VolumeRecord,
         journal::{Ending, RecordedMember, Restored},
-        reconcile,
     },
 };
 
@@ -39,14 +41,6 @@ pub(super) enum News {
     Serves,
     /// The source of a move was read, and its data needs this from the stack file.
     Source(Demands),
-}
-
-impl News {
-    /// What to record for a StatefulSet. Even the fenced copy of a move may serve once it has a pod, because anyone
-    /// can disarm its alarm.
-    pub(super) fn of(stateful_set: &Object) -> Self {
-        if stateful_set.replicas() == Some(0) { News::Journal } else { News::MayServe }
-    }
 }
 
 /// What a run knows about the folders on the volumes.
@@ -105,10 +99,14 @@ impl<W: World> Run<'_, W> {
                 return Ok(());
             }
             let stateful_set = self.look(&self.names.stateful_set()).await?;
-            let news = stateful_set.map_or(News::Journal, |live| News::of(&live));
+            let news = stateful_set.map_or(News::Journal, |live| self.news_of(&live));
             return self.record_on_volume(news).await;
         };
-        let has_changed_folders = self.record_serving().await?;
+        // Members that have come up on older data by themselves do not make that data the user's choice.
+        let is_approved = plan.needs().rollback
+            || self.journal.unfinished_restore().is_some()
+            || !self.volumes.record.served.excludes(self.folder_in_use());
+        let has_changed_folders = is_approved && self.record_serving().await?;
         if stops_the_cluster(plan) {
             self.record_voters(etcd).await?;
         }
@@ -161,6 +159,12 @@ impl<W: World> Run<'_, W> {
         }
         self.journal.members.extend(voters);
         Ok(())
+    }
+
+    /// What to record for a StatefulSet. Even the fenced copy of a move may serve once it has a pod, because anyone
+    /// can disarm its alarm.
+    pub(super) fn news_of(&self, stateful_set: &Object) -> News {
+        if self.journal.may_have_started(stateful_set) { News::MayServe } else { News::Journal }
     }
 
     /// Notes that the members serve, if this step has waited for that. If they have changed folders, also records

@@ -28,8 +28,6 @@ pub(super) fn words(end: Option<Ending>) -> Words {
     Words { done, resume: (resume, "to resume"), look: (look, "to see what is left and why") }
 }
 
-const ROLLBACK: &str = " --allow-rollback";
-
 /// Columns of how long a step took.
 const TIME: usize = 8;
 
@@ -121,11 +119,6 @@ pub(crate) fn report_with(
     let mut text = format!("{how}\n");
     if let Some(command) = command {
         let flags = if command == words.resume { flags } else { "" };
-        let command = if flags.contains(ROLLBACK) {
-            (command.0, "to resume, which gives up any writes that the planned data lacks")
-        } else {
-            command
-        };
         text.push_str(&next(left, command, &format!("{target}{flags}"), style));
     }
     text
@@ -165,12 +158,7 @@ pub(super) fn ways_out(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static
             return vec![("Correct or revert the image in the stack file, and then run", resume)];
         }
     };
-    let purpose = if resume.contains(ROLLBACK) {
-        "To resume, which gives up any writes that the planned data lacks"
-    } else {
-        "To resume"
-    };
-    [(purpose, resume)].into_iter().chain(back).collect()
+    [("To resume", resume)].into_iter().chain(back).collect()
 }
 
 /// Which parts of an interrupted step were done, and which were not.

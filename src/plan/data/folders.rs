@@ -7,10 +7,11 @@
 //! cluster in `data`. The next plan sees a journal in which `data-7` is in use, and the cluster in `data` is
 //! dormant.
 
+use super::reconcile::{Reconciled, Sources, reconcile};
 use crate::{
     desired::{self, Desired},
-    plan::model::facts::{data_folder, is_scaled_to_zero, recorded_cluster},
-    world::observed::{Claim, Journal, Live, Lookup, Reconciled, Sources, VolumeRecord, reconcile},
+    plan::model::facts::{data_folder, recorded_cluster},
+    world::observed::{Claim, Journal, Live, Lookup, VolumeRecord},
 };
 
 /// Returns `live` with the journal and the PVCs' record as the next run would store them. The journal then describes
@@ -49,12 +50,21 @@ fn first_claim<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> {
 
 /// The record of the PVCs, brought up to date. The error says why the stored record cannot be read.
 pub(super) fn record(desired: &Desired, live: &Live) -> Result<VolumeRecord, String> {
-    let Reconciled { mut record, unreadable, .. } = reconciled(desired, live);
+    let Reconciled { journal, mut record, unreadable } = reconciled(desired, live);
     // Someone may have started the members by hand.
-    if !is_scaled_to_zero(desired, live) {
+    if live.object(&desired.names.stateful_set()).is_some_and(|set| journal.may_have_started(set)) {
         record.served.may_include(&data_folder(desired, live));
     }
     unreadable.map_or(Ok(record), Err)
+}
+
+/// Whether the folder in use is not the one that served last, although no run has chosen it.
+pub(super) fn is_unapproved(desired: &Desired, live: &Live) -> bool {
+    let has_choice = live
+        .journal
+        .found()
+        .is_some_and(|journal| journal.previous().is_some() && journal.unfinished_restore().is_none());
+    has_choice && reconciled(desired, live).record.served.excludes(&data_folder(desired, live))
 }
 
 /// Whether another folder than the one in use may have newer writes.

@@ -219,7 +219,15 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
         .and_then(|reading| reading.versions().into_iter().min())
         .unwrap_or(desired.stack.version);
     if asked.cluster_id.is_some() && !roster.has_quorum() {
-        let help = "`status` says how to bring the cluster back first";
+        let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
+        let help = if run.is_some_and(|run| run.intended.put_back.is_some()) {
+            format!(
+                "{} drops the unfinished run, so that the cluster can come back first. Then put the keys back again",
+                Command::abandon()
+            )
+        } else {
+            "`status` says how to bring the cluster back first".to_owned()
+        };
         return Some(cannot("keys can only be put back while the cluster has a quorum", help));
     }
     if asked.cluster_id.is_none()

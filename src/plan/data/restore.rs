@@ -45,7 +45,6 @@ use crate::{
 
 mod larger;
 mod lost;
-pub mod nothing_to_start;
 pub mod previous;
 mod recover;
 mod room;
@@ -55,8 +54,7 @@ pub mod stalled;
 mod version;
 
 pub use larger::too_small;
-pub use lost::is_beyond_repair;
-pub use lost::may_revive;
+pub use lost::{has_lost_restored_volume, is_beyond_repair, may_revive};
 
 use recover::describe_remains;
 pub use recover::{Remains, only_in_logs, recovery_advice, remains, remains_on_request};

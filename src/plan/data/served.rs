@@ -11,7 +11,7 @@
 //! beside a quorum.
 
 use super::{
-    folders::record,
+    folders::{self, record},
     missing_keys, move_in,
     restore::{self, previous},
 };
@@ -55,7 +55,24 @@ pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
     if desired.names.data_in_pods || Roster::of(&desired.names, observed).has_quorum() {
         return None;
     }
-    let (live, folder) = (&observed.live, data_folder(desired, &observed.live));
+    gap_of_active_folder(desired, &observed.live)
+}
+
+/// What the members leave out, if they already serve older data that no run has chosen. That happens if they restart
+/// after someone has put back an old bootstrap ConfigMap.
+fn unapproved_gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
+    let live = &observed.live;
+    if !folders::is_unapproved(desired, live) {
+        return None;
+    }
+    let roster = Roster::of(&desired.names, observed);
+    let is_serving = roster.has_quorum()
+        && live.journal.found()?.cluster_id == Some(roster.reading?.membership.cluster_id);
+    if is_serving { gap_of_active_folder(desired, live) } else { None }
+}
+
+fn gap_of_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
+    let folder = data_folder(desired, live);
     let record = match record(desired, live) {
         Ok(record) => record,
         Err(why) => {
@@ -78,6 +95,9 @@ pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
     let live = &observed.live;
     if let Some(gap) = gap(desired, observed) {
         return Some(gap.of("the next start would serve"));
+    }
+    if let Some(gap) = unapproved_gap(desired, observed) {
+        return Some(gap.of("the members serve"));
     }
     let journal = live.journal.found()?;
     let roster = Roster::of(&desired.names, observed);
@@ -186,6 +206,13 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
     {
         step.costs.push(Cost::Rollback);
         plan.warnings.insert(0, warning);
+    }
+    if !is_restoring
+        && let Some(gap) = unapproved_gap(desired, observed)
+        && let Some(step) = plan.steps.first_mut()
+    {
+        step.costs.push(Cost::Rollback);
+        plan.warnings.insert(0, gap.of("this plan continues with"));
     }
     if is_restoring && gap(desired, observed).is_some() {
         plan.warnings.extend(replaced_by_restore(plan, desired, live));

@@ -18,7 +18,7 @@ use crate::{
             Comparison,
             template::{self, Template},
         },
-        data::{lost_in_pods, restore, snapshot::Snapshot},
+        data::{lost_in_pods, nothing_to_start, restore, snapshot::Snapshot},
         model::{
             facts::{data_folder, recorded_cluster, replicas},
             given::Given,
@@ -77,7 +77,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
         Ok(recorded) => recorded.or(given.recorded),
         Err(reason) => return MemberState::Blocked(vec![reason]),
     };
-    if let Some(reason) = restore::nothing_to_start::reason(given) {
+    if let Some(reason) = nothing_to_start::reason(given) {
         return MemberState::Blocked(vec![reason]);
     }
     let mut outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);

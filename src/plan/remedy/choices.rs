@@ -11,10 +11,7 @@ use super::{PlannedAdvice, Remedy, caveats, describe, edits};
 use crate::{
     plan::{
         Intent, Plan, Restore,
-        data::{
-            restore::{nothing_to_start, previous},
-            served, way_back,
-        },
+        data::{nothing_to_start, restore::previous, served, way_back},
         model::given::Given,
     },
     value::member::Contents,

@@ -10,7 +10,7 @@ use super::{
     Claim, Served,
     journal::{DormantCluster, Journal, Made},
 };
-use crate::value::{access::SecretVersion, member::Id, source::Phase};
+use crate::value::{access::SecretVersion, member::Id, object::Object, source::Phase};
 
 impl Journal {
     /// Makes the cluster in this folder the current one, if that is recorded.
@@ -55,6 +55,12 @@ impl Journal {
     pub(crate) fn without_cluster(self) -> Journal {
         let Journal { run, history, version, place, inventory, guard, .. } = self;
         Journal { run, history, version, place, inventory, guard, ..Journal::default() }
+    }
+
+    /// Whether this StatefulSet shows that members may have served from the data directory in use. A move only creates
+    /// its StatefulSet to start the copy, so there it counts even if someone has scaled it to zero since.
+    pub(crate) fn may_have_started(&self, stateful_set: &Object) -> bool {
+        stateful_set.replicas() != Some(0) || self.moving.is_some() && self.is_restored()
     }
 
     /// Whether the PVC with the copy of a move is no longer among `claims`, although the source has been stopped.
@@ -109,15 +115,18 @@ impl Journal {
         self.cluster_id == Some(id) || self.is_dormant(id)
     }
 
-    /// The data directory of the dormant cluster with this ID.
-    pub(crate) fn dormant_folder(&self, id: Id) -> Option<&str> {
+    /// The data directory of the cluster with this ID, if the journal names it.
+    pub(crate) fn folder_of(&self, id: Id) -> Option<&str> {
+        if self.cluster_id == Some(id) {
+            return self.folder.as_deref();
+        }
         let (folder, _) = self.set_aside.iter().find(|(_, cluster)| cluster.cluster_id == Some(id))?;
         Some(folder)
     }
 
     /// Whether this is the ID of a dormant cluster.
     pub fn is_dormant(&self, id: Id) -> bool {
-        self.cluster_id != Some(id) && self.dormant_folder(id).is_some()
+        self.cluster_id != Some(id) && self.folder_of(id).is_some()
     }
 }
 

@@ -57,6 +57,11 @@ impl Served {
         }
     }
 
+    /// Whether another folder has served clients, and no run has started members on this one since.
+    pub fn excludes(&self, folder: &str) -> bool {
+        self.last.as_deref().is_some_and(|last| last != folder) && !self.since.contains(folder)
+    }
+
     /// Whether clients have certainly not been served from these volumes.
     pub fn is_nothing(&self) -> bool {
         *self == Served::default()

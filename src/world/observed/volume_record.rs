@@ -2,7 +2,7 @@
 //!
 //! A restore does not overwrite the members' data. It writes to a new data directory (a "folder" in field names)
 //! and switches the members to it, so one volume can hold several clusters. The journal says which cluster is
-//! in which directory, but the volumes can outlive it: `release` and `destroy` delete it, and so can a user.
+//! in which directory, but the volumes can outlive it: `release` deletes it, and so can a user.
 //! We therefore keep that information with the data too, along with which directory last served clients.
 //!
 //! Every PVC gets the same record, so that it survives the loss of a volume. Earlier releases update only the first
@@ -18,7 +18,7 @@ use super::{
     journal::{DormantCluster, Journal, Made, Source},
     served::Served,
 };
-use crate::{desired::VOLUME_RECORD, value::source::Demands};
+use crate::value::source::Demands;
 
 /// The format version. Increment it whenever you add a field or a value, or change what one means.
 const FORMAT: u32 = 1;
@@ -29,7 +29,7 @@ pub(crate) struct VolumeRecord {
     format: u32,
     pub served: Served,
     /// The journal fields that describe each directory's cluster and any unfinished move.
-    pub(super) journal: Journal,
+    pub journal: Journal,
     /// The file names of the snapshots that those clusters were restored from, keyed by SHA-256.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub snapshots: BTreeMap<String, String>,
@@ -40,19 +40,13 @@ pub(crate) struct VolumeRecord {
 }
 
 impl VolumeRecord {
-    /// Parses the record of the first of these PVCs that has one. Fails if that annotation cannot be parsed, or has
-    /// a newer format than this release supports.
-    pub(super) fn stored_on(claims: &[Claim]) -> Result<Option<Self>, String> {
-        let Some((name, text)) = claims.iter().find_map(|claim| Some((&claim.name, claim.record.as_ref()?)))
-        else {
-            return Ok(None);
-        };
-        let problem = match serde_json::from_str::<VolumeRecord>(text) {
-            Ok(record) if record.format <= FORMAT => return Ok(Some(record)),
-            Ok(record) => format!("it has format {}, which a later release has written", record.format),
-            Err(error) => error.to_string(),
-        };
-        Err(format!("the annotation `{VOLUME_RECORD}` of PVC `{name}` cannot be read ({problem})"))
+    /// Parses the annotation's value. Fails if it is malformed, or has a newer format than this release supports.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        let record: VolumeRecord = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        if record.format > FORMAT {
+            return Err(format!("it has format {}, which a later release has written", record.format));
+        }
+        Ok(record)
     }
 
     /// Whether runs maintain a record for this stack: it has more than the default data directory, or a move is in
@@ -92,7 +86,7 @@ impl VolumeRecord {
     /// Rebuilds a deleted journal from the record. The result has no run history.
     ///
     /// `folder` is the data directory named in the bootstrap ConfigMap, if there is one.
-    pub(super) fn to_journal(&self, claims: &[Claim], folder: Option<&str>) -> Journal {
+    pub fn to_journal(&self, claims: &[Claim], folder: Option<&str>) -> Journal {
         let mut journal = self.journal.clone();
         // The recorded members may be out of date, because the guard replaces members without updating the
         // record. Where possible we drop them, so that the planner identifies members by their PVCs instead.

@@ -166,7 +166,7 @@ impl Person {
             let Blocked { code, help, .. } = plan.blocked.first().ok_or("not everything could be read")?;
             let help = help.clone().unwrap_or_default();
             let is_stopped = self.world.read().source.as_ref().map(|source| source.is_stopped);
-            if QUESTIONS.contains(&code.as_str()) {
+            if QUESTIONS.contains(&code.as_str()) || help.ends_with("the number of PVCs with data") {
                 return Ok(Some(code.clone()));
             } else if help.starts_with("adopt it") && intent.adopt.is_empty() {
                 intent.adopt = self.released();

@@ -19,7 +19,7 @@ use super::{
     hazards::{Caller, Hazards},
 };
 use crate::{
-    drive::stack,
+    drive::{stack, titles},
     folders::OWN_FOLDER,
     simulator::{Ended, Fault, Simulator},
     source::Source,
@@ -443,7 +443,11 @@ impl Person {
             }
             Ended::Report(_) => "done".to_owned(),
         };
-        self.diary.push(format!("  {} steps{rollback}: {how}", plan.steps.len()));
+        self.diary.push(format!(
+            "  {} steps{rollback}, ending with {:?}: {how}",
+            plan.steps.len(),
+            titles(&plan).last()
+        ));
         if how == "done" {
             self.printed = plan.warnings.join("\n");
         }

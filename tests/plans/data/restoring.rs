@@ -147,14 +147,26 @@ fn no_revision_is_given_out_again_by_another_restore() {
 }
 
 #[test]
-fn members_that_were_replaced_since_have_nothing_to_return_to() {
+fn a_return_needs_a_quorum_of_the_earlier_volumes() {
     let mut world = restored();
     world.intent.restore = Some(Restore::Previous);
-    let claim = &mut world.claims()[1];
-    claim.uid = "new".to_owned();
-    world.journal().members.get_mut("orders-1").expect("a member").claim_uid = "new".to_owned();
-    let reason =
-        "the data from before the last restore is incomplete: the volume of orders-1 was lost or replaced";
+    let replace = |world: &mut World, ordinal: usize| {
+        let uid = format!("new-{ordinal}");
+        world.claims()[ordinal].uid.clone_from(&uid);
+        world.journal().members.get_mut(&format!("orders-{ordinal}")).expect("a member").claim_uid = uid;
+    };
+    replace(&mut world, 1);
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert!(plan.steps.iter().any(|step| step.title.contains("bring orders-0, orders-2 back")));
+    assert!(
+        plan.warnings.iter().any(|warning| warning.contains("--replace orders-1")),
+        "{:?}",
+        plan.warnings
+    );
+
+    replace(&mut world, 2);
+    let reason = "the data from before the last restore is incomplete: the volume of orders-1, orders-2 was lost or replaced";
     assert_eq!(reasons(&world.plan()), [("plan::nothing_to_restore", reason)]);
 }
 
@@ -368,8 +380,9 @@ fn ready_members_that_cannot_be_asked_are_not_taken_for_dead() {
 }
 
 #[test]
-fn no_return_begins_to_a_volume_that_was_deleted() {
+fn no_return_begins_if_most_volumes_were_deleted() {
     let mut world = restored();
+    world.claims()[1].phase = "Lost".into();
     world.claims()[0].phase = "Lost".into();
     world.intent.restore = Some(Restore::Previous);
     assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
@@ -403,6 +416,7 @@ fn a_resumed_return_is_checked_again() {
     };
     world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, None));
     world.claims()[0].phase = "Lost".into();
+    world.claims()[1].phase = "Lost".into();
     assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
 }
 

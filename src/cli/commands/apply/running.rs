@@ -27,7 +27,7 @@ use crate::{
         stack_file::StackFile,
     },
     output::render::{self, About, View},
-    plan::{Intent, Plan, applications::probe_after, destroys_other},
+    plan::{Intent, Plan, applications::probe_after, destroys_other, served},
     report::{Approved, Event, Report, reasons},
 };
 
@@ -124,6 +124,11 @@ impl Applying<'_> {
         let desired = &ready.planned().desired;
         let address = (!desired.stack.hibernate && plan.voters.after > 0).then(|| desired.address());
         let clients = address.map(|address| Clients { address, probe: probe_after(&plan, desired) });
+        if !report.left.is_empty()
+            && let Some(writes) = served::given_up(&plan, desired, &ready.planned().observed.live)
+        {
+            progress.say(&format!("Resuming this run {writes}."));
+        }
         progress.end(&report, &plan, &stacks::target(self.loaded, self.global), &flags, clients);
         Ok(Ended { report, signal: stopped_by })
     }

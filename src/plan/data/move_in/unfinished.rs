@@ -13,7 +13,10 @@ use super::finish;
 use crate::{
     desired::Desired,
     plan::{Command, Ending, Intent, data::folders},
-    value::source::{Moving, Phase, SourceReading},
+    value::{
+        object::{Kind, Named},
+        source::{Moving, Phase, SourceReading},
+    },
     world::{
         observed::{Claim, Journal, Observed, Served},
         roster::Roster,
@@ -29,6 +32,8 @@ pub struct Unfinished<'a> {
     pub stage: Stage,
     /// What the source says, if it answers.
     pub source: Option<&'a SourceReading>,
+    /// The PVCs that are known to exist.
+    claims: &'a [Claim],
 }
 
 /// Which side of a move has, or may have, the newest writes.
@@ -76,7 +81,7 @@ pub fn back_to_source(writes: CopyWrites) -> String {
 impl<'a> Unfinished<'a> {
     /// The move as runs have recorded it, without asking any member or the source. `None` if there is no move, or
     /// if it has not reached its fence. `claims` is `None` if the PVCs could not be read.
-    pub fn recorded(journal: &'a Journal, served: &Served, claims: Option<&[Claim]>) -> Option<Self> {
+    pub fn recorded(journal: &'a Journal, served: &Served, claims: Option<&'a [Claim]>) -> Option<Self> {
         let moving = journal.moving.as_ref()?;
         let stage = match moving.phase {
             Phase::Open => return None,
@@ -87,7 +92,7 @@ impl<'a> Unfinished<'a> {
             Phase::Stopped if served.is_nothing() => Stage::Stopped,
             Phase::Stopped => Stage::MayServe,
         };
-        Some(Unfinished { moving, stage, source: None })
+        Some(Unfinished { moving, stage, source: None, claims: claims.unwrap_or_default() })
     }
 
     /// The recorded move, corrected by what the first member and the source say now. `None` if there is no move, or
@@ -113,7 +118,12 @@ impl<'a> Unfinished<'a> {
 
     /// Whether `destroy` forgets the copy, which it does unless the copy may have writes that only exist there.
     pub fn is_copy_dispensable(self) -> bool {
-        !matches!(self.stage, Stage::MayServe | Stage::Serves)
+        match self.stage {
+            Stage::BeforeTheStop | Stage::Stopped | Stage::CopyLost(CopyWrites::None) => true,
+            // The PVC may have been recreated around the same volume.
+            Stage::CopyLost(CopyWrites::Possible) => self.claims.is_empty(),
+            Stage::MayServe | Stage::Serves => false,
+        }
     }
 
     /// Whether the source is seen without its fence, so that it accepts writes. `false` if it does not answer.
@@ -193,6 +203,7 @@ impl<'a> Unfinished<'a> {
                 finish(),
                 Command::abandon()
             ),
+            Stage::CopyLost(_) if !self.is_copy_dispensable() => self.back_past_recreated_claim(),
             Stage::CopyLost(writes) => back_to_source(writes),
             Stage::Stopped if self.has_source_changed() => {
                 format!("the copy is outdated. {} gives it up, and then {} starts over", destroy(), finish())
@@ -209,6 +220,22 @@ impl<'a> Unfinished<'a> {
             }
             Stage::Stopped | Stage::MayServe | Stage::Serves => format!("finish the move with {}", finish()),
         }
+    }
+
+    fn back_past_recreated_claim(self) -> String {
+        let named = |claim: &Claim| Named { kind: Kind::PersistentVolumeClaim, name: claim.name.clone() };
+        let delete = self.claims.iter().map(named).collect();
+        let destroy = Command::apply(Intent {
+            end: Some(Ending::Destroy),
+            delete,
+            skip_snapshot: true,
+            ..Intent::default()
+        });
+        format!(
+            "check whether the recreated PVC is empty, because {}. If it is, go back to the source: run {destroy}, and \
+             start the source; then {BY_HAND}",
+            CopyWrites::Possible.describe_loss()
+        )
     }
 
     /// What it takes to go back to a source that was stopped.
@@ -231,6 +258,10 @@ impl<'a> Unfinished<'a> {
             (Stage::BeforeTheStop | Stage::Stopped, Ending::Destroy) => format!(
                 "this gives up the move from cluster {id}. Its copy will never be served, and another `--move-in` starts \
                  over. The source has all data, and stays fenced: once it runs, {BY_HAND}"
+            ),
+            (Stage::CopyLost(writes), _) if !self.is_copy_dispensable() => format!(
+                "the move from cluster {id} is only given up once no PVC is left, because {}",
+                writes.describe_loss()
             ),
             (Stage::CopyLost(writes), _) => format!(
                 "this gives up the move from cluster {id}: {}. The source stays fenced: once it runs, {BY_HAND}",

@@ -41,19 +41,16 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
 }
 
 /// How many members a cluster has that neither the journal nor a member describes: as many as its StatefulSet starts.
-/// If that starts none, the stack file tells. But the file of a hibernating stack may ask for members that only
-/// join once it wakes, so there a member only counts up to the highest claim.
+/// If that starts none, a member counts up to the highest claim, because the stack file may ask for members that
+/// have never joined. Starting too few members does no harm: they just get no quorum.
 fn likely_size(desired: &Desired, live: &Live, roster: &Roster<'_>) -> usize {
     let started = live.object(&desired.names.stateful_set()).map_or(0, replicas);
-    let wanted = usize::from(desired.stack.members);
     if started > 0 {
-        started
-    } else if desired.stack.hibernate {
-        let with_claims = roster.members().filter(|known| known.claim.is_some());
-        with_claims.map(|known| known.ordinal + 1).max().unwrap_or(wanted).min(wanted)
-    } else {
-        wanted
+        return started;
     }
+    let wanted = usize::from(desired.stack.members);
+    let with_claims = roster.members().filter(|known| known.claim.is_some());
+    with_claims.map(|known| known.ordinal + 1).max().unwrap_or(wanted).min(wanted)
 }
 
 /// Whether too few voters can serve again to ever form a quorum. `false` if no voter is known.

@@ -91,7 +91,14 @@ impl Voters {
             let highest = (0..ORDINALS).rfind(|ordinal| annotated_id(*ordinal) == cluster.cluster_id);
             all.extend(0..=highest.unwrap_or(0));
         }
+        let is_annotated = |ordinal: usize| {
+            live.claim(&names.claim(ordinal).name).is_some_and(|claim| {
+                claim.cluster_id.is_some() && claim.cluster_id == cluster.cluster_id && claim.phase != "Lost"
+            })
+        };
         let is_intact = |ordinal: usize| match (cluster.members.get(&names.member(ordinal)), bootstrap_uid) {
+            // A backup tool may have recreated the PVC around the same data.
+            _ if is_annotated(ordinal) => true,
             (Some(member), _) => Claim::has_volume(claims, &member.claim_uid),
             (None, Some(uid)) if ordinal == 0 => Claim::has_volume(claims, uid),
             (None, _) if cluster.cluster_id.is_some() => annotated_id(ordinal).is_some(),

@@ -4,11 +4,14 @@
 //! a second member has joined. The data from before is still where it was, and the help leads back to it. It never
 //! advises deleting the journal, which may be the only record of that data.
 
-use super::{lost::has_lost_restored_volume, previous};
+use super::{
+    move_in,
+    restore::{has_lost_restored_volume, previous},
+    way_back,
+};
 use crate::{
     plan::{
         Blocked, Code, Command,
-        data::{move_in, way_back},
         model::{facts::data_folder, given::Given},
     },
     world::observed::Journal,

@@ -16,13 +16,10 @@
 //! `--restore previous`, that run has changed the ConfigMap. If it has none, someone else has, and `data-7` may have
 //! writes that `data` lacks.
 
-use super::{
-    Claim, Served, VolumeRecord,
-    journal::{DormantCluster, Journal, Source},
-};
 use crate::{
-    desired::{Names, restored_folder},
+    desired::{Names, VOLUME_RECORD, restored_folder},
     value::member::Id,
+    world::observed::{Claim, DormantCluster, Journal, Served, VolumeRecord, journal::Source},
 };
 
 /// The sources as they are stored.
@@ -48,7 +45,7 @@ pub(crate) struct Reconciled {
 pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     let Sources { mut journal, bootstrap_folder, claims } = sources;
     let annotations = Annotations::of(names, claims);
-    let (stored, unreadable) = match VolumeRecord::stored_on(claims) {
+    let (stored, unreadable) = match stored_record(claims) {
         Ok(stored) => (stored.filter(|record| !is_superseded(record, &annotations)), None),
         Err(problem) => (None, Some(problem)),
     };
@@ -80,7 +77,7 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     }
     // Every release updates the journal, so annotations cannot be ahead of a journal that the record confirms.
     if standing != Standing::Agree
-        && let Some(folder) = annotations.cluster_id.and_then(|id| journal.dormant_folder(id))
+        && let Some(folder) = annotations.cluster_id.and_then(|id| journal.folder_of(id))
         && !is_returning_to(&journal, folder)
     {
         record.served.may_include(folder);
@@ -88,6 +85,17 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     journal.return_to_served(&record.served);
     record.copy_from(&journal);
     Reconciled { journal, record, unreadable }
+}
+
+/// The record of the first PVC that has one. Runs update the PVCs in order, so that record is the newest.
+fn stored_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String> {
+    let Some((name, text)) = claims.iter().find_map(|claim| Some((&claim.name, claim.record.as_ref()?)))
+    else {
+        return Ok(None);
+    };
+    VolumeRecord::parse(text).map(Some).map_err(|problem| {
+        format!("the annotation `{VOLUME_RECORD}` of PVC `{name}` cannot be read ({problem})")
+    })
 }
 
 /// The annotations of the first PVC that has a cluster ID. Runs annotate the PVCs in order, so those are the newest.
