@@ -1,6 +1,7 @@
 //! Backups, restores, and the end of a stack.
 
 pub mod continuous;
+pub mod disagreeing;
 pub mod ending;
 pub mod giving_up;
 pub mod late;

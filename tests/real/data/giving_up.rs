@@ -8,10 +8,10 @@ use crate::harness::{
     typing::quoted,
 };
 
-const INTO_A_NEW_FOLDER: &str = "into a new folder";
+pub const INTO_A_NEW_FOLDER: &str = "into a new folder";
 
 /// Runs a command that asks no question, and prints what it says.
-fn runs(place: &Place, command: &str, flags: &[&str]) -> Ended {
+pub fn runs(place: &Place, command: &str, flags: &[&str]) -> Ended {
     place.types(&format!("etcdctl-stack {command} {} {}", place.file.display(), flags.join(" ")))
 }
 
@@ -20,7 +20,7 @@ fn destroys(place: &Place) -> Ended {
 }
 
 /// A cluster whose `key` is `new`, and a restore of `old` that has ended after the step with these words.
-fn restored_until(name: &str, count: usize, step: &str) -> (Place, String) {
+pub fn restored_until(name: &str, count: usize, step: &str) -> (Place, String) {
     let place = founded(name, count);
     place.etcdctl(&["put", "key", "old"]).expect(0);
     let file = saved(&place);

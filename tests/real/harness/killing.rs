@@ -111,3 +111,13 @@ pub fn interrupted_in(place: &Place, flags: &[&str], words: &str) -> Ended {
     let stdout = events.collect::<Vec<_>>().join("\n");
     Ended { stdout, ..Ended::of(child.wait_with_output().expect("our own child")) }.expect(143)
 }
+
+/// Starts `apply` with these further flags, and kills it as the first step whose title has these words begins.
+#[track_caller]
+pub fn killed_in(place: &Place, flags: &[&str], words: &str) {
+    let mut child = place.apply_command().args(flags).arg("--json").spawn().expect("the tool starts");
+    let mut events = BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok);
+    let has_begun = events.any(|event| event.contains("\"step_start\"") && event.contains(words));
+    kill(&mut child);
+    assert!(has_begun, "no step has `{words}` in its title");
+}

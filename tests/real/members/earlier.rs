@@ -3,10 +3,12 @@
 
 use std::{env, fs, path::PathBuf};
 
+use crate::data::disagreeing::{advised, restored};
 use crate::harness::{
     changing::members,
     killing::{When, apply_killed},
     kubernetes::{Place, says},
+    snapshots::{ALLOWED, has},
 };
 
 /// The releases whose pods Argo CD may prune, and those whose pod template is not today's.
@@ -73,4 +75,21 @@ fn soak_a_half_scaled_stack_of_an_earlier_release_is_resumed_without_a_restart()
         assert!(!place.tool("plan", &["--detailed-exitcode"]).expect(0).stdout.contains("new defaults"));
         says(&place.etcdctl(&["get", "key"]), &["value"]);
     }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_restore_that_an_earlier_release_has_undone_is_not_served_unasked() {
+    let mut place = restored("undone", 1);
+    let current = std::mem::replace(&mut place.program, binary("e6660dd"));
+    place.apply(&[&["--restore", "previous"], &ALLOWED[..]].concat());
+    place.etcdctl(&["put", "key", "newest"]).expect(0);
+    place.tool("destroy", &["--auto-approve"]).expect(0);
+    place.program = current;
+    place.tool("plan", &[]).expect(0);
+
+    place.kubectl(&["delete", "configmap", "undone-journal"]).expect(0);
+    says(&place.tool("apply", &["--auto-approve"]).expect(3), &["in the folder `data`", "--allow-rollback"]);
+    place.types(&advised(&place, " 1. ")).expect(0);
+    assert_eq!(has(&place, "key"), "newest");
 }

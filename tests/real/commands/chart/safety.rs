@@ -6,8 +6,10 @@ use serde_json::json;
 
 use super::{CHART, IMAGE, place};
 use crate::harness::{
+    killing::interrupted_in,
     kubernetes::{Place, run, says},
     load::Load,
+    snapshots::{ALLOWED, has, saved},
     typing::quoted,
 };
 
@@ -158,4 +160,24 @@ fn soak_with_helm_3_a_release_of_the_first_chart_upgrades_without_a_restart() {
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_with_helm_4_a_release_of_the_first_chart_upgrades_without_a_restart() {
     a_release_of_the_first_chart_upgrades_without_a_restart(4);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_release_that_would_roll_data_back_stores_the_route_to_the_original_data() {
+    let place = place("shop");
+    let release = format!("shop {CHART} --wait --set tool.image={IMAGE},cluster.members=1,storage.size=1Gi");
+    place.helm(&format!("install {release}")).expect(0);
+    place.gets_the_applied_file();
+    let file = saved(&place);
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+    interrupted_in(&place, &[&["--restore", &file], &ALLOWED[..]].concat(), "into a new folder");
+    place.helm("uninstall shop --wait").expect(0);
+    place.helm(&format!("install {release}")).expect(1);
+
+    let status = place.by_name("status", "");
+    says(&status, &["a release never rolls data back"]);
+    place.types(&quoted(&status.stderr, "etcdctl-stack apply")[0]).expect(0);
+    place.helm(&format!("upgrade {release}")).expect(0);
+    assert_eq!(has(&place, "key"), "new");
 }

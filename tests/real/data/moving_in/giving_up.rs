@@ -4,7 +4,7 @@ use std::fs;
 
 use super::{Company, MOVE, Process, TRUSTED, kill, shown};
 use crate::harness::{
-    killing::interrupted_in,
+    killing::{self, interrupted_in},
     kubernetes::{Ended, Place, kubectl, run, says, wait_until},
     typing::after,
 };
@@ -115,6 +115,48 @@ fn soak_a_fence_that_has_lost_its_stack_is_named() {
     company.signs_for(&place);
     says(&shown(place.tool("plan", &MOVE[..2])).expect(3), &["the fence of a move", "alarm disarm"]);
     says(&shown(place.tool("plan", &["--abandon"])), &["nothing to give up", "lifts no fence"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_destroy_keeps_a_copy_whose_alarm_someone_has_disarmed() {
+    let (place, company, mut source) = before("disarmed");
+    let mut child = place
+        .apply_command()
+        .args([MOVE[0], MOVE[1], MOVE[3], &kill(&source)])
+        .spawn()
+        .expect("the tool starts");
+    place.kubectl(&["wait", "--for=create", "statefulset/disarmed", "--timeout=120s"]);
+    killing::kill(&mut child);
+    wait_until("the member answers", 120, || {
+        place.tool("connect", &["--member", "disarmed-0", "--", "etcdctl", "alarm", "disarm"]).code == 0
+    });
+    etcdctl(&place, &["put", "new", "1"]);
+    place.kubectl(&["scale", "statefulset", "disarmed", "--replicas=0"]).expect(0);
+    wait_until("the member has stopped", 60, || place.pods().is_empty());
+    says(&shown(place.tool("destroy", &["--auto-approve"])).expect(0), &["may have writes that its source"]);
+
+    source = company.starts_again(source);
+    company.etcdctl("alarm disarm").expect(0);
+    says(&moves(&place, &kill(&source)).expect(3), &["each side may have writes that the other lacks"]);
+    source.clear();
+    says(&moves(&place, "true").expect(3), &["--allow-rollback"]);
+    place.apply(&["--move-in", "--allow-rollback"]);
+    assert_eq!(has(&place, "new"), "1");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_move_that_has_lost_its_copy_leads_back_to_the_source() {
+    let (place, company, mut source) = before("copy");
+    moves(&place, &and_interrupts(&kill(&source))).expect(143);
+    place.kubectl(&["delete", "pvc", "data-copy-0"]).expect(0);
+    says(&shown(place.tool("status", &[])), &["go back to the source", "the source has every write"]);
+    shown(place.tool("destroy", &["--auto-approve"])).expect(0);
+    source = company.starts_again(source);
+    company.etcdctl("alarm disarm").expect(0);
+    moves(&place, &kill(&source)).expect(0);
+    assert_eq!(has(&place, "first"), "1");
 }
 
 impl Company {

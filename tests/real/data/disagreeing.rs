@@ -1,0 +1,128 @@
+//! Records that disagree about which data is newest, and interrupted restores that meet a second fault.
+
+use super::giving_up::{INTO_A_NEW_FOLDER, restored_until, runs};
+use crate::harness::{
+    changing::{founded, members},
+    killing::{interrupted_in, killed_in},
+    kubernetes::{Place, says},
+    snapshots::{ALLOWED, has, saved},
+    typing::{after, quoted},
+};
+
+/// A cluster whose `key` was `old` before a restore, and is `new` since.
+pub fn restored(name: &str, count: usize) -> Place {
+    let place = founded(name, count);
+    place.etcdctl(&["put", "key", "old"]).expect(0);
+    place.apply(&[&["--restore", &saved(&place)], &ALLOWED[..]].concat());
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+    place
+}
+
+fn point_at_original_data(place: &Place) {
+    let patch = r#"{"data":{"data-folder":"data"}}"#;
+    place
+        .kubectl(&["patch", "configmap", &format!("{}-bootstrap", place.name), "--type=merge", "-p", patch])
+        .expect(0);
+}
+
+/// The command that `status` prints after this label.
+pub fn advised(place: &Place, label: &str) -> String {
+    after(&runs(place, "status", &[]).stdout, label)[0].to_owned()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_an_old_bootstrap_config_map_never_brings_back_old_data_unasked() {
+    let place = restored("stale", 3);
+    point_at_original_data(&place);
+    says(&runs(&place, "plan", &["--restart"]).expect(3), &["a member that restarts would come back"]);
+    place.types(&advised(&place, "Next: ")).expect(0);
+    place.is_settled(3);
+
+    place.write(&format!("{}hibernate = true\n", members(3)));
+    place.apply(&["--allow-downtime"]);
+    point_at_original_data(&place);
+    place.write(&members(3));
+    says(
+        &runs(&place, "apply", &[]).expect(3),
+        &["in the folder `data`, and not", "last served", "--allow-rollback"],
+    );
+    place.types(&advised(&place, " 1. ")).expect(0);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "new");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_two_interrupted_restores_lead_back_to_the_original_data() {
+    let place = founded("twice", 3);
+    let [first, second] = ["first", "second"].map(|value| {
+        place.etcdctl(&["put", "key", value]).expect(0);
+        saved(&place)
+    });
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+    interrupted_in(&place, &[&["--restore", &first], &ALLOWED[..]].concat(), INTO_A_NEW_FOLDER);
+    killed_in(&place, &[&["--restore", &second], &ALLOWED[..]].concat(), INTO_A_NEW_FOLDER);
+    let refused = runs(&place, "apply", &["--abandon"]).expect(3);
+    place.types(&quoted(&refused.stdout, "etcdctl-stack apply")[0]).expect(0);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "new");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_two_volumes_bring_back_the_original_data_if_the_first_is_lost_in_a_restore() {
+    let (place, _) = restored_until("first", 3, INTO_A_NEW_FOLDER);
+    place.kubectl(&["delete", "pvc", "data-first-0"]).expect(0);
+    says(&runs(&place, "plan", &[]).expect(3), &["keep the PVCs and the journal", "--restore previous"]);
+    says(&place.types(&advised(&place, "Next: ")).expect(5), &["--replace first-0"]);
+    place.types(&advised(&place, "Next: ")).expect(0);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "new");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_an_edited_stateful_set_does_not_hide_the_choice_of_data() {
+    let (place, _) = restored_until("edited", 1, INTO_A_NEW_FOLDER);
+    place.kubectl(&["delete", "configmap", "edited-journal"]).expect(0);
+    place.kubectl(&["set", "image", "statefulset/edited", "etcd=registry.k8s.io/etcd:v3.5.35"]).expect(0);
+    let status = runs(&place, "status", &[]);
+    says(&status, &["Next: choose", "It gives up any writes that are only in the folder `data`"]);
+    assert!(after(&status.stdout, " 2. ")[0].contains("--take"));
+    place.types(after(&status.stdout, " 1. ")[0]).expect(0);
+    assert_eq!(has(&place, "key"), "new");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_cluster_without_volumes_is_not_opened_unasked_while_it_lacks_keys() {
+    let source = founded("keys", 1);
+    source.etcdctl(&["put", "key", "kept"]).expect(0);
+    let file = saved(&source);
+    let place = Place::new("empty", "[storage]\nkind = \"memory\"\n");
+    interrupted_in(&place, &["--restore", &file], "record the cluster ID");
+    let warning = ["opens a new cluster that may lack keys", "--allow-rollback"];
+    says(&runs(&place, "plan", &["--restore", &file, "--prefix", "/none/"]).expect(3), &warning);
+    place.kubectl(&["delete", "configmap", "empty-journal"]).expect(0);
+    says(&runs(&place, "apply", &[]).expect(3), &warning);
+    place.types(&quoted(&runs(&place, "status", &[]).stdout, "etcdctl-stack apply")[0]).expect(0);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "kept");
+    assert!(!place.get("service", "empty-peer").to_string().contains("missing-keys"));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_restored_stack_is_released_and_adopted_with_its_real_folder() {
+    let place = restored("again", 1);
+    let folder = place.get("configmap", "again-bootstrap")["data"]["data-folder"].clone();
+    runs(&place, "release", &["--auto-approve"]).expect(0);
+    place.write(&format!("{}[inherited]\ndata_dir = \"other\"\n", members(1)));
+    says(&runs(&place, "plan", &[]).expect(3), &["etcdctl-stack/folders", folder.as_str().expect("a name")]);
+    place.write(&format!("{}[inherited]\ndata_dir = {folder}\n", members(1)));
+    let refused = runs(&place, "plan", &[]).expect(3);
+    let flags = [after(&refused.stdout, " adopt it  "), vec!["--allow-downtime"]].concat();
+    runs(&place, "apply", &flags).expect(0);
+    assert_eq!(has(&place, "key"), "new");
+}
