@@ -67,6 +67,11 @@ mod of_e6660dd {
     include!("e6660dd/library.rs");
 }
 
+mod of_fb603f9 {
+    use super::*;
+    include!("fb603f9/library.rs");
+}
+
 /// A struct may gain fields, but a private one would end this way to build it.
 fn structs_are_built_from_others() {
     use lib::world::roster::Known;

@@ -6,10 +6,13 @@ use std::{
 };
 
 use etcdctl_stack::{
-    observed::{Journal, journal::Snapshot},
+    desired::desired,
+    observed::{Journal, Lookup, journal::Snapshot},
+    plan::in_its_folder,
     plan_file::Saved,
     recording::Recording,
     snapshot,
+    stack::parse_and_check,
 };
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -25,7 +28,12 @@ fn healthy() -> Vec<PathBuf> {
 }
 
 fn created() -> Vec<PathBuf> {
-    releases().iter().map(|release| release.join("healthy")).chain(in_later_releases("streamed")).collect()
+    releases()
+        .iter()
+        .map(|release| release.join("healthy"))
+        .chain(in_later_releases("streamed"))
+        .chain(in_later_releases("restored"))
+        .collect()
 }
 
 /// The folders with a run that was killed.
@@ -89,6 +97,24 @@ fn journals_open_whole() {
             serde_json::from_value(stored.clone()).unwrap_or_else(|error| panic!("{file:?}: {error}"));
         assert_eq!(read.unfinished().is_none(), created().contains(&state), "{file:?}");
         none(&file, lost(stored, &json!(read)));
+    }
+}
+
+#[test]
+fn the_record_on_a_pvc_leads_back_to_the_previous_data_without_the_journal() {
+    for state in in_later_releases("restored") {
+        let stack =
+            parse_and_check("stack.toml", &text(&state.join("stack.toml"))).expect("a valid file").stack;
+        let mut live =
+            Recording::read(&text(&state.join("recording.json"))).expect("a recording").observed().live;
+        let stored =
+            std::mem::replace(&mut live.journal, Lookup::Absent).found().cloned().expect("a journal");
+        let rebuilt = in_its_folder(&desired(&stack), live).journal.found().cloned().expect("a record");
+        assert!(stored.previous().is_some(), "{state:?}");
+        assert_eq!(
+            (rebuilt.cluster_id, &rebuilt.folder, rebuilt.previous()),
+            (stored.cluster_id, &stored.folder, stored.previous())
+        );
     }
 }
 
