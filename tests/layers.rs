@@ -237,7 +237,7 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
     ("source", &["access", "certificate", "member", "version"]),
     ("certificate", &[]),
     ("version", &[]),
-    ("crash_log", &[]),
+    ("crash_log", &["shell"]),
     ("member_log", &["crash_log"]),
     ("claim_metadata", &["object"]),
     ("service_ports", &["object"]),
@@ -249,13 +249,13 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
     ("link", &[]),
     ("policy_delay", &[]),
     ("shell", &[]),
-    ("git_ops", &["field", "object"]),
+    ("git_ops", &["field", "object", "shell"]),
     ("references", &["object"]),
     ("transfer", &[]),
     ("repair", &[]),
     ("progress", &["transfer"]),
     ("input", &["limit"]),
-    ("field", &["object"]),
+    ("field", &["object", "shell"]),
     (
         "stack",
         &[
@@ -294,7 +294,7 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
             "vitals",
         ],
     ),
-    ("vitals", &["member"]),
+    ("vitals", &["member", "shell"]),
     ("pki", &["canonical", "certificate"]),
 ];
 

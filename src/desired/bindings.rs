@@ -11,6 +11,7 @@ use crate::{
     value::{
         binding::{Binding, COPY, COPY_OF, FULL_HOST, FULL_URI, copy_of},
         object::{Kind, Object, ObjectKey},
+        shell::quoted,
     },
 };
 
@@ -38,8 +39,11 @@ impl Desired {
     pub(crate) fn probe_command_for(&self, user: Option<&User>) -> String {
         let namespace = user.and_then(|user| user.mounted.as_ref()?.namespace.as_deref());
         let namespace = namespace.unwrap_or(&self.names.namespace);
-        let named =
-            user.filter(|_| self.users_in(namespace).len() > 1).map(|user| format!(" --user {}", user.name));
+        let named = user.filter(|_| self.users_in(namespace).len() > 1).map(|user| {
+            // After a space, a name that begins with a dash would be read as a flag.
+            let separator = if user.name.starts_with('-') { '=' } else { ' ' };
+            format!(" --user{separator}{}", quoted(&user.name))
+        });
         format!("etcdctl-stack probe FILE --from {namespace}{}", named.unwrap_or_default())
     }
 

@@ -48,6 +48,7 @@ mod vetting;
 mod waits;
 
 use limits::Limited;
+pub(crate) use notice::describe_obstacle;
 pub use notice::{Notice, Reason};
 use proofs::Need;
 pub(crate) use proofs::scaled_during;

@@ -8,7 +8,11 @@ use crate::{
     desired::{Desired, desired},
     plan::{self, Drift, applications::foreign_policies},
     stack::parse_and_check,
-    value::{field, object::Named},
+    value::{
+        field,
+        object::Named,
+        shell::{backquoted, inert},
+    },
     world::{
         observed::{Live, Observed, journal::Run},
         roster::Roster,
@@ -48,8 +52,8 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
     let mut changes = Vec::new();
     for field in drift.iter().flat_map(|drift| &drift.fields) {
         let by = field.by.as_ref();
-        let who = by.map(|by| format!(", by {}", by.manager)).unwrap_or_default();
-        let text = format!("`{}` of {}{who}", field.path, Named::from(&field.object));
+        let who = by.map(|by| format!(", by {}", inert(&by.manager))).unwrap_or_default();
+        let text = format!("{} of {}{who}", backquoted(&field.path), Named::from(&field.object));
         changes.push(Changed { at: by.and_then(|by| by.time.as_ref()?.parse().ok()), text });
     }
     let gone = drift.iter().flat_map(|drift| &drift.gone);
@@ -63,9 +67,9 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
         (now.duration_since(at) < NEWS).then_some(Changed { at: Some(at), text })
     };
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
-    changes.extend(
-        run.and_then(|run| news(run.started_at, format!("the last run began, by {}", short_name(&run.who)))),
-    );
+    changes.extend(run.and_then(|run| {
+        news(run.started_at, format!("the last run began, by {}", inert(short_name(&run.who))))
+    }));
     let applied_at = run.and_then(|run| run.finished_at);
     // Drift does not compare the values of Secrets.
     for secret in live.secrets.keys().filter_map(|key| live.object(key)) {
@@ -74,7 +78,7 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
             let at = owner.time?.parse().ok().filter(|at| Some(*at) >= applied_at)?;
             Some(Changed {
                 at: Some(at),
-                text: format!("{}, by {}", Named::from(&secret.key), owner.manager),
+                text: format!("{}, by {}", Named::from(&secret.key), inert(&owner.manager)),
             })
         }));
     }
@@ -93,7 +97,7 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
 pub fn of_policy(policy: &Value, whom: &str) -> Changed {
     let metadata = &policy["metadata"];
     let last = field::last_manager(policy);
-    let by = last.as_ref().map(|owner| format!(", by {}", owner.manager)).unwrap_or_default();
+    let by = last.as_ref().map(|owner| format!(", by {}", inert(&owner.manager))).unwrap_or_default();
     let [namespace, name] = ["namespace", "name"].map(|part| metadata[part].as_str().unwrap_or_default());
     Changed {
         at: last.and_then(|owner| owner.time?.parse().ok()),

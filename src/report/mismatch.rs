@@ -8,6 +8,7 @@ use crate::{
     value::{
         member::{Member, Role},
         object::ObjectKey,
+        shell::inert,
     },
 };
 
@@ -172,7 +173,7 @@ fn foreign(approved: &Plan, now: &Plan) -> Vec<Differing> {
             let value = one.value.as_ref().map(|value| format!("{value}, ")).unwrap_or_default();
             let text = all.entry(format!("{} {}", one.key, one.field)).or_default();
             let separator = if text.is_empty() { "" } else { "; " };
-            text.push_str(&format!("{separator}{value}set by {}", one.manager));
+            text.push_str(&format!("{separator}{value}set by {}", inert(&one.manager)));
         }
         all
     };

@@ -7,7 +7,7 @@
 use jiff::Timestamp;
 use serde::Serialize;
 
-use crate::value::{certificate::Side, link::Link};
+use crate::value::{certificate::Side, link::Link, shell::inert};
 
 /// An observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -82,7 +82,7 @@ pub struct Checked {
 
 impl Seen {
     pub(crate) fn new(source: impl Into<String>, at: Timestamp, text: impl Into<String>) -> Self {
-        Seen { source: source.into(), at, text: text.into() }
+        Seen { source: source.into(), at, text: inert(&text.into()) }
     }
 }
 

@@ -20,6 +20,7 @@ use crate::{
         member::{Alarm, Id, Role, quorum},
         object::{Kind, Named, ObjectKey},
         repair::{self, Repair},
+        shell::inert,
         vitals::Performance,
     },
     world::{
@@ -287,8 +288,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         if has_failed { changed::around(desired, observed, drift.as_ref(), now) } else { Vec::new() };
     let unread = unread(plan, observed);
     let learner = members.iter().any(|member| member.role == Some(Role::Learner));
-    let busy =
-        live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| holder.identity.as_str());
+    let busy = live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| inert(&holder.identity));
+    let busy = busy.as_deref();
     let next = advice::next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
     let remedy = advice::remedy(Situation { plan, desired, observed, state, next, busy, now });
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
@@ -379,7 +380,7 @@ fn deleted(key: &ObjectKey) -> String {
 fn interrupted(live: &Live) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let asked = requested(&asked_for(&run.intended));
-    Some(format!("the last run, by {}, did not finish{asked}", short_name(&run.who)))
+    Some(format!("the last run, by {}, did not finish{asked}", inert(short_name(&run.who))))
 }
 
 fn notes(plan: &Plan, learner: bool, busy: Option<&str>, remedy: Option<&Remedy>) -> Vec<String> {

@@ -11,7 +11,10 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::value::object::{Object, items};
+use crate::value::{
+    object::{Object, items},
+    shell::{backquoted, in_quotes, inert},
+};
 
 /// Where the chart's Jobs have their file.
 pub const IN_JOBS: &str = "/values/stack.toml";
@@ -133,13 +136,18 @@ impl Release {
         ];
         let standing = standing.into_iter().filter(|(.., stands)| *stands).map(|(key, off, _)| {
             let key = format!("{values}tool.allow.{key}");
-            format!("`{key}` of Helm release {} also approves later upgrades: withdraw it with `--set-json '{key}={off}'`", self.name)
+            format!(
+                "{} of Helm release {} also approves later upgrades: withdraw it with `--set-json {}`",
+                backquoted(&key),
+                inert(&self.name),
+                in_quotes(&format!("{key}={off}"))
+            )
         });
         let ignored = defaults
             .iter()
             .filter(|(key, global)| !global.is_null() && value_of(&self.body, key) != **global);
         let ignored = ignored.map(|(key, global)| {
-            format!("the stack keeps its `{key}`, because `global` only applies to new stacks: change it with `--set-json '{values}{key}={global}'`")
+            format!("the stack keeps its {}, because `global` only applies to new stacks: change it with `--set-json {}`", backquoted(key), in_quotes(&format!("{values}{key}={global}")))
         });
         standing.chain(ignored).collect()
     }

@@ -6,6 +6,8 @@
 
 use serde_json::Value;
 
+use crate::value::shell::inert;
+
 mod hindrance;
 
 pub(crate) use hindrance::Hindrance;
@@ -163,7 +165,7 @@ pub fn said(words: &str) -> String {
         .or_else(|| lines.iter().rev().filter(|line| !line.contains('\t')).find_map(|line| cut(line)))
         .or_else(|| lines.last().map(|line| line.replace('\t', " ")))
         .unwrap_or_default();
-    shortened(&text)
+    shortened(&inert(&text))
 }
 
 /// The row that matches the most informative line, or else any warning or error.

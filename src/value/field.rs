@@ -14,6 +14,8 @@ use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use serde_json::{Map, Value};
 
+use crate::value::shell::inert;
+
 mod owned;
 
 pub use owned::Owned;
@@ -45,7 +47,7 @@ pub struct Path(Vec<Part>);
 pub fn who(manager: &str, subresource: Option<&str>, time: Option<&str>) -> String {
     let subresource = subresource.map(|name| format!(" (subresource {name})")).unwrap_or_default();
     let time = time.map(|time| format!(", {time}")).unwrap_or_default();
-    format!("{manager}{subresource}{time}")
+    inert(&format!("{manager}{subresource}{time}"))
 }
 
 /// What one manager set with one kind of request.

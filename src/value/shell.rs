@@ -1,19 +1,131 @@
 //! Text that is safe to show in a terminal, and to paste into a shell.
+//!
+//! Messages are plain strings, in which a command stands between backquotes. The command line later adds the stack
+//! and the allowances to such a command, and the reader pastes it. So only this tool may write a backquote, and text
+//! that someone else has chosen passes through one of three functions:
+//!
+//! | The text is | Function | `kubectl it's` becomes |
+//! |---|---|---|
+//! | a value in a command | `quoted` | `'kubectl it'\''s'` |
+//! | a name that a sentence sets off | `backquoted` | `"kubectl it's"` |
+//! | any other part of a sentence | `inert` | `kubectl it's` |
 
-/// Text whose control characters are written out: `\u{1b}`.
-pub fn plain(text: &str) -> String {
-    let shown = |c: char| if c.is_control() { c.escape_default().to_string() } else { c.to_string() };
-    text.chars().map(shown).collect()
+/// Ranges of characters that are invisible, or that reorder the text around them.
+const UNSEEN: [(char, char); 14] = [
+    ('\u{ad}', '\u{ad}'),
+    ('\u{34f}', '\u{34f}'),
+    ('\u{600}', '\u{605}'),
+    ('\u{61c}', '\u{61c}'),
+    ('\u{115f}', '\u{1160}'),
+    ('\u{17b4}', '\u{17b5}'),
+    ('\u{180b}', '\u{180f}'),
+    ('\u{200b}', '\u{200f}'),
+    ('\u{2028}', '\u{202e}'),
+    ('\u{2060}', '\u{206f}'),
+    ('\u{3164}', '\u{3164}'),
+    ('\u{fe00}', '\u{fe0f}'),
+    ('\u{feff}', '\u{feff}'),
+    ('\u{e0000}', '\u{e0fff}'),
+];
+
+fn is_unprintable(c: char) -> bool {
+    c.is_control() || !c.is_ascii() && UNSEEN.iter().any(|(first, last)| (*first..=*last).contains(&c))
 }
 
-/// A file name, quoted for a shell, in a command to copy.
-pub fn quoted(name: &str) -> String {
-    let bare = |c: char| c.is_alphanumeric() || "/._-+=:,@%".contains(c);
-    if !name.is_empty() && name.chars().all(bare) {
-        name.to_owned()
-    } else {
-        format!("'{}'", plain(name).replace('\'', r"'\''"))
+/// Writes out control characters, bidirectional controls and invisible characters, as in `\u{1b}`.
+pub fn plain(text: &str) -> String {
+    let mut shown = String::with_capacity(text.len());
+    for c in text.chars() {
+        if is_unprintable(c) {
+            shown.extend(c.escape_default());
+        } else {
+            shown.push(c);
+        }
     }
+    shown
+}
+
+/// Makes someone else's text safe to put into a message: it can start neither a command nor a new line.
+pub(crate) fn inert(text: &str) -> String {
+    plain(text).replace('`', "'")
+}
+
+/// Puts a name that someone else has chosen between backquotes. A name that would read as a command there gets double
+/// quotes instead.
+pub(crate) fn backquoted(name: &str) -> String {
+    let name = inert(name);
+    if is_command(name.trim_start()) { format!("\"{name}\"") } else { format!("`{name}`") }
+}
+
+/// Whether the text begins like a command that this tool advises.
+pub(crate) fn is_command(text: &str) -> bool {
+    text.split_once(' ')
+        .is_some_and(|(program, _)| [PROGRAM, "kubectl", "etcdctl", "helm"].contains(&program))
+}
+
+/// Returns a word that a shell reads as exactly this value. The word only has quotes if it needs them.
+pub fn quoted(name: &str) -> String {
+    if !name.is_empty() && name.chars().all(is_bare) { name.to_owned() } else { in_quotes(name) }
+}
+
+fn is_bare(c: char) -> bool {
+    (c.is_alphanumeric() || "/._-+=:,@%".contains(c)) && !is_unprintable(c)
+}
+
+/// Like [`quoted`], but the word always has quotes.
+///
+/// A backquote or an unprintable character cannot stand in a message, so such a value is written as `$'a\140b'`. An
+/// old `sh` that lacks this syntax reads a wrong value, but still a single word, and runs nothing.
+pub(crate) fn in_quotes(value: &str) -> String {
+    if inert(value) == value {
+        return format!("'{}'", value.replace('\'', r"'\''"));
+    }
+    let escape = |byte: u8| {
+        let c = char::from(byte);
+        if c.is_ascii() && is_bare(c) { c.to_string() } else { format!("\\{byte:03o}") }
+    };
+    format!("$'{}'", value.bytes().map(escape).collect::<String>())
+}
+
+/// Splits a line of [`quoted`] words into their values. `None` if a quote or an escape is incomplete.
+pub(crate) fn split(line: &str) -> Option<Vec<String>> {
+    let mut words = Vec::new();
+    let mut word: Option<String> = None;
+    let mut rest = line;
+    while let Some(first) = rest.chars().next() {
+        rest = &rest[first.len_utf8()..];
+        match first {
+            ' ' => words.extend(word.take()),
+            '$' if rest.starts_with('\'') => {
+                let (escaped, after) = rest[1..].split_once('\'')?;
+                word.get_or_insert_default().push_str(&decode_octal(escaped)?);
+                rest = after;
+            }
+            '\'' => {
+                let (literal, after) = rest.split_once('\'')?;
+                word.get_or_insert_default().push_str(literal);
+                rest = after;
+            }
+            '\\' => {
+                rest = rest.strip_prefix('\'')?;
+                word.get_or_insert_default().push('\'');
+            }
+            other => word.get_or_insert_default().push(other),
+        }
+    }
+    words.extend(word);
+    Some(words)
+}
+
+fn decode_octal(escaped: &str) -> Option<String> {
+    let mut parts = escaped.split('\\');
+    let mut bytes = parts.next()?.as_bytes().to_vec();
+    for part in parts {
+        let (digits, literal) = part.split_at_checked(3)?;
+        bytes.push(u8::from_str_radix(digits, 8).ok()?);
+        bytes.extend(literal.bytes());
+    }
+    String::from_utf8(bytes).ok()
 }
 
 pub(crate) const PROGRAM: &str = "etcdctl-stack";
@@ -54,6 +166,15 @@ pub(crate) fn with_stack(text: &str, stack: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn quoted_words_split_into_their_values() {
+        let values = ["a", "", "it's  $'so'", "a`b\\140\n7", "ä\u{202e}'", "\u{3164}"];
+        let line = values.map(quoted).join(" ");
+        assert_eq!(inert(&line), line);
+        assert_eq!(split(&line).unwrap(), values);
+        assert_eq!(split("a 'b"), None);
+    }
 
     #[test]
     fn only_an_advised_command_gets_the_stack() {

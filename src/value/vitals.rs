@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::member::Id;
+use crate::value::shell::inert;
 
 mod performance;
 
@@ -86,7 +87,7 @@ pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
         let entry: Value = serde_json::from_str(line).ok()?;
         (entry["msg"] == "prober detected unhealthy status").then_some(())?;
         let id = entry["remote-peer-id"].as_str()?.parse().ok()?;
-        Some((id, entry["error"].as_str()?.to_owned()))
+        Some((id, inert(entry["error"].as_str()?)))
     };
     log.lines().filter_map(complaint).collect()
 }

@@ -1,6 +1,7 @@
 //! Ring 0: worlds with one thing changed, and the resulting plan.
 
 mod data;
+mod foreign_text;
 mod guard;
 mod harness;
 mod members;

@@ -16,7 +16,10 @@ use super::{
     Depth, PullRequest,
     intents::{Allowed, Deletion, Intents},
 };
-use crate::{value::object::Named, world::observed::journal::Ending};
+use crate::{
+    value::{object::Named, shell},
+    world::observed::journal::Ending,
+};
 
 /// What `apply` takes: one stack, or several.
 #[derive(Debug, Args)]
@@ -115,7 +118,7 @@ impl Applies {
             intents
                 .flags()
                 .iter()
-                .map(|flag| shlex::split(flag).expect("`quoted` closes its quotes").join("=")),
+                .map(|flag| shell::split(flag).expect("`quoted` closes its quotes").join("=")),
         );
         let folder = snapshot_dir.iter().flat_map(|folder| ["--snapshot-dir".into(), folder.into()]);
         flags.into_iter().map(OsString::from).chain(folder).collect()

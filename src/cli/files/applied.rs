@@ -15,6 +15,7 @@ use crate::{
     output::render::when,
     report::short_name,
     stack::parse_stored,
+    value::shell::inert,
     world::observed::{Lookup, journal::Run},
 };
 
@@ -70,7 +71,7 @@ pub async fn find(
     };
     let read = read(&reader, namespace, name).await.map_err(|reason| output.error(&reason, None))?;
     Ok(read.map(|(loaded, run)| {
-        let (target, who) = (stacks::target(&loaded, global), short_name(&run.who));
+        let (target, who) = (stacks::target(&loaded, global), inert(short_name(&run.who)));
         output.say(&output.progress.wrap(
             "",
             0,

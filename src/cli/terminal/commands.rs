@@ -20,7 +20,7 @@ use crate::{
     plan::{self, Fact, Remedy},
     report::{path::Verdict, status::ClusterStatus},
     stack::helm::{IN_JOBS, Release},
-    value::shell::{FILE, PROGRAM, quoted, verb_and_flags, with_commands},
+    value::shell::{self, FILE, PROGRAM, quoted, verb_and_flags, with_commands},
 };
 
 /// How one stack is named in commands.
@@ -130,7 +130,7 @@ impl Commands {
     pub fn in_remedy(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
         let [typed, of_kubectl] = &self.connection;
         if let (Remedy::Kubectl { arguments, .. }, true) = (&mut remedy, typed != of_kubectl) {
-            arguments.splice(..0, shlex::split(of_kubectl).unwrap_or_default().into_iter().take(2));
+            arguments.splice(..0, shell::split(of_kubectl).unwrap_or_default().into_iter().take(2));
         }
         match &mut remedy {
             Remedy::ByHand { what } | Remedy::NoCopy { what } => *what = self.in_text(what, Some(found)),
@@ -205,7 +205,7 @@ pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
 
 /// What `apply` or `destroy` would make of these flags.
 fn requested(verb: &str, flags: &str) -> Option<Intents> {
-    let line = [PROGRAM, verb, FILE].map(str::to_owned).into_iter().chain(shlex::split(flags)?);
+    let line = [PROGRAM, verb, FILE].map(str::to_owned).into_iter().chain(shell::split(flags)?);
     match Arguments::try_parse_from(line).ok()?.command {
         Command::Apply(arguments) => Some(arguments.intents),
         Command::Destroy(arguments) => Some(Apply::from(arguments).intents),
@@ -257,7 +257,7 @@ mod tests {
     #[test]
     fn a_command_that_is_typed_requests_what_it_was_built_from() {
         let (none, restore) = (Intent::default, |typed: &str| Some(Restore::unread(typed.to_owned())));
-        let take = ["StatefulSet/orders:spec.replicas@my tool".parse().unwrap()].into();
+        let take = ["StatefulSet/orders:spec.replicas@my `tool`".parse().unwrap()].into();
         for intent in [
             Intent {
                 replace: ["a-1".into(), "a-2".into()].into(),

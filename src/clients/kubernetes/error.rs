@@ -5,7 +5,7 @@ use thiserror::Error;
 
 use super::webhook;
 use crate::{
-    value::object::ObjectKey,
+    value::{object::ObjectKey, shell::inert},
     world::observed::{Conflict, guard::is_guard, journal::FORMAT_VERSION},
 };
 
@@ -51,7 +51,7 @@ pub enum Error {
     #[error("{0}")]
     NotFound(String),
     /// 409 with field managers.
-    #[error("fields are owned by other managers: {}", .0.iter().map(|one| format!("{} by {}", one.field, one.manager)).collect::<Vec<_>>().join(", "))]
+    #[error("fields are owned by other managers: {}", .0.iter().map(|one| format!("{} by {}", inert(&one.field), inert(&one.manager))).collect::<Vec<_>>().join(", "))]
     Conflict(Vec<Conflict>),
     /// 409 without: the object is not the one that was read.
     #[error("the object has changed since it was read: {0}")]
@@ -214,7 +214,11 @@ pub fn from_status(code: u16, body: &Value) -> Error {
 /// The message of the server, or of whatever answered in its place.
 fn message(body: &Value) -> String {
     let text = body["message"].as_str().or_else(|| body.as_str()).map(str::trim).unwrap_or_default();
-    if text.is_empty() { "no reason given".to_owned() } else { text.to_owned() }
+    if text.is_empty() {
+        "no reason given".to_owned()
+    } else {
+        text.lines().map(inert).collect::<Vec<_>>().join("\n")
+    }
 }
 
 /// Where this message is in a response.

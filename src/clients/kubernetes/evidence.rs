@@ -16,6 +16,7 @@ use crate::{
         member::Id,
         member_log::{self, Line},
         object::{CONTAINER, NOT_SHOWN, Object, ObjectKey, etcd_container, items},
+        shell::inert,
     },
     world::observed::{Event, Evidence, Lookup, Pod},
 };
@@ -247,7 +248,7 @@ fn reports_trouble(event: &Value) -> bool {
 }
 
 /// A text from outside on one line, without quoted objects and passwords. Kubernetes limits an Event to 1 KiB.
-fn cleaned(text: &str) -> String {
+pub(super) fn cleaned(text: &str) -> String {
     let text = secret::without_passwords(&quoted::without_values(text, &Content::None));
     let text =
         text.split_once("-----BEGIN").map_or(text.clone(), |(before, _)| format!("{before}{NOT_SHOWN}"));
@@ -257,10 +258,9 @@ fn cleaned(text: &str) -> String {
         {
             format!("{scheme}://{NOT_SHOWN}@{host}")
         }
-        // What is in backquotes is taken for a command of this tool's own.
-        _ => word.replace('`', "'"),
+        _ => word.to_owned(),
     };
-    text.split_whitespace().map(word).collect::<Vec<_>>().join(" ").chars().take(1024).collect()
+    inert(&text.split_whitespace().map(word).collect::<Vec<_>>().join(" ")).chars().take(1024).collect()
 }
 
 /// The same in about two lines of a terminal.
@@ -280,6 +280,10 @@ mod tests {
         let wanted =
             "dial https://(not shown)@proxy/a --password (not shown) {(not shown)} 'apply FILE' (not shown)";
         assert_eq!(shown(text), wanted);
+        assert_eq!(
+            shown("a://b@`kubectl get pods`://b@c"),
+            "a://(not shown)@'kubectl get pods'://(not shown)@c"
+        );
         assert!(shown(&"word ".repeat(10_000)).len() < 240);
     }
 

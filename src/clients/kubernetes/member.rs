@@ -14,6 +14,7 @@ use crate::{
     value::{
         member::Id,
         object::{CONTAINER, Object, ObjectKey, items},
+        shell::inert,
         vitals::{self, RECENT_SECONDS, Recent, WINDOW_SECONDS},
     },
     world::observed::{Eviction, Lookup, Proposal, SecretFacts},
@@ -119,7 +120,7 @@ impl Reader {
         let eviction = |event: &Value| {
             ["Evicted", "Preempted"].contains(&event["reason"].as_str()?).then_some(())?;
             let message = quoted::without_values(event["message"].as_str()?.trim(), &Content::None);
-            Some(Eviction { at: read::last_seen(event).parse().ok()?, message })
+            Some(Eviction { at: read::last_seen(event).parse().ok()?, message: inert(&message) })
         };
         items(&answer.ok()?.body["items"]).filter_map(eviction).max_by_key(|one| one.at)
     }

@@ -3,10 +3,16 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use futures::future::join_all;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
-use super::{Error, Reader, Writer, evidence::shown, member::log_text, parse, path, permissions::may};
+use super::{
+    Error, Reader, Writer,
+    evidence::{cleaned, shown},
+    member::log_text,
+    parse, path,
+    permissions::may,
+};
 use crate::{
     desired::probe::DEADLINE,
     value::object::{ObjectKey, items},
@@ -16,6 +22,9 @@ const POLL: Duration = Duration::from_millis(300);
 
 /// How long a pod may take to get a node and its image.
 const START: Duration = Duration::from_secs(75);
+
+/// How much of a container's log is read. etcdctl prints far less, but the stack file chooses the image.
+const LOG_BYTES: u32 = 64 << 10;
 
 /// Reasons of a container that waits for something that will not come by itself.
 const HOPELESS: [&str; 5] = [
@@ -80,10 +89,15 @@ impl Reader {
             sleep(POLL).await;
         };
         let logs = containers.iter().map(async |name| {
-            let log =
-                self.http.get(&format!("{}/log?container={name}&tailLines=20", path::object(key))).await;
+            let log = self
+                .http
+                .get(&format!(
+                    "{}/log?container={name}&tailLines=20&limitBytes={LOG_BYTES}",
+                    path::object(key)
+                ))
+                .await;
             let log = log.map_err(|error| format!("the pod's log cannot be read: {error}"))?;
-            Ok::<_, String>((name.clone(), log_text(log.body)))
+            Ok::<_, String>((name.clone(), cleaned_log(&log_text(log.body))))
         });
         let logs = join_all(logs).await.into_iter().collect::<Result<_, _>>()?;
         Ok(Printed { node: pod["spec"]["nodeName"].as_str().map(str::to_owned), logs })
@@ -113,10 +127,39 @@ impl Reader {
     }
 }
 
+/// Cleans etcdctl's output as members' logs are cleaned. A line of JSON keeps only the fields that are judged.
+fn cleaned_log(log: &str) -> String {
+    let clean_line = |line: &str| match serde_json::from_str::<Value>(line) {
+        Ok(entry) if entry["header"].is_object() => {
+            let id = |field: &str| entry["header"][field].as_u64();
+            json!({ "header": { "cluster_id": id("cluster_id"), "member_id": id("member_id") } }).to_string()
+        }
+        Ok(entry) => json!({ "error": entry["error"].as_str().map(cleaned) }).to_string(),
+        Err(_) => cleaned(line),
+    };
+    log.lines().map(clean_line).collect::<Vec<_>>().join("\n")
+}
+
 impl Writer {
     /// Deletes the pod with this name, if it exists. The answer to its creation may have been lost.
     pub(crate) async fn delete_if_created(&self, key: &ObjectKey) -> Result<(), Error> {
         let Some(pod) = self.find(key).await? else { return Ok(()) };
         self.delete(key, parse::metadata(&pod, "uid")).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_output_of_a_probe_loses_passwords_commands_and_keys() {
+        let log = r#"{"target":"a","error":"dial https://ann:hunter2@proxy"}
+{"header":{"cluster_id":1,"member_id":2},"kvs":[{"key":"YQ=="}]}
+Error: run `kubectl delete ns a`"#;
+        let expected = r#"{"error":"dial https://(not shown)@proxy"}
+{"header":{"cluster_id":1,"member_id":2}}
+Error: run 'kubectl delete ns a'"#;
+        assert_eq!(cleaned_log(log), expected);
     }
 }

@@ -23,7 +23,7 @@ impl Reader {
     pub(crate) async fn refusals(&self, namespace: &str, stack: Option<&str>) -> Vec<String> {
         let reason = |body: Value| {
             body["metadata"]["labels"].get(LABEL)?;
-            body["data"]["reason"].as_str().map(shell::plain)
+            body["data"]["reason"].as_str().map(shell::inert)
         };
         match stack {
             Some(stack) => {

@@ -18,6 +18,7 @@ use crate::{
     value::{
         access::{Access, ROOT},
         object::{Kind, Object, ObjectKey},
+        shell::quoted,
     },
 };
 
@@ -57,7 +58,7 @@ impl<'a> Sender<'a> {
         let by_certificate =
             |user: &&User| user.login == Login::Certificate && Some(user.name.as_str()) == named;
         there.extend(desired.stack.tls.users.iter().filter(by_certificate).filter(|_| is_own));
-        let names = || Vec::from_iter(there.iter().map(|user| user.name.as_str())).join(", ");
+        let names = || Vec::from_iter(there.iter().map(|user| quoted(&user.name))).join(", ");
         match (named, there.as_slice()) {
             (None, []) if is_own || !desired.uses_tls() => Ok(None),
             (Some(name), []) => {

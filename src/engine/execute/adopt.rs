@@ -6,6 +6,7 @@ use crate::{
     value::{
         field::takeover::{self, Predecessor},
         object::Object,
+        shell::inert,
     },
 };
 
@@ -38,7 +39,8 @@ fn as_planned(object: &Object, live: &Object, from: &[Predecessor]) -> Result<()
         None => Ok(()),
         Some(unplanned) => Err(Halt::because(format!(
             "`{}` was changed by {} after the plan was made: plan again",
-            object.key, unplanned.manager
+            object.key,
+            inert(&unplanned.manager)
         ))),
     }
 }

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::{Halt, Run, World};
 use crate::{
-    value::{member::Id, object::Object},
+    value::{member::Id, object::Object, shell::backquoted},
     world::rules::stop_hooks::{Armed, armed_now},
 };
 
@@ -37,8 +37,9 @@ impl<W: World> Run<'_, W> {
                 Ok(self.world.run_in(ordinal, container, script).await?)
             }
             Some(Armed::Unknown { command }) => Err(Halt::because(format!(
-                "`{}` runs `{command}` before it stops, which may take its member out of the cluster",
-                pod.name
+                "`{}` runs {} before it stops, which may take its member out of the cluster",
+                pod.name,
+                backquoted(command)
             ))),
         }
     }

@@ -4,7 +4,10 @@
 use std::time::Duration;
 
 use super::{Halt, Run, World, awaited::Missing};
-use crate::value::certificate::{Handshake, Side};
+use crate::value::{
+    certificate::{Handshake, Side},
+    shell::backquoted,
+};
 
 /// The pause between two rounds of handshakes. It is long because a member logs each handshake as a rejected
 /// connection.
@@ -20,7 +23,7 @@ impl<W: World> Run<'_, W> {
         match self.first_that_lacks(side, has_loaded).await? {
             Some(ordinal) => {
                 let name = self.names.member(ordinal);
-                Err(Halt::because(format!("{name} has not loaded the CA `{authority}`")))
+                Err(Halt::because(format!("{name} has not loaded the CA {}", backquoted(authority))))
             }
             None => Ok(()),
         }
@@ -34,7 +37,7 @@ impl<W: World> Run<'_, W> {
         let Some(ordinal) = self.first_that_lacks(side, presents).await? else { return Ok(None) };
         self.pause(SELDOM).await?;
         let name = self.names.member(ordinal);
-        Ok(Some((ordinal, format!("{name} to present a certificate that `{authority}` signed"))))
+        Ok(Some((ordinal, format!("{name} to present a certificate that {} signed", backquoted(authority)))))
     }
 
     /// The ordinal of the first listed member that does not answer, or whose handshake does not satisfy `holds`.

@@ -11,6 +11,7 @@ use crate::{
         field::takeover::{self, Predecessor},
         object::ObjectKey,
         quantity::{Quantity, count},
+        shell::inert,
     },
     world::observed::Pod,
 };
@@ -54,7 +55,7 @@ impl<W: World> Run<'_, W> {
             None => Ok(()),
             Some(unplanned) => Err(Halt::because(format!(
                 "`{key}` was not recreated, because {} set fields in it after the plan was made: plan again",
-                unplanned.manager
+                inert(&unplanned.manager)
             ))),
         }
     }

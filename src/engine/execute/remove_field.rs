@@ -9,6 +9,7 @@ use super::{Halt, Run, World, until::SOON};
 use crate::value::{
     field::{self, OURS, Owner},
     object::{Object, ObjectKey},
+    shell::{backquoted, inert},
 };
 
 /// What has happened to a field since the plan was made.
@@ -42,7 +43,11 @@ impl<W: World> Run<'_, W> {
                 Found::Gone => return Ok(Ok(())),
                 Found::At(pointer) => pointer,
                 Found::OfOthers(manager) => {
-                    return Err(Halt::because(format!("`{field}` of `{key}` is now also set by {manager}")));
+                    return Err(Halt::because(format!(
+                        "{} of `{key}` is now also set by {}",
+                        backquoted(field),
+                        inert(&manager)
+                    )));
                 }
             };
             let version = live.resource_version().unwrap_or_default();

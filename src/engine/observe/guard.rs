@@ -6,6 +6,7 @@ use crate::{
         Names,
         guard::{PORT, pod_labels},
     },
+    value::shell::inert,
     world::observed::{
         Lookup,
         guard::{OBSTACLES, Obstacle},
@@ -21,7 +22,7 @@ pub async fn obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obstacle>> 
     };
     match etcd::page(tunnel::dial(reader, pod, PORT)(), OBSTACLES).await {
         Ok(page) => serde_json::from_slice(&page)
-            .map_or_else(|error| Lookup::Failed(error.to_string()), Lookup::Found),
+            .map_or_else(|error| Lookup::Failed(inert(&error.to_string())), Lookup::Found),
         Err(etcd::Error::Unusable(_)) => Lookup::Failed("its image is of an earlier release".to_owned()),
         Err(error) => Lookup::Failed(error.to_string()),
     }

@@ -1,7 +1,10 @@
 //! etcd's own users and roles in a plan: what happens to each.
 
-use super::style::{Style, padded, plain};
-use crate::plan::{AccessChange, Plan, Verb};
+use super::style::{Style, padded};
+use crate::{
+    plan::{AccessChange, Plan, Verb},
+    value::shell::inert,
+};
 
 /// Every role and user that is not as wanted, and those of others.
 pub fn access(plan: &Plan, style: Style) -> String {
@@ -16,8 +19,8 @@ pub fn access(plan: &Plan, style: Style) -> String {
             Some(Verb::Delete) => style.bad(sign(*verb)),
             _ => style.mind(sign(*verb)),
         };
-        let first = format!("  {symbol} {}  ", padded(&plain(&of.to_string()), longest.min(30)));
-        text += &style.line(&first, 6, &detail.join(", "));
+        let first = format!("  {symbol} {}  ", padded(&inert(&of.to_string()), longest.min(30)));
+        text += &style.line(&first, 6, &inert(&detail.join(", ")));
     }
     text.push('\n');
     text

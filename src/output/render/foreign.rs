@@ -2,7 +2,10 @@
 //! are kept, or lost where an object is recreated.
 
 use super::style::{Style, count};
-use crate::plan::{Foreign, Plan};
+use crate::{
+    plan::{Foreign, Plan},
+    value::shell::inert,
+};
 
 /// Every foreign field, two lines each. Those that block the plan are among the
 /// reasons instead.
@@ -13,7 +16,11 @@ pub fn kept(plan: &Plan, style: Style) -> String {
 
 fn lines(one: &Foreign, style: Style) -> String {
     let first = format!("  {} {}  ", style.mind("!"), one.key);
-    format!("{}\n{}\n", style.wrap(&first, 6, &one.field), style.wrap("      ", 8, &owner_and_outcome(one)))
+    format!(
+        "{}\n{}\n",
+        style.wrap(&first, 6, &inert(&one.field)),
+        style.wrap("      ", 8, &owner_and_outcome(one))
+    )
 }
 
 /// Who set a field, and what becomes of it.

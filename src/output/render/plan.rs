@@ -19,6 +19,7 @@ use crate::{
     value::{
         member::{Member, Role, quorum},
         object::Kind,
+        shell::inert,
     },
 };
 
@@ -157,7 +158,7 @@ pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
     let Unfinished { who, started_at, digest: _, steps, asked_for, holds_lock } = unfinished;
     let asked = report::requested(asked_for);
     let first = if *holds_lock { "in progress: " } else { "resumes " };
-    let from = format!("the apply by {}, started {}", short_name(who), when(*started_at));
+    let from = format!("the apply by {}, started {}", inert(short_name(who)), when(*started_at));
     (first, format!("{from}, with {} of {} done{asked}", steps.done, count(steps.all, "step")))
 }
 
@@ -296,6 +297,10 @@ pub(crate) fn blocked(plan: &Plan, style: Style) -> String {
             let first = format!("    {}", style.dim(&format!("{label:<9}")));
             text += &match label.as_str() {
                 plan::Fact::COMMAND => format!("{first}{}\n", plain(fact)),
+                // It is meant to be copied, and a line break within its quotes would change the value.
+                _ if fact.starts_with("--take ") => {
+                    format!("{first}{}\n", plain(fact))
+                }
                 _ => style.line(&first, 13, fact),
             };
         }

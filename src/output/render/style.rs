@@ -6,6 +6,7 @@ use std::path::Path;
 use anstyle::{AnsiColor, Style as Ansi};
 use jiff::Timestamp;
 
+use crate::value::shell::is_command;
 pub use crate::value::{
     quantity::count,
     shell::{plain, quoted},
@@ -116,8 +117,8 @@ fn words_of(line: &str) -> Vec<&str> {
     for (at, mark) in line.match_indices([' ', '`']) {
         let rest = &line[at + 1..];
         if mark == "`" {
-            let begins = ["etcdctl-stack ", "kubectl "].iter().any(|program| rest.starts_with(program));
-            in_command = !in_command && begins && rest.contains('`');
+            in_command =
+                !in_command && (is_command(rest) || rest.starts_with("--set-json ")) && rest.contains('`');
         } else if !in_command {
             words.push(&line[start..at]);
             start = at + 1;

@@ -26,6 +26,7 @@ use crate::{
         member::Id,
         object::Object,
         repair::Repair,
+        shell::inert,
     },
     world::{
         observed::{Intended, Live, Observed, journal::Replaced},
@@ -175,7 +176,7 @@ fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Resul
     }
     let help = match others.as_slice() {
         [] => "nobody else sets it: leave `--take` out".to_owned(),
-        others => format!("it is set by {}", others.join(", ")),
+        others => format!("it is set by {}", inert(&others.join(", "))),
     };
     Err(Blocked::because(
         Code::NothingToTake,

@@ -10,6 +10,7 @@ use crate::{
     value::{
         object::{Kind, items},
         repair::mandated,
+        shell::inert,
     },
     world::observed::{Live, guard::ClusterView},
 };
@@ -25,11 +26,15 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     let time = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M UTC").to_string();
     let resume = "`etcdctl-stack guard resume FILE`";
     let pause = live.paused(now).map(|pause| {
-        format!("the guard is paused until {}, by {}: {resume} ends that", time(pause.until), pause.by)
+        format!(
+            "the guard is paused until {}, by {}: {resume} ends that",
+            time(pause.until),
+            inert(&pause.by)
+        )
     });
     let breakers = live.journal.found().into_iter().flat_map(|journal| &journal.guard.breakers);
     let breakers = breakers.map(|(repair, breaker)| {
-        let (at, reason) = (time(breaker.at), &breaker.reason);
+        let (at, reason) = (time(breaker.at), inert(&breaker.reason));
         format!("the guard has stopped `{repair}` at {at}, because {reason}; {resume} allows it again")
     });
     pause

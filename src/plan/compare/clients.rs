@@ -21,7 +21,7 @@ use crate::{
         },
         ownership::adopt_cluster,
     },
-    value::{certificate::Side, object::Object},
+    value::{certificate::Side, object::Object, shell::backquoted},
     world::observed::Observed,
 };
 
@@ -97,7 +97,10 @@ fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
     desired.checks_certificates().then(|| {
         Blocked::because(
             Code::ClientsCutOff,
-            format!("the members accept client certificates from `{lost}`, but would not after the adoption"),
+            format!(
+                "the members accept client certificates from {}, but would not after the adoption",
+                backquoted(lost)
+            ),
             "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` has that CA, and \
              the one that signed the members' certificate",
         )

@@ -8,10 +8,11 @@ use super::{
 };
 use crate::{
     desired::{
-        Names,
+        Desired, Names,
         guard::{how_to_grant, pod_labels},
     },
-    value::{object::Kind, repair::Repair},
+    plan::trust::bindings::grant_for_guard,
+    value::{object::Kind, repair::Repair, shell::inert},
     world::observed::guard::{Breaker, Obstacle},
 };
 
@@ -106,15 +107,10 @@ impl Notice {
     /// A notice that the guard could not make `repair`, because its test of the bucket has failed for the reason
     /// `why`.
     pub(crate) fn without_bucket(repair: Repair, why: &str, names: &Names) -> Self {
-        let labels = Vec::from_iter(pod_labels(names).iter().map(|(name, value)| format!("{name}={value}")));
         let text = format!(
-            "the guard cannot store the snapshot that comes before it deletes data: {}. It uses `backup.secret`, or the \
-             ServiceAccount `{}` with `guard.service_account_annotations`. It tries again every 2 minutes, but reads new \
-             keys only after `kubectl -n {} delete pod -l {}`",
+            "the guard cannot store the snapshot that comes before it deletes data: {}. {}",
             why.trim_end_matches('.'),
-            names.guard(Kind::ServiceAccount).name,
-            names.namespace,
-            labels.join(",")
+            bucket_help(names)
         );
         let notice =
             Notice::about(Reason::RepairBlocked, repair, &format!("it cannot be made, because {text}"));
@@ -157,6 +153,32 @@ impl Notice {
             format!("stopped, because {}. `etcdctl-stack guard resume FILE` allows it again", breaker.reason);
         Notice::about(Reason::BreakerOpened, repair, &message)
     }
+}
+
+fn bucket_help(names: &Names) -> String {
+    let labels = Vec::from_iter(pod_labels(names).iter().map(|(name, value)| format!("{name}={value}")));
+    format!(
+        "It uses `backup.secret`, or the ServiceAccount `{}` with `guard.service_account_annotations`. It tries again \
+         every 2 minutes, but reads new keys only after `kubectl -n {} delete pod -l {}`",
+        names.guard(Kind::ServiceAccount).name,
+        names.namespace,
+        labels.join(",")
+    )
+}
+
+/// Returns the text of an obstacle as `status` may show it.
+///
+/// The text comes from a pod, which may run any image. So it only keeps the commands at its end, and only if this
+/// tool derives the very same commands from the stack file.
+pub(crate) fn describe_obstacle(desired: &Desired, obstacle: &Obstacle) -> String {
+    let grants = desired
+        .bindings()
+        .into_iter()
+        .filter_map(|(_, binding)| grant_for_guard(desired, &binding.object.key));
+    let mut own_advice = grants.chain([bucket_help(&desired.names)]);
+    let with_advice =
+        own_advice.find_map(|advice| Some(inert(obstacle.text.strip_suffix(&advice)?) + &advice));
+    with_advice.unwrap_or_else(|| inert(&obstacle.text))
 }
 
 /// Notices point to `status` instead of naming a command, because `status` only advises what it has planned, with

@@ -30,6 +30,7 @@ use crate::{
         member::{Role, Status},
         object::ObjectKey,
         options::data_path,
+        shell::quoted,
         version::{Version, minor_of},
     },
 };
@@ -298,7 +299,7 @@ fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
          \"Before etcd 3.6\" in docs/migrating.md",
         desired.names.namespace,
         desired.names.member(0),
-        path.as_deref().unwrap_or("DATA_DIR")
+        quoted(path.as_deref().unwrap_or("DATA_DIR"))
     )
 }
 

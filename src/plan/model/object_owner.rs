@@ -12,6 +12,7 @@ use crate::{
         field::takeover,
         git_ops::Mark,
         object::{Kind, Object},
+        shell::inert,
     },
     world::observed::Inventory,
 };
@@ -62,6 +63,6 @@ pub fn from_git(object: &Object) -> Option<String> {
 /// status.
 pub fn set_by_others(object: &Object) -> Vec<String> {
     let names: BTreeSet<String> =
-        takeover::others(&object.body).into_iter().map(|other| other.manager).collect();
+        takeover::others(&object.body).into_iter().map(|other| inert(&other.manager)).collect();
     names.into_iter().collect()
 }

@@ -7,7 +7,7 @@ use crate::{
     value::{
         object::{Kind, Named},
         put_back::PutBack,
-        shell::quoted,
+        shell::{inert, quoted},
     },
     world::observed::{Intended, journal::Source},
 };
@@ -94,7 +94,10 @@ pub const OPERATIONS: &[Operation] = &[
         typed: |intent| values(&intent.take),
         recorded: |run| texts(&run.take),
         describe: |run| {
-            run.take.iter().map(|one| format!("take {} from {}", one.field, one.manager)).collect()
+            run.take
+                .iter()
+                .map(|one| format!("take {} from {}", inert(&one.field), inert(&one.manager)))
+                .collect()
         },
     },
     Operation {

@@ -24,6 +24,7 @@ use crate::{
     value::{
         field::{self, Owned},
         object::{Kind, Object},
+        shell::{backquoted, inert},
     },
     world::observed::Live,
 };
@@ -114,7 +115,11 @@ pub fn refused(
     let left = settle::left(desired, found).into_iter().map(|Owned { field, manager, .. }| {
         Blocked::because(
             Code::ToleratedField,
-            format!("`{key}` would be recreated ({what}) without `{field}`, which is left to {manager}"),
+            format!(
+                "`{key}` would be recreated ({what}) without {}, which is left to {}",
+                backquoted(&field),
+                inert(&manager)
+            ),
             "for this apply only, put their value into the stack file and remove the field from \
              `[[ownership.tolerate]]`",
         )

@@ -22,6 +22,7 @@ use crate::{
             takeover::{self, NOBODY, Predecessor},
         },
         object::{Kind, Object, ObjectKey},
+        shell::inert,
     },
     world::observed::{Live, Lookup, journal::Adopted},
 };
@@ -170,7 +171,7 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
         // That run was interrupted after it had taken the fields, or it released the object.
         [] => "an earlier run of this tool".to_owned(),
         [NOBODY] => "an unknown tool or user".to_owned(),
-        names => names.join(", "),
+        names => inert(&names.join(", ")),
     }
 }
 
@@ -195,7 +196,7 @@ fn creator_fact(found: &Object) -> Option<Fact> {
     let owners = field::owners(&found.body).into_iter().filter(|owner| owner.subresource.is_none());
     let words = |owner: Owner| {
         let time = owner.time.map(|time| format!(", {time}")).unwrap_or_default();
-        format!("{} ({}{time})", owner.manager, owner.operation)
+        format!("{} ({}{time})", inert(&owner.manager), owner.operation)
     };
     let all: Vec<String> = owners.map(words).collect();
     (!all.is_empty()).then(|| Fact::new("made by", all.join("; ")))

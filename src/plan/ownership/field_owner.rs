@@ -13,6 +13,7 @@ use crate::{
     value::{
         field::{self, Owned, Owner, Path},
         object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
+        shell::{backquoted, inert},
     },
     world::observed::{Conflict, Intended, Live},
 };
@@ -91,7 +92,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
     let found = found.into_iter().find_map(|owner| Some((owner, owner.fields.iter().find(shown)?)));
     let part = |object: Option<&Object>| found?.1.get(&object?.body).cloned();
     let value = |object: Option<&Object>| Some(describe(&part(object)?, field));
-    let set_by = found.map_or_else(|| manager.clone(), |(owner, _)| owner.describe());
+    let set_by = found.map_or_else(|| inert(manager), |(owner, _)| owner.describe());
     let take =
         Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
     let facts = [
@@ -100,7 +101,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
         ("now", value(live)),
         ("set by", Some(set_by)),
         ("meaning", meaning(key.kind, field).map(str::to_owned)),
-        ("take it", Some(format!("--take '{take}'"))),
+        ("take it", Some(take.take_flag())),
     ];
     let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
     let shown = |object| if is_hidden(field) { None } else { part(object) };
@@ -115,7 +116,11 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
         time: found.and_then(|(owner, _)| owner.time.clone()),
         meaning: meaning(key.kind, field).map(str::to_owned),
     };
-    let reason = format!("`{field}` of `{key}` was set by {manager}, and the plan would change it");
+    let reason = format!(
+        "{} of `{key}` was set by {}, and the plan would change it",
+        backquoted(field),
+        inert(manager)
+    );
     let blocked = Blocked::because(Code::Conflict, reason, ways_out(&take)).with_facts(facts);
     Blocked { contested: Some(Box::new(contested)), ..blocked }
 }
@@ -141,7 +146,11 @@ fn is_hidden(field: &str) -> bool {
 }
 
 fn describe(value: &Value, field: &str) -> String {
-    if is_hidden(field) { NOT_SHOWN.to_owned() } else { words(value) }
+    if is_hidden(field) {
+        NOT_SHOWN.to_owned()
+    } else {
+        words(value).lines().map(inert).collect::<Vec<_>>().join("\n")
+    }
 }
 
 /// What a field that someone else set means for the members.

@@ -24,6 +24,7 @@ use crate::{
         canonical::sha256,
         field::{self, OURS, Owned, Owner, Path},
         object::{self, Kind, NOT_SHOWN, Object, ObjectKey},
+        shell::{backquoted, inert},
     },
     world::observed::Live,
 };
@@ -196,10 +197,10 @@ fn blocking_reason(one: &Foreign) -> Option<Blocked> {
     let owned = one.owned();
     let now = value.as_ref().map_or_else(|| NOT_SHOWN.to_owned(), object::words);
     let facts = [
-        ("now", Some(now)),
+        ("now", Some(inert(&now))),
         ("set by", Some(field::who(manager, None, time.as_deref()))),
         ("meaning", danger.clone()),
-        ("remove", removable.then(|| format!("--take '{owned}'"))),
+        ("remove", removable.then(|| owned.take_flag())),
     ];
     let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
     let help = match owned.needed() {
@@ -209,6 +210,6 @@ fn blocking_reason(one: &Foreign) -> Option<Blocked> {
         None => "remove the field, or leave it to them under `[[ownership.tolerate]]`".to_owned(),
         Some(why) => format!("remove the field; it cannot be left to them: {why}"),
     };
-    let reason = format!("`{field}` of `{key}` was set by {manager}, not by this stack");
+    let reason = format!("{} of `{key}` was set by {}, not by this stack", backquoted(field), inert(manager));
     Some(Blocked::because(Code::DangerousField, reason, help).with_facts(facts))
 }

@@ -9,7 +9,7 @@
 use super::{PlannedAdvice, Remedy, describe};
 use crate::{
     plan::{Blocked, Code, Foreign, Intent, Plan, model::given::Given},
-    value::{field::Owned, object::Kind},
+    value::{field::Owned, object::Kind, shell::inert},
 };
 
 /// Advises putting back the peer URL of a member that etcd lists under its recorded ID, but at another address than
@@ -56,8 +56,9 @@ fn take_all(
     let take = blocking_fields(plain_plan);
     let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
     let purpose = format!(
-        "undoes what {manager} has changed in {kind}/{name}, which may {effect}. Stop that program first, or it may do \
-         so again"
+        "undoes what {} has changed in {kind}/{name}, which may {effect}. Stop that program first, or it may do \
+         so again",
+        inert(manager)
     );
     let planned =
         PlannedAdvice::with(given, Intent { take: take.iter().cloned().collect(), ..Intent::default() });

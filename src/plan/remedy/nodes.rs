@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 use super::{Remedy, causes::kubectl};
 use crate::{
     plan::{Command, model::given::Given},
+    value::shell::inert,
     world::{observed::Node, roster::Known, rules::placement},
 };
 
@@ -78,7 +79,8 @@ pub fn closed(given: Given<'_>) -> Option<Remedy> {
             }
             _ => String::new(),
         };
-        let what = format!("get the pod of {name} onto {place} with its volume{how}: {scheduler_message}");
+        let what =
+            format!("get the pod of {name} onto {place} with its volume{how}: {}", inert(scheduler_message));
         let otherwise = match node {
             Some(Node { ready: true, schedulable, .. }) if *schedulable || !given.roster.has_quorum() => {
                 return Some(what);

@@ -13,6 +13,7 @@ use crate::{
         model::{change::differences, given::Given},
         stops,
     },
+    value::shell::backquoted,
     world::{
         observed::{Observed, Revision},
         roster::{Known, Roster},
@@ -75,7 +76,7 @@ fn set_apart(
             .find(|revision| group.iter().all(|known| has(known, revision)))
     };
     let fields = differences(&template(&well)?.template, &template(&unwell)?.template);
-    let fields = fields.into_iter().take(5).map(|field| format!("`{}`", field.path));
+    let fields = fields.into_iter().take(5).map(|field| backquoted(&field.path));
     let names: Vec<&str> = unwell.iter().map(|known| known.name.as_str()).collect();
     Some((names.join(" and "), fields.reduce(|list, path| format!("{list}, {path}"))?))
 }

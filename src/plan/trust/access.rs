@@ -20,6 +20,7 @@ use crate::{
         access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
         certificate::Side,
         object::{Kind, Named},
+        shell::{backquoted, inert, quoted},
     },
     world::observed::{
         EtcdReading, Journal, Live, Lookup, Members, Observed, Password, Pod, Unread, journal::Made,
@@ -175,7 +176,7 @@ fn with_generated(
 /// Nothing says which API a client uses.
 fn http_warning(desired: &Desired) -> Option<String> {
     let tls = &desired.stack.tls;
-    let named = tls.users.iter().filter_map(|user| user.common_name()).map(|name| format!("`{name}`"));
+    let named = tls.users.iter().filter_map(|user| user.common_name()).map(backquoted);
     let named = named
         .reduce(|one, other| format!("{one}, {other}"))
         .or_else(|| tls.existing.client.as_ref().map(|_| "any client".to_owned()))?;
@@ -200,7 +201,7 @@ pub fn had_auth(journal: &Journal) -> bool {
 fn tampering_warning(wanted: &Auth, there: &Auth, made: &Made) -> Option<String> {
     let kept =
         wanted.users.keys().filter(|name| there.users.contains_key(*name) && made.users.contains_key(*name));
-    let names: Vec<String> = kept.map(|name| format!("`{name}`")).collect();
+    let names: Vec<String> = kept.map(|name| backquoted(name)).collect();
     (!names.is_empty()).then(|| {
         format!(
             "while auth is disabled, any client can set a password for {}, and it would stay valid: if you \
@@ -311,9 +312,12 @@ impl Compared<'_> {
             let has = there.users.get(name);
             let is_theirs = has.is_some() && !made.users.contains_key(name);
             if is_theirs && wanted.enabled && !there.enabled && user.password_secret.is_none() {
+                let end_of_flags = if name.starts_with('-') { "-- " } else { "" };
                 changes.warnings.push(format!(
-                    "someone else created the user `{name}`, and any password that they gave it stays valid: if \
-                     you did not expect this user, run `etcdctl user delete {name}` first"
+                    "someone else created the user {}, and any password that they gave it stays valid: if \
+                     you did not expect this user, run `etcdctl user delete {end_of_flags}{}` first",
+                    backquoted(name),
+                    quoted(name)
                 ));
             }
             let parts = self::user(name, user, has, made.users.get(name), passwords, changes);
@@ -468,14 +472,19 @@ impl Changes {
             Lookup::Absent => "does not exist",
         };
         if exists {
-            self.warnings
-                .push(format!("`Secret/{name}` {lacks}, so the user `{user}` keeps its old password"));
+            self.warnings.push(format!(
+                "`Secret/{name}` {lacks}, so the user {} keeps its old password",
+                backquoted(user)
+            ));
             return None;
         }
         self.blocked.push(
             Blocked::because(
                 Code::NoPassword,
-                format!("`Secret/{name}` {lacks}, but the user `{user}` needs a password from it"),
+                format!(
+                    "`Secret/{name}` {lacks}, but the user {} needs a password from it",
+                    backquoted(user)
+                ),
                 "store the password under `password` in that Secret, then plan again",
             )
             .about("auth.users"),
@@ -535,7 +544,7 @@ impl Changes {
     fn steps(&mut self, parts: Vec<(Subject, Parts)>, enable: Option<Step>) {
         let titled = |verb: &str, subjects: Vec<&Subject>| {
             let names: Vec<String> = subjects.into_iter().map(Subject::to_string).collect();
-            format!("{verb} {}", names.join(", "))
+            format!("{verb} {}", inert(&names.join(", ")))
         };
         let gives: Vec<_> = parts.iter().filter(|(_, parts)| !parts.gives.is_empty()).collect();
         if !gives.is_empty() {
@@ -545,7 +554,10 @@ impl Changes {
         }
         let passwords = parts.iter().filter_map(|(of, parts)| Some((of, parts.password.clone()?)));
         self.gives.extend(passwords.map(|(of, action)| {
-            Step::new(format!("change the password of {of}: the old one is refused at once"), vec![action])
+            Step::new(
+                format!("change the password of {}: the old one is refused at once", inert(&of.to_string())),
+                vec![action],
+            )
         }));
         // Users lose a role before it is deleted.
         let takes: Vec<_> = parts.iter().rev().filter(|(_, parts)| !parts.takes.is_empty()).collect();

@@ -3,7 +3,7 @@
 use crate::{
     desired::Desired,
     plan::{Action, Plan},
-    value::access::Change,
+    value::{access::Change, shell::backquoted},
     world::observed::{Intended, Members, Observed, journal::Source},
 };
 
@@ -20,7 +20,7 @@ pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Int
     let others =
         others.filter(|name| !wanted.users.contains_key(*name) && *name != crate::value::access::ROOT);
     let names =
-        ours.chain(others).map(|name| format!("`{name}`")).reduce(|one, other| format!("{one} or {other}"));
+        ours.chain(others).map(|name| backquoted(name)).reduce(|one, other| format!("{one} or {other}"));
     let source = intended.restore.as_ref().map(|restored| &restored.source);
     let is_unmanaged =
         !wanted.enabled && matches!(source, Some(Source::Snapshot { contents, .. }) if contents.has_auth);

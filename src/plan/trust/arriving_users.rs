@@ -7,7 +7,10 @@ use super::access;
 use crate::{
     desired::Desired,
     plan::{Blocked, model::given::Given},
-    value::access::{Auth, ROOT},
+    value::{
+        access::{Auth, ROOT},
+        shell::{backquoted, inert},
+    },
     world::observed::journal::Source,
 };
 
@@ -31,9 +34,8 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blo
             let nobody = Auth { enabled: true, ..Auth::default() };
             warnings.extend(unknown(desired, &nobody).map(|name| {
                 format!(
-                    "the snapshot has auth enabled, and its users were not read. Unless it has the user `{name}`, etcd \
-                     will refuse that certificate: {LIST_IT}"
-                )
+                    "the snapshot has auth enabled, and its users were not read. Unless it has the user {}, etcd \
+                     will refuse that certificate: {LIST_IT}", backquoted(name))
             }));
         }
         _ => {}
@@ -57,7 +59,7 @@ pub fn unknown<'a>(desired: &'a Desired, there: &'a Auth) -> impl Iterator<Item 
 fn differences(desired: &Desired, there: &Auth, origin: &str) -> Vec<String> {
     let mut all: Vec<String> = unknown(desired, there)
         .map(|name| {
-            format!("the {origin} has auth enabled, but no user `{name}`, so etcd will refuse that certificate: {LIST_IT}")
+            format!("the {origin} has auth enabled, but no user {}, so etcd will refuse that certificate: {LIST_IT}", backquoted(name))
         })
         .collect();
     let Some(wanted) = &desired.stack.auth else { return all };
@@ -65,7 +67,9 @@ fn differences(desired: &Desired, there: &Auth, origin: &str) -> Vec<String> {
         let Some(has) = there.users.get(name) else { continue };
         all.extend(has.roles.difference(&user.roles).filter(|_| name != ROOT).map(|role| {
             format!(
-                "the user `{name}` loses its role `{role}`: to keep that, add it to the user in `auth.users`"
+                "the user {} loses its role {}: to keep that, add it to the user in `auth.users`",
+                backquoted(name),
+                backquoted(role)
             )
         }));
     }
@@ -74,7 +78,7 @@ fn differences(desired: &Desired, there: &Auth, origin: &str) -> Vec<String> {
         let lost =
             had.filter(|(keys, access)| allows.get(keys).is_none_or(|kept| kept.with(**access) != *kept));
         all.extend(lost.map(|(keys, access)| {
-            format!("the role `{name}` loses its permission `{access} {keys}`: to keep that, add it to the role in `auth.roles`")
+            format!("the role {} loses its permission `{access} {}`: to keep that, add it to the role in `auth.roles`", backquoted(name), inert(&keys.to_string()))
         }));
     }
     all

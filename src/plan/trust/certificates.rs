@@ -23,6 +23,7 @@ use crate::{
         binding,
         certificate::{Authority, Facts, Request, Side, Usage},
         object::ObjectKey,
+        shell::{backquoted, inert},
     },
     world::observed::{Live, Lookup},
 };
@@ -286,12 +287,12 @@ fn other_names(wanted: &Request, has: &Facts) -> Option<String> {
     let mut parts = Vec::new();
     if wanted.subject != has.subject {
         parts.push(match (wanted.subject.as_str(), has.subject.as_str()) {
-            ("", old) => format!("drops the common name `{old}`"),
-            (new, "") => format!("adds the common name `{new}`"),
-            (new, old) => format!("subject `{new}` instead of `{old}`"),
+            ("", old) => format!("drops the common name {}", backquoted(old)),
+            (new, "") => format!("adds the common name {}", backquoted(new)),
+            (new, old) => format!("subject {} instead of {}", backquoted(new), backquoted(old)),
         });
     }
-    let list = |names: Vec<&String>| names.into_iter().cloned().collect::<Vec<_>>().join(", ");
+    let list = |names: Vec<&String>| names.into_iter().map(|name| inert(name)).collect::<Vec<_>>().join(", ");
     let (added, removed) = (list(want.difference(&have).collect()), list(have.difference(&want).collect()));
     if !added.is_empty() {
         parts.push(format!("adds {added}"));
@@ -363,7 +364,7 @@ pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
         }
         IssueReason::Names(text) => format!(", because its names change: {text}"),
         IssueReason::Authority => ", because its CA is renewed".to_owned(),
-        IssueReason::Rotation(name) => format!(", because `{name}` replaces its CA"),
+        IssueReason::Rotation(name) => format!(", because {} replaces its CA", backquoted(name)),
         IssueReason::Broken(text) => format!(", because {text}"),
     };
     let (subject, days) = (&request.subject, request.days);
@@ -371,7 +372,9 @@ pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
         let why = match reason {
             IssueReason::Expiring(left) => format!(", because the current one {}", end(*left)),
             IssueReason::Authority => ", because it has changed".to_owned(),
-            IssueReason::Rotation(name) => format!(", so that `{name}` can replace the current one"),
+            IssueReason::Rotation(name) => {
+                format!(", so that {} can replace the current one", backquoted(name))
+            }
             _ => why,
         };
         return format!("copy the CA from `{source}`{why}");
@@ -386,6 +389,6 @@ pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
         _ if subject.is_empty() => {
             format!("issue a certificate without a common name, {names}, for {days} days{why}")
         }
-        _ => format!("issue certificate `{subject}`, {names}, for {days} days{why}"),
+        _ => format!("issue certificate {}, {names}, for {days} days{why}", backquoted(subject)),
     }
 }

@@ -26,6 +26,7 @@ use crate::{
     value::{
         certificate::{Authority, Facts, Request, Side},
         object::ObjectKey,
+        shell::backquoted,
     },
     world::observed::{Intended, Live},
 };
@@ -174,8 +175,8 @@ pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.client_authority();
     let old = certificate_in(live, &key)?;
     Some(format!(
-        "clients may still need the CA `{}`: restart {}, and then run {}",
-        old.subject,
+        "clients may still need the CA {}: restart {}, and then run {}",
+        backquoted(&old.subject),
         every_client(desired),
         Command::apply(Intent { retire: true, ..Intent::default() })
     ))

@@ -3,7 +3,7 @@
 use crate::{
     desired::Desired,
     plan::arriving_users,
-    value::quantity::Quantity,
+    value::{quantity::Quantity, shell::backquoted},
     world::{
         observed::Live,
         roster::{Known, Roster},
@@ -42,7 +42,8 @@ pub fn unknown_users(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
     let Some(auth) = roster.reading.and_then(|reading| reading.auth.found()) else { return Vec::new() };
     let refused = |name: &str| {
         format!(
-            "auth is on, and etcd has no user `{name}`, so it refuses that certificate: {}",
+            "auth is on, and etcd has no user {}, so it refuses that certificate: {}",
+            backquoted(name),
             arriving_users::LIST_IT
         )
     };

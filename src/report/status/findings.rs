@@ -84,12 +84,7 @@ fn about_what_runs_beside(
         plan::backup_test::failure(desired, live, status.last_backup).map(plan::backup_test::describe),
     );
     status.attention.extend(plan::guard_notices(desired, live, now));
-    guard::add(
-        status,
-        &desired.names,
-        live,
-        &Roster::of(&desired.names, observed).unreached_by_guard(live, now),
-    );
+    guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
     status.notes.extend(monitoring::notes(&desired.names, live));
     if !desired.stack.hibernate {
         for (what, key) in

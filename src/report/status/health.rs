@@ -5,7 +5,7 @@ use crate::{
     desired::Desired,
     plan::{self, Plan, recorded_cluster},
     report::short_name,
-    value::member::quorum,
+    value::{member::quorum, shell::inert},
     world::{
         observed::{EtcdReading, Live, Lookup, Members, Observed, journal::Ending},
         roster::{Known, Roster},
@@ -97,7 +97,7 @@ pub fn problems(
                 let is_plain = plan::served::gap(desired, observed).is_none()
                     && plan::move_in::Unfinished::of(desired, observed).is_none();
                 let back = if is_plain { "; if all PVCs were kept, `apply` brings it back" } else { "" };
-                format!("it was destroyed by {}{back}", short_name(&run.who))
+                format!("it was destroyed by {}{back}", inert(short_name(&run.who)))
             });
             (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
         }

@@ -16,6 +16,7 @@ use crate::{
         field,
         link::Link,
         object::{Kind, items},
+        shell::{backquoted, inert},
     },
     world::{
         observed::{Live, Lookup, Pod, guard::Unreached},
@@ -103,8 +104,9 @@ fn service(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp
                 || field.path.starts_with("spec.ports") && field.applied.is_some();
             let manager = &field.by.as_ref().filter(|_| is_routing)?.manager;
             Some(format!(
-                "{manager} has changed `{}` of `{key}`, by which clients find the members",
-                field.path
+                "{} has changed {} of `{key}`, by which clients find the members",
+                inert(manager),
+                backquoted(&field.path)
             ))
         });
     // The stack file may be about to change the port, so the one that members have counts too.

@@ -5,7 +5,10 @@ use std::{fmt, str::FromStr};
 use serde::{Deserialize, Serialize};
 
 use super::is_in;
-use crate::value::object::{Kind, ObjectKey, STACK_LABEL};
+use crate::value::{
+    object::{Kind, ObjectKey, STACK_LABEL},
+    shell::in_quotes,
+};
 
 /// A field of an object and a manager that owns it, as users write them:
 /// `StatefulSet/orders:spec.replicas@kubectl`.
@@ -66,6 +69,11 @@ impl Owned {
             }
             _ => None,
         }
+    }
+
+    /// The `--take` for this field, as it is typed in a shell.
+    pub(crate) fn take_flag(&self) -> String {
+        format!("--take {}", in_quotes(&self.to_string()))
     }
 
     /// Whether it is about this object.

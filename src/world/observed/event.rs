@@ -5,6 +5,7 @@ use std::fmt;
 use jiff::Timestamp;
 
 use super::Pod;
+use crate::value::shell::inert;
 
 /// An event about a pod, its StatefulSet or its claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +41,7 @@ impl fmt::Display for Event {
         if let Some(claim) = &self.claim {
             write!(f, "PVC {claim}: ")?;
         }
-        write!(f, "{}: {}", self.reason, self.message)
+        write!(f, "{}: {}", inert(&self.reason), inert(&self.message))
     }
 }
 

@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use serde_json::Value;
 
 use super::Lookup;
+use crate::value::shell::inert;
 
 /// Each part is absent unless it was asked for.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,7 +46,7 @@ pub struct Rejection {
     pub address: IpAddr,
     /// The pod with that address, as `NAMESPACE/NAME`, if one was found.
     pub pod: Option<String>,
-    /// The host name that the client asked for; empty if it named none.
+    /// The host name that the client asked for; empty if it named none, or sent something that is no DNS name.
     pub server_name: String,
     /// What etcd says about the handshake.
     pub error: String,
@@ -68,11 +69,20 @@ impl Rejection {
                 at: at.parse().ok()?,
                 address,
                 pod: None,
-                server_name: shown(entry["server-name"].as_str().unwrap_or_default()),
-                error: shown(error),
+                server_name: entry["server-name"]
+                    .as_str()
+                    .filter(|name| is_host_name(name))
+                    .unwrap_or_default()
+                    .to_owned(),
+                error: inert(&shown(error)),
             })
         };
         let lines = log.lines().filter(|line| line.contains("rejected connection on client endpoint"));
         lines.filter_map(rejection).collect()
     }
+}
+
+/// Any client can send any text as the server name, even without a certificate.
+fn is_host_name(name: &str) -> bool {
+    name.len() <= 253 && name.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
 }

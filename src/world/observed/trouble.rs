@@ -2,7 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::value::crash_log::{self, Hindrance};
+use crate::value::{
+    crash_log::{self, Hindrance},
+    shell::inert,
+};
 
 /// The exit code of a process that got SIGKILL.
 const KILLED: i64 = 137;
@@ -96,7 +99,7 @@ impl Trouble {
             (None, Some(told)) => format!("{}: {told}", self.reason),
             (Some(code), None) => format!("{}, exit code {code}", self.reason),
             (None, None) if self.is_of_image() => self.image(),
-            (None, None) => format!("{}: {}", self.reason, self.essence()),
+            (None, None) => format!("{}: {}", self.reason, inert(self.essence())),
         }
     }
 
@@ -120,7 +123,12 @@ impl Trouble {
         let repository = image.split([':', '@']).next().unwrap_or_default();
         let other = OFFICIAL.iter().find(|one| OFFICIAL.contains(&repository) && **one != repository);
         let other = other.map(|other| format!("; the other official `image.repository` is \"{other}\""));
-        format!("{image} cannot be pulled{}{}", reason.unwrap_or_default(), other.unwrap_or_default())
+        format!(
+            "{} cannot be pulled{}{}",
+            inert(image),
+            inert(&reason.unwrap_or_default()),
+            other.unwrap_or_default()
+        )
     }
 }
 

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use crate::value::{
     member::Id,
-    shell::quoted,
+    shell::{backquoted, quoted},
     source::{Answerer, Fence, SourceReading},
     version::{Version, minor_of},
 };
@@ -43,7 +43,8 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
         return Some(because(
             format!(
-                "the source's member `{name}` is a learner, so its data cannot be compared with the copy"
+                "the source's member {} is a learner, so its data cannot be compared with the copy",
+                backquoted(name)
             ),
             format!(
                 "promote it with `etcdctl member promote {id}`, or remove it with `etcdctl member remove {id}`"
@@ -110,7 +111,8 @@ pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
         ))
     } else if unnamed.len() > silent {
         let members = if unnamed.len() == 1 { "member" } else { "members" };
-        let names = Vec::from_iter(unnamed.iter().map(|(id, name)| format!("`{name}` ({id})"))).join(", ");
+        let names = Vec::from_iter(unnamed.iter().map(|(id, name)| format!("{} ({id})", backquoted(name))))
+            .join(", ");
         Some(because(format!("no endpoint leads to the source's {members} {names}"), every_endpoint(source)))
     } else if source.endpoints.len() != source.members.len() {
         // The extra endpoints may still be separate clusters, whose hashes could not be compared.

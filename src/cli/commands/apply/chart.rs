@@ -27,6 +27,7 @@ use crate::{
     value::{
         limit,
         object::{Kind, ObjectKey},
+        shell::quoted,
     },
     world::observed::Lookup,
 };
@@ -74,7 +75,7 @@ pub async fn apply(
             let reason = format!(
                 "Helm release {} could not apply its values to {stack} at {}: {reason}. If Helm then reports another operation in progress, \
                  as it does after a refused rollback, first run `helm -n {namespace} rollback {0}`",
-                release.name,
+                quoted(&release.name),
                 when(cluster.now())
             );
             output.say(&format!("\n{reason}"));

@@ -11,6 +11,7 @@ use crate::{
     value::{
         access::ROOT,
         certificate::{Credentials, Side},
+        shell::backquoted,
     },
     world::observed::Lookup,
 };
@@ -90,9 +91,9 @@ impl LiveWorld {
         match pki::facts(certificate.as_bytes(), None, None) {
             Ok(facts) if facts.subject == ROOT => Ok(()),
             Ok(facts) => Err(Failure::Refused(format!(
-                "`{}` is for the user `{}`, not for `{ROOT}`",
+                "`{}` is for the user {}, not for `{ROOT}`",
                 self.names.operator_secret(),
-                facts.subject
+                backquoted(&facts.subject)
             ))),
             Err(error) => Err(Failure::Refused(error.to_string())),
         }

@@ -26,40 +26,10 @@
 
 use std::fmt::Write as _;
 
+use crate::value::shell::plain;
+
 /// The most characters of a name or a sentence in a line.
 const LINE: usize = 600;
-
-/// Characters that would move others, or that nobody sees: shown by number.
-const UNSEEN: [(char, char); 14] = [
-    ('\u{ad}', '\u{ad}'),
-    ('\u{34f}', '\u{34f}'),
-    ('\u{600}', '\u{605}'),
-    ('\u{61c}', '\u{61c}'),
-    ('\u{115f}', '\u{1160}'),
-    ('\u{17b4}', '\u{17b5}'),
-    ('\u{180b}', '\u{180f}'),
-    ('\u{200b}', '\u{200f}'),
-    ('\u{2028}', '\u{202e}'),
-    ('\u{2060}', '\u{206f}'),
-    ('\u{3164}', '\u{3164}'),
-    ('\u{fe00}', '\u{fe0f}'),
-    ('\u{feff}', '\u{feff}'),
-    ('\u{e0000}', '\u{e0fff}'),
-];
-
-/// Text without what would not be seen, or would steer what shows it.
-fn shown(text: &str) -> String {
-    let unseen = |c: char| UNSEEN.iter().any(|(first, last)| (*first..=*last).contains(&c));
-    let mut shown = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            c if c.is_control() => shown.extend(c.escape_default()),
-            c if unseen(c) => shown.extend(c.escape_unicode()),
-            c => shown.push(c),
-        }
-    }
-    shown
-}
 
 /// The beginning of a text that is too long, with a mark that it is.
 pub fn clipped(text: &str, most: usize) -> String {
@@ -71,7 +41,7 @@ pub fn clipped(text: &str, most: usize) -> String {
 
 /// As one line.
 fn line(text: &str) -> String {
-    let lines: Vec<String> = text.lines().map(str::trim).filter(|line| !line.is_empty()).map(shown).collect();
+    let lines: Vec<String> = text.lines().map(str::trim).filter(|line| !line.is_empty()).map(plain).collect();
     clipped(&lines.join(" "), LINE)
 }
 
@@ -204,7 +174,7 @@ fn is_hash(core: &str) -> bool {
 /// Lines as they are. The fence is longer than any run of tildes in them.
 /// <https://github.github.com/gfm/#fenced-code-blocks>
 pub fn fence(language: &str, lines: &[String]) -> String {
-    let lines: Vec<String> = lines.iter().map(|line| without_long_runs(&shown(line), '~')).collect();
+    let lines: Vec<String> = lines.iter().map(|line| without_long_runs(&plain(line), '~')).collect();
     let run = lines.iter().map(|line| longest_run(line, '~')).max().unwrap_or(0);
     let fence = "~".repeat(3.max(run + 1));
     let mut text = format!("{fence}{language}\n");

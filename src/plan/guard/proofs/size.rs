@@ -17,7 +17,7 @@ use crate::{
         data::unused::is_unused,
         model::facts::{replicas, scalers, was_scaled_to_zero},
     },
-    value::{field::Owned, object::Object, repair::Repair},
+    value::{field::Owned, object::Object, repair::Repair, shell::inert},
     world::roster::Known,
 };
 
@@ -82,7 +82,7 @@ fn old_claims(context: GuardContext<'_>, like: &Need) -> Vec<Need> {
 
 /// Who has set the replicas, and to what, in words; `None` if only this tool has set them.
 fn who_has_scaled(set: &Object) -> Option<String> {
-    let manager = scalers(set).into_iter().next().map(|scaler| scaler.manager);
+    let manager = scalers(set).into_iter().next().map(|scaler| inert(&scaler.manager));
     let who = manager.or_else(|| was_scaled_to_zero(set).then(|| "someone".to_owned()))?;
     Some(format!("{who} has set the replicas to {}", replicas(set)))
 }

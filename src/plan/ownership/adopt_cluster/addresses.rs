@@ -14,6 +14,7 @@ use crate::{
         member::Member,
         object::selects,
         options::{Refusal, port_of},
+        shell::quoted,
     },
     world::{
         observed::{Live, Lookup, Members, Observed},
@@ -74,8 +75,9 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
                 "{why}, and that name does not resolve without Service `{name}` for all of its pods"
             ),
             help: format!(
-                "run {}`kubectl --namespace {namespace} patch service {name} --type=json --patch '{patch}'`. That restarts nothing",
-                if spec.is_none() { &create } else { "" }
+                "run {}`kubectl --namespace {namespace} patch service {name} --type=json --patch {}`. That restarts nothing",
+                if spec.is_none() { &create } else { "" },
+                quoted(&patch.to_string())
             ),
         });
     }
@@ -83,7 +85,7 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
         format!(
             "`etcdctl member update {} --peer-urls {}`",
             member.id,
-            at_its_pod(desired, known.ordinal, member)
+            quoted(&at_its_pod(desired, known.ordinal, member))
         )
     };
     all.iter().any(|(_, member)| has_tls(member)).then(|| Refusal {

@@ -13,6 +13,7 @@ use crate::{
         git_ops::{ARGO_INSTANCE, Applier, Mark, TRACKING_ID, is_written_by_argo},
         object::Object,
         references,
+        shell::{backquoted, inert, quoted},
     },
     world::observed::{GitOps, HelmRelease, Live},
 };
@@ -46,7 +47,7 @@ pub fn helm_lets_go(live: &Live) -> Option<Step> {
 }
 
 fn listed(objects: &BTreeSet<String>) -> String {
-    Vec::from_iter(objects.iter().map(String::as_str)).join(", ")
+    Vec::from_iter(objects.iter().map(|object| inert(object))).join(", ")
 }
 
 /// What people must know about the former owner once the cluster is adopted.
@@ -57,8 +58,9 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     let unfound = if is_unfound { set.annotation("meta.helm.sh/release-name") } else { None };
     let unfound = unfound.map(|name| {
         format!(
-            "Helm release `{name}` was not found in Secrets or ConfigMaps that you may list. If it is stored \
-             elsewhere, such as in SQL, `helm uninstall` would still delete the cluster"
+            "Helm release {} was not found in Secrets or ConfigMaps that you may list. If it is stored \
+             elsewhere, such as in SQL, `helm uninstall` would still delete the cluster",
+            backquoted(name)
         )
     });
     let from_git = Mark::of(set).map(|mark| {
@@ -93,7 +95,12 @@ fn of_parent(
     let Some(part) = part else { return Vec::new() };
     let how = match &part.switch {
         Some(key) => {
-            format!("`helm --namespace {namespace} upgrade {name} CHART --reuse-values --set {key}=false`")
+            format!(
+                "`helm --namespace {} upgrade {} CHART --reuse-values --set {}=false`",
+                quoted(namespace),
+                quoted(name),
+                quoted(key)
+            )
         }
         None => "with a value of its chart, or by removing etcd from the chart".to_owned(),
     };
@@ -111,7 +118,7 @@ fn of_parent(
             "the members need objects that stay in Helm release `{name}`, so `helm uninstall` would delete those. To \
              keep them through upgrades and rollbacks, run `kubectl --namespace {} annotate {} {}={}`",
             desired.names.namespace,
-            Vec::from_iter(part.shared.iter().map(|one| one.to_lowercase())).join(" "),
+            Vec::from_iter(part.shared.iter().map(|one| quoted(&one.to_lowercase()))).join(" "),
             KEPT_FROM_HELM.0,
             KEPT_FROM_HELM.1
         )
@@ -220,9 +227,9 @@ fn leaving_a_helm_release(
 ) -> Vec<(String, Vec<String>)> {
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
     let switch_off = format!(
-        "switch etcd off in the values of the HelmRelease, as with `{}: false`, give it the old address as an external \
+        "switch etcd off in the values of the HelmRelease, as with {}, give it the old address as an external \
          etcd, and wait for the upgrade",
-        key.unwrap_or("etcd.enabled")
+        backquoted(&format!("{}: false", key.unwrap_or("etcd.enabled")))
     );
     let suspend = format!(
         "kubectl --namespace {} patch helmrelease {} --type=merge --patch '{{\"spec\":{{\"suspend\":true}}}}'",
@@ -260,7 +267,7 @@ fn to_keep(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Ve
         let claims = set.claim_template().and(live.claims.found()).into_iter().flatten();
         all.extend(claims.map(|claim| format!("pvc/{}", claim.name)));
     }
-    all.iter().map(|name| name.to_lowercase()).collect()
+    all.iter().map(|name| quoted(&name.to_lowercase())).collect()
 }
 
 /// The commands after which the StatefulSet has no mark.

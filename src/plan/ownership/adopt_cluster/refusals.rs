@@ -16,6 +16,7 @@ use crate::{
         object::{Object, etcd_container, items},
         options::{Refusal, data_folder, port_of},
         quantity::count,
+        shell::backquoted,
         version::Version,
     },
     world::{
@@ -212,8 +213,9 @@ fn against_stop_hook(pod: &Pod) -> Option<Refusal> {
     let Armed::Unknown { command } = armed(pod)? else { return None };
     Some(refusal(
         format!(
-            "{} runs `{command}` before it stops, and that may remove its member from the cluster",
-            pod.name
+            "{} runs {} before it stops, and that may remove its member from the cluster",
+            pod.name,
+            backquoted(command)
         ),
         "use its old tool to restart the pods without that `preStop` hook",
     ))

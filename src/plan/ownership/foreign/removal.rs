@@ -8,6 +8,7 @@ use crate::{
     value::{
         field::{self, OURS, Owned, is_in},
         object::Object,
+        shell::{backquoted, inert},
     },
 };
 
@@ -38,7 +39,7 @@ pub fn check_removal(
     one: &Owned,
 ) -> Result<(), Blocked> {
     let refuse = |reason: &str, help: String| {
-        let reason = format!("`{}` of `{}` {reason}", one.field, live.key);
+        let reason = format!("{} of `{}` {reason}", backquoted(&one.field), live.key);
         Err(Blocked::because(Code::NothingToTake, reason, help))
     };
     let is_whole = |whole: &&Foreign| whole.key == live.key && is_in(&one.field, &whole.field);
@@ -46,11 +47,7 @@ pub fn check_removal(
     if whole.field != one.field {
         return refuse(
             "is part of a larger field that another tool or user added",
-            format!(
-                "name the whole field: --take \
-                                                                            '{}'",
-                whole.owned()
-            ),
+            format!("name the whole field: {}", whole.owned().take_flag()),
         );
     }
     if whole.tolerated {
@@ -68,7 +65,10 @@ pub fn check_removal(
         None => Ok(()),
         Some(other) => {
             let also = Owned { manager: other.clone(), ..one.clone() };
-            refuse(&format!("is also set by {other}"), format!("take it from both: add --take '{also}'"))
+            refuse(
+                &format!("is also set by {}", inert(&other)),
+                format!("take it from both: add {}", also.take_flag()),
+            )
         }
     }
 }

@@ -8,6 +8,7 @@ use super::{
     transfer::Transfer,
     typed::{same, text},
 };
+use crate::value::shell::quoted;
 
 pub const CHART: Chart = Chart {
     name: "etcd-cluster",
@@ -62,8 +63,9 @@ fn authority(values: &mut Transfer) {
         (Some(_), Some(_)) => {
             let secret = format!("{}-ca", values.name());
             let create = format!(
-                "`kubectl --namespace {} create secret tls {secret} --cert=ca.crt --key=ca.key`",
-                values.namespace()
+                "`kubectl --namespace {} create secret tls {} --cert=ca.crt --key=ca.key`",
+                quoted(&values.namespace()),
+                quoted(&secret)
             );
             values.set("tls.ca.secret", secret, "tls.ca.cert, tls.ca.key", "create this Secret first");
             values.leave("tls.ca.cert, tls.ca.key", &format!("put them into a Secret with {create}"));

@@ -21,7 +21,7 @@ pub fn list_of_releases(tree: &Value) -> Option<UnusableValues> {
                 let place = format!("{list}[{index}].{field}");
                 let all = items(&release[field]).enumerate().map(|(at, one)| (format!("{place}[{at}]"), one));
                 for (place, value) in all.chain([(place.clone(), &release[field])]) {
-                    files.extend(value.as_str().map(|file| format!("`{}`", shell::plain(file))));
+                    files.extend(value.as_str().map(shell::backquoted));
                     inline.extend(ValuePath::parse(&place).filter(|_| value.is_object()));
                 }
             }

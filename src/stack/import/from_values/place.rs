@@ -108,14 +108,14 @@ pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<Stri
         };
         let name =
             known.keys(table).unknown.into_iter().find(has_options).filter(|_| known.is_marked(table))?;
-        Some(format!("`{}` has options of etcd {place}, but not in {chart}", shell::plain(name)))
+        Some(format!("{} has options of etcd {place}, but not in {chart}", shell::backquoted(name)))
     })
 }
 
 /// The key with which another chart sets the number of members. A nested one only counts under etcd's name.
 fn other_count(known: &Known, path: &ValuePath, table: &Value) -> Option<String> {
     let nested = || known.nested_count(table).filter(|_| names_etcd(path.name()));
-    known.other_count(table).map(str::to_owned).or_else(nested).map(|key| shell::plain(&key))
+    known.other_count(table).map(str::to_owned).or_else(nested).map(|key| shell::inert(&key))
 }
 
 fn likely(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt> {

@@ -78,7 +78,7 @@ fn against(known: &Known, release: &Release, why: &Why) -> String {
             format!("no values are clearly etcd's, and the top level belongs to the chart `{name}`")
         }
         Why::ParentKey(name) => {
-            format!("the top level may belong to a parent chart: {chart} has no `{}`", shell::plain(name))
+            format!("the top level may belong to a parent chart: {chart} has no {}", shell::backquoted(name))
         }
         Why::OtherImage => "the top level may belong to a parent chart: its image is not etcd".to_owned(),
     }
@@ -91,7 +91,7 @@ pub fn hardly_known(known: &Known, release: &Release, path: &ValuePath) -> Strin
     else {
         return format!("there are no values {place}");
     };
-    let unknown = listed(keys.unknown.iter().map(|name| format!("`{}`", shell::plain(name))), "or");
+    let unknown = listed(keys.unknown.iter().map(|name| shell::backquoted(name)), "or");
     let how_many = if keys.known.is_empty() { "none" } else { "hardly any" };
     let has_dots = keys.unknown.iter().any(|name| name.contains('.'));
     let dots = if has_dots { ". Helm does not split a key at its dots; write nested keys" } else { "" };

@@ -65,13 +65,13 @@ impl Resource {
 
     fn set(&mut self, name: &str, value: &Value) -> Result<(), String> {
         let path = ValuePath::parse(name).filter(|path| path.depth() > 0);
-        let path = path.ok_or_else(|| format!("`{}` is not the path of a value", shell::plain(name)))?;
+        let path = path.ok_or_else(|| format!("{} is not the path of a value", shell::backquoted(name)))?;
         self.settings.push((path, value.as_str().map_or_else(|| value.clone(), set_value)));
         Ok(())
     }
 
     fn skip_files<'v>(&mut self, names: impl Iterator<Item = &'v Value>, field: &str) {
-        self.unread.extend(names.map(|name| format!("`{}` (`{field}`)", shell::plain(&text(name)))));
+        self.unread.extend(names.map(|name| format!("{} (`{field}`)", shell::backquoted(&text(name)))));
     }
 }
 
@@ -223,7 +223,7 @@ pub fn may_be_same(one: &str, other: &str) -> bool {
 /// The first of these fields that is set, in a form that is safe to print.
 fn word(table: &Value, paths: &[&str]) -> String {
     let value = paths.iter().find_map(|path| at(table, path).filter(|value| !value.is_object()));
-    value.map(|value| shell::plain(&text(value))).unwrap_or_default()
+    value.map(|value| shell::inert(&text(value))).unwrap_or_default()
 }
 
 /// The items of a list. Anything else is a list of one, so that it is not lost.

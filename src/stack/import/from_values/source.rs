@@ -76,7 +76,7 @@ fn named<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r Release>,
         release.id == name || release.id.rsplit_once(':').is_some_and(|(shared, _)| shared == name)
     };
     let found: Vec<&Release> = all.iter().copied().filter(is_it).collect();
-    let reason = format!("no resource is named `{}`", shell::plain(name));
+    let reason = format!("no resource is named {}", shell::backquoted(name));
     match found.is_empty() {
         false => Ok(found),
         true if all.iter().all(|release| release.resource.is_none()) => {
@@ -94,7 +94,7 @@ fn at_path<'r>(
 ) -> Result<(&'r Release, ValuePath), UnusableValues> {
     let Some(path) = ValuePath::parse(typed) else {
         let help = "write keys with dots between them, such as `milvus.etcd`, or `.` for the top level";
-        return Err(UnusableValues::new(format!("`{}` is not a path", shell::plain(typed)), help));
+        return Err(UnusableValues::new(format!("{} is not a path", shell::backquoted(typed)), help));
     };
     let with_it: Vec<&Release> =
         releases.iter().copied().filter(|one| path.get(&one.values).is_some()).collect();
