@@ -52,7 +52,7 @@ pub use schema::schema;
 pub use shared::{Extended, Shared, Unusable, is_shared, may_have_wave, parse_extended};
 
 /// Where the image comes from unless the stack file says otherwise.
-const DEFAULT_REPOSITORY: &str = "registry.k8s.io/etcd";
+pub(crate) const DEFAULT_REPOSITORY: &str = "registry.k8s.io/etcd";
 
 /// A stack file without errors.
 #[derive(Clone, Debug)]

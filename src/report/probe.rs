@@ -18,7 +18,7 @@ use super::{
 use crate::{
     desired::{Desired, probe::Sender},
     plan::Remedy,
-    value::{crash_log::shortened, link::Link, member::Id},
+    value::{binding::COPY_OF, crash_log::shortened, link::Link, member::Id},
     world::{
         observed::{Journal, Lookup, Observed},
         rules::policies::{Client, isolates, keep_out, restricts},
@@ -109,6 +109,28 @@ pub fn pointless(
                 .to_owned()
         }),
     }
+}
+
+/// Why the pod may not use its Secret; `None` if it may.
+///
+/// The stack file chooses both the image and the Secret, and its author may have no rights in the application's
+/// namespace. So a Secret there must name this stack, which takes the permission to write that Secret.
+pub fn foreign_secret(Probing { desired, observed, sender, .. }: Probing<'_>) -> Option<String> {
+    let names = &desired.names;
+    if sender.namespace == names.namespace {
+        return None;
+    }
+    let secret = sender.mounted()?;
+    let finding = match observed.live.bound.get(secret) {
+        Some(Ok(bound)) if bound.is_ours => return None,
+        Some(Ok(_)) => "does not belong to this stack".to_owned(),
+        Some(Err(error)) => format!("cannot be read ({error})"),
+        None => "was not read".to_owned(),
+    };
+    Some(format!(
+        "`{secret}` {finding}. In another namespace, the probe only mounts a Secret with the annotation `{COPY_OF}: {}/{}`",
+        names.namespace, names.stack
+    ))
 }
 
 /// Judges the attempts. `own_policies` are the NetworkPolicies of the pod's namespace.

@@ -18,6 +18,9 @@ pub(crate) const FULL_HOST: &str = "full_host";
 /// The key with the URL of that name. Earlier releases did not write it.
 pub(crate) const FULL_URI: &str = "full_uri";
 
+/// The keys with the CAs, the certificate and its private key.
+pub(crate) const OF_CERTIFICATE: [&str; 3] = ["ca.crt", "tls.crt", "tls.key"];
+
 /// Its keys beside those of a certificate.
 pub(crate) const KEYS: [&str; 9] =
     ["type", "provider", "host", "port", "uri", FULL_HOST, FULL_URI, "username", "password"];

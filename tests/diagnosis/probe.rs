@@ -2,9 +2,11 @@
 
 use super::*;
 use crate::{
-    engine::stack_file::StackFile,
+    desired::probe::pod,
+    engine::{observe::Planned, stack_file::StackFile},
     plan::{Against, Intent},
     report::status,
+    value::binding::Bound,
     world::recording::Recording,
 };
 
@@ -17,11 +19,32 @@ fn probed(logs: &[&str]) -> Probed {
 
 /// The same with these NetworkPolicies in the pod's namespace.
 fn probed_among(policies: &Lookup<Vec<Value>>, logs: &[&str]) -> Probed {
-    let loaded = StackFile::of("stack.toml", include_str!("../../stacks/quickstart.toml")).unwrap();
+    from_shop(&planned(""), |probing| judge(probing, &attempts(probing.observed, logs), policies, NOW))
+}
+
+const APP: &str = "[[tls.users]]\nname = \"app\"\nnamespace = \"shop\"\nsecret = \"etcd\"\n";
+
+/// The recorded quickstart stack, with these lines added to its file.
+fn planned(more: &str) -> Planned {
+    let text = format!("{}\n{more}", include_str!("../../stacks/quickstart.toml"));
     let recording = Recording::read(include_str!("../../state/quickstart.json")).unwrap();
-    let (now, against) = (recording.applied_at().unwrap(), Against { file: String::new(), applied_at: None });
-    let planned = loaded.plan_offline(recording.observed(), &Intent::default(), now, against);
-    let (desired, observed) = (&planned.desired, &planned.observed);
+    let against = Against { file: String::new(), applied_at: None };
+    StackFile::of("stack.toml", &text).unwrap().plan_offline(
+        recording.observed(),
+        &Intent::default(),
+        NOW,
+        against,
+    )
+}
+
+/// Calls `check` for a probe in the namespace `shop`, as the stack's first user if it has one.
+fn from_shop<T>(Planned { plan, desired, observed }: &Planned, check: impl FnOnce(Probing<'_>) -> T) -> T {
+    let sender = &Sender { namespace: "shop", user: desired.stack.tls.users.first(), labels: [].into() };
+    let status = &status::of(plan, desired, observed, NOW);
+    check(Probing { desired, observed, status, sender })
+}
+
+fn attempts(observed: &Observed, logs: &[&str]) -> Vec<Attempt> {
     let journal = observed.live.journal.found().unwrap();
     let attempt = |(log, member): (&&str, Option<&String>)| {
         let id = journal.members[member.map_or("quickstart-0", String::as_str)].id.0.to_string();
@@ -29,10 +52,7 @@ fn probed_among(policies: &Lookup<Vec<Value>>, logs: &[&str]) -> Probed {
         Attempt { member: member.cloned(), log }
     };
     let members = [None].into_iter().chain(journal.members.keys().map(Some));
-    let attempts: Vec<Attempt> = logs.iter().zip(members).map(attempt).collect();
-    let sender = &Sender { namespace: "shop", user: None, labels: [].into() };
-    let status = &status::of(&planned.plan, desired, observed, now);
-    judge(Probing { desired, observed, status, sender }, &attempts, policies, NOW)
+    logs.iter().zip(members).map(attempt).collect()
 }
 
 const ANSWER: &str = r#"{"header":{"cluster_id":CLUSTER,"member_id":MEMBER,"revision":1}}"#;
@@ -94,4 +114,28 @@ fn a_pass_says_what_it_leaves_open() {
     assert!(advice(&passed).starts_with("if an application still fails") && passed.note.is_none());
     let unread = probed_among(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
     assert!(unread.has_passed() && unread.note.unwrap().ends_with("are unknown: not allowed"));
+}
+
+#[test]
+fn a_secret_in_another_namespace_is_only_mounted_if_it_is_known_to_name_this_stack() {
+    let refusal = |bound: Result<Bound, String>| {
+        let mut planned = planned(APP);
+        let secret = planned.desired.stack.tls.users[0].mounted.clone().unwrap();
+        planned.observed.live.bound.insert(secret, bound);
+        from_shop(&planned, foreign_secret)
+    };
+    let edited = Bound { exists: true, is_ours: true, is_current: false, ..Bound::default() };
+    assert_eq!(refusal(Ok(edited.clone())), None);
+    assert!(
+        refusal(Ok(Bound { is_ours: false, ..edited })).unwrap().contains("does not belong to this stack")
+    );
+    assert!(refusal(Err("forbidden".into())).unwrap().contains("cannot be read (forbidden)"));
+}
+
+#[test]
+fn the_pod_mounts_only_the_keys_of_the_certificate() {
+    let pod = from_shop(&planned(APP), |probing| pod(probing.desired, probing.sender, &[0], "a"));
+    let items = pod.body["spec"]["volumes"][0]["secret"]["items"].as_array().unwrap();
+    let keys: BTreeSet<&str> = items.iter().filter_map(|item| item["key"].as_str()).collect();
+    assert_eq!(keys, ["ca.crt", "tls.crt", "tls.key"].into());
 }

@@ -11,15 +11,13 @@ use crate::{
     clients::pki,
     desired::{FIELD_MANAGER, STACK_LABEL, protected},
     value::{
-        binding::{Binding, Binds, Bound, COPY_OF, FULL_HOST, FULL_URI},
+        binding::{Binding, Binds, Bound, COPY_OF, FULL_HOST, FULL_URI, OF_CERTIFICATE},
         object::{Kind, ObjectKey},
     },
     world::observed::Password,
 };
 
 type Values = BTreeMap<String, Vec<u8>>;
-
-const OF_CERTIFICATE: [&str; 3] = ["ca.crt", "tls.crt", "tls.key"];
 
 impl Reader {
     /// What such a Secret has, and whether it could be written.

@@ -17,6 +17,7 @@ use crate::{
     stack::{Login, User},
     value::{
         access::{Access, ROOT},
+        binding::OF_CERTIFICATE,
         object::{Kind, Object, ObjectKey},
         shell::quoted,
     },
@@ -91,7 +92,7 @@ impl<'a> Sender<'a> {
     }
 
     /// The Secret with the address, if the user has one in this namespace.
-    fn mounted(&self) -> Option<&ObjectKey> {
+    pub fn mounted(&self) -> Option<&ObjectKey> {
         self.user?.mounted.as_ref().filter(|key| key.namespace.as_deref() == Some(self.namespace))
     }
 
@@ -127,7 +128,7 @@ pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &
         ordinals.iter().map(|ordinal| (to_member(*ordinal), schedule::endpoint(stack, names, *ordinal)));
     let targets = [(TO_SERVICE.to_owned(), service)].into_iter().chain(members);
     let volume = match sender.user.and(sender.secret(desired)) {
-        Some(secret) => stateful_set::certificate("application", &secret.name, None),
+        Some(secret) => certificate_volume(&secret.name),
         None => schedule::operator(stack, names),
     };
     let mounts = Vec::from_iter(
@@ -152,6 +153,18 @@ pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &
     });
     let key = ObjectKey::new(Kind::Pod, sender.namespace, &format!("{}-probe-{unique}", names.stack));
     labels::named(Kind::Pod, key, json!({ "labels": sender.labels }), &spec)
+}
+
+/// A volume with the certificate, its key and the CAs. The Secret may have other keys, which the pod must not see.
+fn certificate_volume(secret: &str) -> Value {
+    let mut volume = stateful_set::certificate("application", secret, None);
+    volume["secret"]["items"] = json!(OF_CERTIFICATE.map(|key| json!({ "key": key, "path": key })));
+    volume
+}
+
+/// The image of all of the pod's containers.
+pub fn image(desired: &Desired) -> String {
+    stateful_set::image(&desired.stack)
 }
 
 fn container(desired: &Desired, sender: &Sender<'_>, name: &str, url: &str, mounts: &[Value]) -> Value {

@@ -89,7 +89,11 @@ fn soak_a_probe_that_cannot_run_never_passes_and_leaves_no_pod() {
         .expect(0);
     says(&probe(&place, &shop, 2), &["login: the user is refused", "permission denied"]);
     place.apply(&[]);
-    probe(&place, &shop, 0);
+    says(&probe(&place, &shop, 0), &["with image registry.k8s.io/etcd:", "and Secret etcd"]);
+    shop.kubectl(&["annotate", "secret", "etcd", "etcdctl-stack/copy-of-"]).expect(0);
+    says(&probe(&place, &shop, 1), &["does not belong to this stack"]);
+    shop.kubectl(&["annotate", "secret", "etcd", &format!("etcdctl-stack/copy-of={}/s", place.namespace)])
+        .expect(0);
 
     if may_break("a packet filter") {
         fault(&["drop", &place.namespace, "s-0"]);

@@ -2,11 +2,12 @@
 
 use crate::{
     cli::{
+        approval::can_ask,
         arguments::{Global, Probe},
         commands::status,
         exit::Exit,
         files::stacks,
-        terminal::{output::Output, signal::Signals},
+        terminal::{consent, output::Output, signal::Signals},
     },
     clients::kubernetes::Printed,
     desired::{
@@ -16,8 +17,9 @@ use crate::{
     engine::{handle::Handle, stack_file::StackFile},
     output::render,
     plan::Remedy,
-    report::probe::{Attempt, Probing, judge, pointless},
-    value::object::Object,
+    report::probe::{Attempt, Probing, foreign_secret, judge, pointless},
+    stack::DEFAULT_REPOSITORY,
+    value::{object::Object, shell::inert},
     world::observed::{Lookup, Observed},
 };
 
@@ -47,10 +49,7 @@ pub async fn from(
         ordinals.iter().map(|ordinal| (probe::to_member(*ordinal), Some(desired.names.member(*ordinal))));
     let targets: Vec<_> = [(probe::TO_SERVICE.to_owned(), None)].into_iter().chain(of_members).collect();
     let containers: Vec<String> = targets.iter().map(|(container, _)| container.clone()).collect();
-    output.say(&format!(
-        "Starting pod {namespace}/{}. A link that fails takes half a minute to show.",
-        pod.key.name
-    ));
+    announce(probing, &pod, global, output)?;
     let Printed { node, mut logs } = run(&cluster, &pod, &containers, output).await?;
 
     let ended_at = output.now();
@@ -101,11 +100,43 @@ async fn obstacle(
             lacking.join(", ")
         ));
     }
-    // Without the permission to read the Secret, the kubelet says whether it is missing.
-    let secret = sender.secret(desired)?;
-    let is_missing = reader.object(&secret).await.is_absent();
-    is_missing
-        .then(|| format!("`{secret}` does not exist. `etcdctl-stack plan FILE` shows what would write it"))
+    if let Some(secret) = sender.secret(desired)
+        && reader.object(&secret).await.is_absent()
+    {
+        return Some(format!(
+            "`{secret}` does not exist. `etcdctl-stack plan FILE` shows what would write it"
+        ));
+    }
+    foreign_secret(probing)
+}
+
+/// Names the pod's image and its Secret. Asks first if someone else may have chosen the image, unless nobody is there
+/// to answer.
+fn announce(
+    Probing { desired, sender, .. }: Probing<'_>,
+    pod: &Object,
+    global: &Global,
+    output: &Output,
+) -> Result<(), Exit> {
+    let secret = sender.secret(desired).map_or("no Secret".to_owned(), |key| format!("Secret {}", key.name));
+    let what = format!(
+        "pod {}/{} with image {} and {secret}",
+        sender.namespace,
+        pod.key.name,
+        inert(&probe::image(desired))
+    );
+    let is_from_journal = global.namespace.is_some();
+    if is_from_journal && desired.stack.image.repository != DEFAULT_REPOSITORY && can_ask() {
+        let question = format!(
+            "The image is not from {DEFAULT_REPOSITORY}. Its name comes from the journal, which anyone who may apply \
+             this stack can edit. Start {what}? Only `yes` will be accepted:"
+        );
+        if !consent::says(&question, "yes", output) {
+            return Err(not_checked("no pod was started", output));
+        }
+    }
+    output.say(&format!("Starting {what}. A link that fails takes half a minute to show."));
+    Ok(())
 }
 
 /// The members that clients can use: those of the journal, or those of the stack file if no journal says.
