@@ -11,7 +11,6 @@ use crate::{
     value::{
         binding::{Binding, COPY, COPY_OF, FULL_HOST, FULL_URI, copy_of},
         object::{Kind, Object, ObjectKey},
-        shell::quoted,
     },
 };
 
@@ -28,23 +27,6 @@ impl Desired {
     /// The namespaces in which the stack file gives an application a Secret.
     pub(crate) fn application_namespaces(&self) -> BTreeSet<&str> {
         self.stack.tls.users.iter().filter_map(|user| user.mounted.as_ref()?.namespace.as_deref()).collect()
-    }
-
-    /// The command that tries the way of the first application, or else that of a pod beside the members.
-    pub(crate) fn probe_command(&self) -> String {
-        self.probe_command_for(self.stack.tls.users.iter().find(|user| user.mounted.is_some()))
-    }
-
-    /// The same for this user. It is only named if its namespace has several.
-    pub(crate) fn probe_command_for(&self, user: Option<&User>) -> String {
-        let namespace = user.and_then(|user| user.mounted.as_ref()?.namespace.as_deref());
-        let namespace = namespace.unwrap_or(&self.names.namespace);
-        let named = user.filter(|_| self.users_in(namespace).len() > 1).map(|user| {
-            // After a space, a name that begins with a dash would be read as a flag.
-            let separator = if user.name.starts_with('-') { '=' } else { ' ' };
-            format!(" --user{separator}{}", quoted(&user.name))
-        });
-        format!("etcdctl-stack probe FILE --from {namespace}{}", named.unwrap_or_default())
     }
 
     /// The users whose applications mount their Secrets in this namespace.

@@ -5,6 +5,8 @@
 //! For example, the attempts at the Service and at `orders-0` end with `dial tcp …: i/o timeout`, and the others are
 //! answered. Every name has resolved, the connection fails to those two, and what follows it is not checked for them.
 
+mod advice;
+
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
@@ -13,15 +15,15 @@ use serde_json::{Value, json};
 use super::{
     changed,
     path::{Changed, Checked, Failure, Seen, Verdict},
-    status::{ClusterStatus, PendingState, State},
+    status::{ClusterStatus, State},
 };
 use crate::{
     desired::{Desired, probe::Sender},
-    plan::Remedy,
+    plan::{Remedy, applications::probes},
     value::{binding::COPY_OF, crash_log::shortened, link::Link, member::Id},
     world::{
         observed::{Journal, Lookup, Observed},
-        rules::policies::{Client, isolates, keep_out, restricts},
+        rules::policies::{Client, isolates, restricts},
     },
 };
 
@@ -48,6 +50,15 @@ pub struct Probing<'a> {
     /// The stack, as this tool saw it through port-forwards.
     pub status: &'a ClusterStatus,
     pub sender: &'a Sender<'a>,
+    /// The labels of the sender's namespace; `None` if they could not be read.
+    pub namespace_labels: Option<&'a Value>,
+}
+
+impl<'a> Probing<'a> {
+    /// Stands for every pod in the sender's namespace.
+    fn any_pod(self) -> Client<'a> {
+        Client { namespace: self.sender.namespace, namespace_labels: self.namespace_labels, labels: None }
+    }
 }
 
 /// The result.
@@ -87,28 +98,21 @@ impl Probed {
 
 /// Why a pod of this sender would prove nothing; `None` if it is worth starting.
 pub fn pointless(
-    Probing { desired, status, sender, .. }: Probing<'_>,
-    namespace_labels: Option<&Value>,
+    probing @ Probing { desired, status, sender, namespace_labels, .. }: Probing<'_>,
 ) -> Option<String> {
-    let own = Vec::from_iter(desired.network_policy.as_ref().map(|policy| &policy.body));
-    let excludes = |labels: Option<&Value>| {
-        keep_out(
-            &own,
-            desired.names.ports.client,
-            Client { namespace: sender.namespace, namespace_labels, labels },
-        )
-    };
-    // If every pod of an application's namespace is kept out, the application is too, and the probe shows that.
-    let is_excluded = excludes(Some(&json!(sender.labels))) && (sender.user.is_none() || !excludes(None));
     match status.state {
-        State::Absent => Some("the stack has not been created".to_owned()),
-        State::Hibernating => Some("the stack hibernates".to_owned()),
-        _ => is_excluded.then(|| {
-            "`network.allow_clients` does not admit this pod. Give it the labels of a pod that is admitted, with \
-             `--label NAME=VALUE`"
-                .to_owned()
-        }),
-    }
+State::Absent => Some("the stack has not been created".to_owned()),
+State::Hibernating => Some("the stack hibernates".to_owned()),
+_ if !probes::is_refused(desired, sender, namespace_labels) => None,
+_ if probes::is_left_out(desired, probing.any_pod()) => Some(format!("`network.allow_clients` keeps the namespace `{}` out{}", sender.namespace, alternative(desired))),
+_ => Some("`network.allow_clients` does not admit this pod. Give it the labels of a pod that is admitted, with \
+             `--label NAME=VALUE`".to_owned()),
+}
+}
+
+/// A sentence that names a probe which can run, to follow a refusal. Empty if none is known.
+pub fn alternative(desired: &Desired) -> String {
+    probes::command(desired).map(|command| format!(". This probe can run: `{command}`")).unwrap_or_default()
 }
 
 /// Why the pod may not use its Secret; `None` if it may.
@@ -140,7 +144,7 @@ pub fn judge(
     own_policies: &Lookup<Vec<Value>>,
     now: Timestamp,
 ) -> Probed {
-    let Probing { desired, observed, status, sender } = probing;
+    let Probing { desired, observed, status, sender, .. } = probing;
     let ends: Vec<(&str, End)> = attempts
         .iter()
         .map(|it| (it.member.as_deref().unwrap_or("the Service"), end_of(probing, it)))
@@ -183,7 +187,7 @@ pub fn judge(
         let egress = applying.into_iter().map(|policy| changed::of_policy(policy, "this pod"));
         probed.changed =
             changed::latest(egress.chain(changed::around(desired, observed, drift.as_ref(), now)).collect());
-        probed.next = Some(Remedy::ByHand { what: next(probing, &probed, &ends) });
+        probed.next = Some(Remedy::ByHand { what: advice::next(probing, &probed, &ends) });
     } else if probed.has_passed() {
         probed.next = Some(Remedy::ByHand { what: BEYOND_THE_LINKS.to_owned() });
     }
@@ -285,56 +289,6 @@ fn failure<'a>(
     let mut failure = Failure::new(problem(&all.join(", ")), seen.next()?);
     failure.seen.extend(seen);
     Some(failure)
-}
-
-/// What to do about the first link that has failed. A fault that `status` finds in the stack comes first, because
-/// the pod's failure may follow from it.
-fn next(
-    Probing { desired, status, sender, .. }: Probing<'_>,
-    probed: &Probed,
-    ends: &[(&str, End)],
-) -> String {
-    let mut own_faults =
-        status.path.iter().filter(|checked| checked.link != Link::Connection).flat_map(Checked::failures);
-    if let Some(fault) = own_faults.next() {
-        return format!(
-            "run `etcdctl-stack status FILE`, which says what to do about this: {}",
-            fault.problem
-        );
-    }
-    let (namespace, port) = (sender.namespace, desired.names.ports.client);
-    let is_stale =
-        sender.secret(desired).is_some_and(|key| status.application_secrets.get(&key) == Some(&"stale"));
-    let differs = status.pending.state == PendingState::Changes;
-    let only_service_fails = ends.len() > 1 && ends[1..].iter().all(|(_, end)| *end == End::Passed);
-    let labels = "If a policy admits pods by their labels, give this one the application's with `--label`";
-    let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
-        _ if is_stale => "run `etcdctl-stack apply FILE`, which writes the application's Secret again".to_owned(),
-        Some(Link::Tls | Link::Login) if differs => {
-            "run `etcdctl-stack apply FILE`, which shows how the cluster differs from the stack file, and asks".to_owned()
-        }
-        Some(Link::Name) => format!(
-            "fix DNS for pods in {namespace}: check the cluster's DNS server, and that no NetworkPolicy blocks port 53. \
-             {labels}"
-        ),
-        Some(Link::Connection) if only_service_fails => {
-            "check kube-proxy, or what replaces it, on the pod's node: the members' own addresses work".to_owned()
-        }
-        Some(Link::Connection) => format!(
-            "have port {port} opened from pods in {namespace} to the members: check NetworkPolicies in both namespaces, \
-             firewalls, routes and the MTU. {labels}"
-        ),
-        Some(Link::Tls) => "replace the certificate that the error names, or add its CA to the other side".to_owned(),
-        Some(Link::Login) => {
-            "compare the user, its password and its roles with `etcdctl-stack plan FILE`".to_owned()
-        }
-        Some(Link::Member) => "find out what answers in the members' place: check DNS and the Service".to_owned(),
-        _ => "run `etcdctl-stack status FILE`".to_owned(),
-    };
-    let are_healthy =
-        status.members.iter().all(|member| member.healthy == Some(true)) && status.has_quorum == Some(true);
-    let members = if are_healthy { ". The members are healthy: restart and replace none" } else { "" };
-    format!("{what}. Then run this again{members}")
 }
 
 #[cfg(test)]

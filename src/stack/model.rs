@@ -108,6 +108,13 @@ pub struct Network {
     pub metrics: Option<Vec<Value>>,
 }
 
+impl Network {
+    /// The entry of `allow_clients` that admits every pod of a namespace, as TOML.
+    pub(crate) fn entry_for(namespace: &str) -> String {
+        format!("{{ namespaceSelector.matchLabels.\"kubernetes.io/metadata.name\" = \"{namespace}\" }}")
+    }
+}
+
 /// What is done to the members on a schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Maintenance {

@@ -41,7 +41,7 @@ fn planned(more: &str) -> Planned {
 fn from_shop<T>(Planned { plan, desired, observed }: &Planned, check: impl FnOnce(Probing<'_>) -> T) -> T {
     let sender = &Sender { namespace: "shop", user: desired.stack.tls.users.first(), labels: [].into() };
     let status = &status::of(plan, desired, observed, NOW);
-    check(Probing { desired, observed, status, sender })
+    check(Probing { desired, observed, status, sender, namespace_labels: None })
 }
 
 fn attempts(observed: &Observed, logs: &[&str]) -> Vec<Attempt> {
@@ -138,4 +138,33 @@ fn the_pod_mounts_only_the_keys_of_the_certificate() {
     let items = pod.body["spec"]["volumes"][0]["secret"]["items"].as_array().unwrap();
     let keys: BTreeSet<&str> = items.iter().filter_map(|item| item["key"].as_str()).collect();
     assert_eq!(keys, ["ca.crt", "tls.crt", "tls.key"].into());
+}
+
+/// A `[network]` table that admits one namespace. `pods` are further fields of that entry.
+fn admitting(namespace: &str, pods: &str) -> String {
+    let selector = format!("namespaceSelector.matchLabels.\"kubernetes.io/metadata.name\" = \"{namespace}\"");
+    format!("[network]\npolicy = true\nallow_clients = [{{ {selector}{pods} }}]\n")
+}
+
+fn probed_in(planned: &Planned, logs: &[&str]) -> Probed {
+    from_shop(planned, |probing| judge(probing, &attempts(probing.observed, logs), &Lookup::Absent, NOW))
+}
+
+#[test]
+fn a_namespace_that_allow_clients_leaves_out_is_told_so() {
+    let probed = probed_in(&planned(&(admitting("bank", "") + APP)), &[DROPPED; 4]);
+    assert!(advice(&probed).contains("= \"shop\" } to `network.allow_clients`"), "{}", advice(&probed));
+    let refusal = from_shop(&planned(&admitting("bank", "")), pointless);
+    assert_eq!(refusal.unwrap(), "`network.allow_clients` keeps the namespace `shop` out");
+}
+
+#[test]
+fn only_a_probe_that_allow_clients_admits_is_advised() {
+    let advised = |more: String| probes::command(&planned(&more).desired);
+    let from_shop = "etcdctl-stack probe FILE --from shop";
+    assert_eq!(advised(admitting("shop", "")), None);
+    assert_eq!(advised(admitting("shop", "") + APP).unwrap(), from_shop);
+    assert_eq!(advised(admitting("shop", "") + "[tls.client]\nmode = \"off\"").unwrap(), from_shop);
+    let by_label = admitting("shop", ", podSelector.matchLabels.app = \"web\"");
+    assert_eq!(advised(by_label + APP).unwrap(), format!("{from_shop} --label app=web"));
 }

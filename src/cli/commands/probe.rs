@@ -14,6 +14,7 @@ use crate::{
     },
     clients::etcd::{Client, Error, KeyWrite},
     desired::desired,
+    plan::applications::probes,
     value::key::Key,
 };
 
@@ -32,10 +33,11 @@ pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Resul
     if !comes_back(&member, &key).await.map_err(|error| failed(&error.to_string()))? {
         return Err(failed(&format!("another client has changed {key}")));
     }
-    output.say(&output.with_commands(&format!(
-        "This went through a port-forward. To try the Service and the clients' network, run `{}`.",
-        desired(&loaded.checked.stack).probe_command()
-    )));
+    let hint = probes::command(&desired(&loaded.checked.stack))
+        .map(|command| format!(" To try the Service and the clients' network, run `{command}`."));
+    output.say(
+        &output.with_commands(&format!("This went through a port-forward.{}", hint.unwrap_or_default())),
+    );
     Ok(output.answer(&format!("Wrote, read and deleted {key} in {} ms.\n", began.elapsed().as_millis())))
 }
 

@@ -14,7 +14,7 @@ use super::{
     permissions::may,
 };
 use crate::{
-    desired::probe::DEADLINE,
+    desired::probe::{DEADLINE, DELAY},
     value::object::{ObjectKey, items},
 };
 
@@ -81,7 +81,7 @@ impl Reader {
             }
             if ended.len() == containers.len()
                 || pod["status"]["phase"] == "Failed"
-                || states().any(is_hopeless)
+                || states().chain(delay_status(&pod)).any(is_hopeless)
                 || began.elapsed() > limit
             {
                 return Err(self.why_not_run(key, &pod).await);
@@ -106,15 +106,17 @@ impl Reader {
     /// What Kubernetes says about a pod that has not run to its end.
     async fn why_not_run(&self, key: &ObjectKey, pod: &Value) -> String {
         let status = &pod["status"];
+        let starting = delay_status(pod).map(|delay| &delay["state"]["waiting"]);
         let containers = items(&status["containerStatuses"])
             .flat_map(|it| [&it["state"]["waiting"], &it["state"]["terminated"]]);
         let scheduling = items(&status["conditions"]).filter(|condition| condition["type"] == "PodScheduled");
-        let said = [status].into_iter().chain(scheduling).chain(containers).find_map(|part| {
-            let reason = part["reason"]
-                .as_str()
-                .filter(|reason| !["ContainerCreating", "Completed", "Error"].contains(reason))?;
-            Some(shown(&format!("{reason}: {}", part["message"].as_str().unwrap_or("no message"))))
-        });
+        let said =
+            [status].into_iter().chain(scheduling).chain(starting).chain(containers).find_map(|part| {
+                let reason = part["reason"].as_str().filter(|reason| {
+                    !["ContainerCreating", "PodInitializing", "Completed", "Error"].contains(reason)
+                })?;
+                Some(shown(&format!("{reason}: {}", part["message"].as_str().unwrap_or("no message"))))
+            });
         let event =
             || async { self.events(key, parse::metadata(pod, "uid")).await.first().map(ToString::to_string) };
         match said {
@@ -125,6 +127,11 @@ impl Reader {
             ),
         }
     }
+}
+
+/// The status of the container that starts first, and so is the one to report an image that cannot be pulled.
+fn delay_status(pod: &Value) -> Option<&Value> {
+    items(&pod["status"]["initContainerStatuses"]).find(|status| status["name"] == DELAY)
 }
 
 /// Cleans etcdctl's output as members' logs are cleaned. A line of JSON keeps only the fields that are judged.

@@ -32,6 +32,13 @@ pub const DEADLINE: Duration = Duration::from_secs(120);
 /// gRPC tries a connection for 20 s. Before that, dropped packets give an error that names no link.
 const PATIENCE: Duration = Duration::from_secs(25);
 
+/// How old the pod is at least when it connects. A network plugin only filters a new pod's traffic once it has learned
+/// of the pod, which takes kube-router about a second.
+const MINIMUM_AGE: Duration = Duration::from_secs(5);
+
+/// The name of the container that holds the others back until then.
+pub const DELAY: &str = "delay";
+
 /// What is read by a user who may read everything. It need not exist.
 const ANY_KEY: &str = "/etcdctl-stack/probe";
 
@@ -67,8 +74,7 @@ impl<'a> Sender<'a> {
             }
             (None, []) => Err(format!(
                 "the stack file gives no application a Secret in namespace {namespace}. Set `namespace` in an entry \
-                 of `[[tls.users]]` and apply, or use `--from {}`",
-                desired.names.namespace
+                 of `[[tls.users]]` and apply"
             )),
             (None, [only]) => Ok(Some(only)),
             (None, _) => Err(format!(
@@ -148,11 +154,37 @@ pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &
         "imagePullSecrets": stateful_set::pull_secrets(stack),
         // Nobody sets this condition, so no Service sends clients here, whatever labels the pod has.
         "readinessGates": [{ "conditionType": "etcdctl-stack/never" }],
+        "initContainers": [delay(desired)],
         "containers": containers,
         "volumes": Vec::from_iter(desired.uses_tls().then_some(volume)),
     });
     let key = ObjectKey::new(Kind::Pod, sender.namespace, &format!("{}-probe-{unique}", names.stack));
     labels::named(Kind::Pod, key, json!({ "labels": sender.labels }), &spec)
+}
+
+/// A sidecar that keeps the other containers from starting until the pod has reached `MINIMUM_AGE`.
+///
+/// etcd's image has neither a shell nor `sleep`. So etcdctl waits for a socket that does not exist, and the delay is
+/// that of its startup probe. The kubelet stops the sidecar when the other containers have exited.
+/// <https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#sidecar-containers-and-pod-lifecycle>
+fn delay(desired: &Desired) -> Value {
+    let [dial, command] = timeouts(DEADLINE);
+    let mut container = maintenance::etcdctl(&desired.stack, DELAY, &[], "");
+    container["args"] = json!(["get", ANY_KEY, "--endpoints=unix:///nowhere", dial, command]);
+    container["env"] = json!(Vec::from_iter(api_version(desired)));
+    container["volumeMounts"] = json!([]);
+    container["restartPolicy"] = json!("Always");
+    container["startupProbe"] = json!({
+        "exec": { "command": [container["command"][0], "version"] },
+        "initialDelaySeconds": MINIMUM_AGE.as_secs(),
+        "periodSeconds": 1,
+        "timeoutSeconds": PATIENCE.as_secs(),
+    });
+    container
+}
+
+fn timeouts(limit: Duration) -> [String; 2] {
+    ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", limit.as_secs()))
 }
 
 /// A volume with the certificate, its key and the CAs. The Secret may have other keys, which the pod must not see.
@@ -168,7 +200,7 @@ pub fn image(desired: &Desired) -> String {
 }
 
 fn container(desired: &Desired, sender: &Sender<'_>, name: &str, url: &str, mounts: &[Value]) -> Value {
-    let [dial, command] = ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", PATIENCE.as_secs()));
+    let [dial, command] = timeouts(PATIENCE);
     let get = ["get", "--keys-only", "--write-out=json", &dial, &command];
     let mut container = maintenance::etcdctl(&desired.stack, name, &get, url);
     // The kubelet would expand `$(NAME)` in a key.
@@ -192,6 +224,10 @@ fn environment(desired: &Desired, sender: &Sender<'_>) -> Vec<Value> {
                 .flatten(),
         );
     }
-    all.extend(desired.stack.version.is_before_3_5().then(|| json!({ "name": "ETCDCTL_API", "value": "3" })));
+    all.extend(api_version(desired));
     all
+}
+
+fn api_version(desired: &Desired) -> Option<Value> {
+    desired.stack.version.is_before_3_5().then(|| json!({ "name": "ETCDCTL_API", "value": "3" }))
 }

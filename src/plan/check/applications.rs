@@ -1,6 +1,8 @@
 //! What may fail applications although the stack is as its file says. These are only notes: an application may not
 //! use what is affected, and not every network enforces policies.
 
+pub(crate) mod probes;
+
 use serde_json::Value;
 
 use crate::{
@@ -20,14 +22,15 @@ pub fn are_due(plan: &Plan, intent: &Intent) -> bool {
 }
 
 /// The command that tries the way of a new client: of the first application whose Secret this plan creates, or of any
-/// if it creates the stack. `None` if the plan does neither.
+/// if it creates the stack. `None` if the plan does neither, or if that probe might be refused.
 pub fn probe_after(plan: &Plan, desired: &Desired) -> Option<String> {
     let creates =
         |key: &ObjectKey| plan.changes.iter().any(|change| change.key == *key && change.verb == Verb::Create);
     let mut users = desired.stack.tls.users.iter();
     match users.find(|user| user.mounted.as_ref().is_some_and(creates)) {
-        Some(user) => Some(desired.probe_command_for(Some(user))),
-        None => plan.recorded.is_none().then(|| desired.probe_command()),
+        Some(user) => probes::command_for(desired, &user.name),
+        None if plan.recorded.is_none() => probes::command(desired),
+        None => None,
     }
 }
 
@@ -54,10 +57,11 @@ fn kept_out(desired: &Desired, live: &Live) -> Option<String> {
     };
     let namespaces: Vec<&str> = desired.application_namespaces().into_iter().filter(is_kept_out).collect();
     let names: Vec<&str> = foreign.iter().filter_map(|policy| policy["metadata"]["name"].as_str()).collect();
+    let enable = if own.is_some() { "" } else { "set `network.policy = true`, and " };
     (!names.is_empty() && !namespaces.is_empty()).then(|| {
         format!(
             "the members are selected by NetworkPolicy {}, and no policy admits pods in {} to port {}. To admit them, \
-             set `network.policy = true`, and name them in `network.allow_clients`",
+             {enable}name them in `network.allow_clients`",
             names.join(" and "),
             namespaces.join(" or "),
             desired.names.ports.client

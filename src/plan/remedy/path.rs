@@ -8,7 +8,7 @@
 
 use super::{Remedy, causes::kubectl, edits, services};
 use crate::{
-    plan::{Plan, model::given::Given},
+    plan::{Plan, applications::probes, model::given::Given},
     value::object::Kind,
     world::{
         roster::{Endpoint, Mismatch},
@@ -76,11 +76,12 @@ pub fn outside_the_stack(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> 
         |mismatch: &Mismatch<'_>| matches!(mismatch, Mismatch::Stranger(_) | Mismatch::LeftOut(..));
     let what = if let Some(unreached) = roster.unreached_by_guard(&observed.live, now).first() {
         format!(
-            "open the way from other pods to {} at {}: check firewalls, NetworkPolicies and the routes to its node. \
-             `{}` tries it from a new pod",
+            "open the way from other pods to {} at {}: check firewalls, NetworkPolicies and the routes to its node{}",
             unreached.member,
             unreached.address,
-            desired.probe_command()
+            probes::command(desired)
+                .map(|command| format!(". `{command}` tries it from a new pod"))
+                .unwrap_or_default()
         )
     } else if roster.mismatches(&desired.names, &observed.live, now).iter().any(is_outdated) {
         "check kube-controller-manager, which should keep the EndpointSlices equal to the Ready pods"

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use super::{Next, State};
 use crate::{
     desired::Desired,
-    plan::{self, Code, Plan, Remedy, move_in::Unfinished},
+    plan::{self, Code, Plan, Remedy, applications::probes, move_in::Unfinished},
     world::{observed::Observed, roster::Roster},
 };
 
@@ -65,9 +65,11 @@ fn resuming(plan: &Plan, rollback_caveat: &str, next: Option<Next>) -> Option<Re
 fn out_of_reach(desired: &Desired, observed: &Observed) -> Option<Remedy> {
     Roster::of(&desired.names, observed).is_out_of_reach().then(|| Remedy::ByHand {
         what: format!(
-            "run `etcdctl-stack status FILE` again, or ask from inside the cluster with `{}`. Only this tool's own \
+            "run `etcdctl-stack status FILE` again{}. Only this tool's own \
              connections are known to fail, so restart and replace nothing",
-            desired.probe_command()
+            probes::command(desired)
+                .map(|command| format!(", or ask from inside the cluster with `{command}`"))
+                .unwrap_or_default()
         ),
     })
 }

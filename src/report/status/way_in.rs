@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::deleted;
 use crate::{
     desired::Desired,
-    plan::Drift,
+    plan::{Drift, applications::probes},
     report::path::{Checked, Failure, Seen, Verdict},
     value::{
         certificate::Side,
@@ -40,10 +40,14 @@ pub fn links(
     if service.is_empty() && live.object(&desired.names.client_service()).is_none() {
         return Vec::new();
     }
+    let how_to_check = match probes::command(desired) {
+Some(command) => format!("see `{command}`"),
+None => "a probe needs a namespace that has a client's Secret, and a pod that `network.allow_clients` admits".to_owned(),
+};
     // With whatever could not be read that would have given a note about this link.
     let untried_and = |unread: Option<String>| {
         let unread = unread.map(|what| format!("; {what}")).unwrap_or_default();
-        Verdict::not_checked(format!("see `{}`{unread}", desired.probe_command()))
+        Verdict::not_checked(format!("{how_to_check}{unread}"))
     };
     let untried = || untried_and(None);
     let policies =

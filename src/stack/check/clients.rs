@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::stack::{Login, Stack, finding::Finder, places::join};
+use crate::stack::{Login, Network, Stack, finding::Finder, places::join};
 
 /// How the annotations begin with which Reflector, kubernetes-replicator and Config Syncer copy a Secret.
 const COPIERS: [&str; 3] = [
@@ -35,9 +35,7 @@ pub(super) fn warnings(f: &mut Finder, stack: &Stack) {
                 format!("`network.allow_clients` keeps the namespace `{namespace}` out"),
             )
             .label("its pods cannot connect")
-            .help(format!(
-                "add {{ namespaceSelector.matchLabels.\"kubernetes.io/metadata.name\" = \"{namespace}\" }}"
-            ));
+            .help(format!("add {}", Network::entry_for(namespace)));
         }
     }
 }

@@ -273,3 +273,35 @@ fn soak_a_server_certificate_that_breaks_the_http_api_gets_a_note() {
         &["lacks the usage `client auth`", "Patroni"],
     );
 }
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_probe_connects_only_once_its_pod_is_some_seconds_old() {
+    if !may_break("a packet filter") {
+        return;
+    }
+    let shop = shop();
+    let (place, _) = serving(&shop, 1, "", "");
+    // The filter keeps the pod running for long enough to read the times that the kubelet has recorded.
+    fault(&["reject", &place.namespace, "s-0"]);
+    std::thread::scope(|scope| {
+        let mut command = place.command("probe", &["--from", &shop.namespace]);
+        scope.spawn(move || run(&mut command).expect(2));
+        let mut age = None;
+        wait_until("the pod connects", 90, || {
+            age = probes_in(&shop).first().and_then(|pod| {
+                let started = |list: &str| {
+                    pod["status"][list][0]["state"]["running"]["startedAt"]
+                        .as_str()?
+                        .parse::<jiff::Timestamp>()
+                        .ok()
+                };
+                Some(
+                    started("containerStatuses")?.duration_since(started("initContainerStatuses")?).as_secs(),
+                )
+            });
+            age.is_some()
+        });
+        assert!(age >= Some(5), "{age:?}");
+    });
+}

@@ -17,7 +17,7 @@ use crate::{
     engine::{handle::Handle, stack_file::StackFile},
     output::render,
     plan::Remedy,
-    report::probe::{Attempt, Probing, foreign_secret, judge, pointless},
+    report::probe::{Attempt, Probing, alternative, foreign_secret, judge, pointless},
     stack::DEFAULT_REPOSITORY,
     value::{object::Object, shell::inert},
     world::observed::{Lookup, Observed},
@@ -36,9 +36,10 @@ pub async fn from(
     let (desired, observed) = (&planned.desired, &planned.observed);
     let status = &status::status_of(loaded, &planned, global, output.now());
     let user = Sender::choose(desired, namespace, arguments.user.as_deref())
-        .map_err(|why| not_checked(&why, output))?;
+        .map_err(|why| not_checked(&(why + &alternative(desired)), output))?;
     let sender = &Sender { namespace, user, labels: arguments.label.iter().cloned().collect() };
-    let probing = Probing { desired, observed, status, sender };
+    let labels = cluster.reader().namespace_labels([namespace].into()).await;
+    let probing = Probing { desired, observed, status, sender, namespace_labels: labels.get(namespace) };
     if let Some(why) = obstacle(&cluster, probing).await {
         return Err(not_checked(&why, output));
     }
@@ -89,8 +90,7 @@ async fn obstacle(
     probing @ Probing { desired, sender, .. }: Probing<'_>,
 ) -> Option<String> {
     let (reader, namespace) = (cluster.reader(), sender.namespace);
-    let labels = reader.namespace_labels([namespace].into()).await;
-    if let Some(why) = pointless(probing, labels.get(namespace)) {
+    if let Some(why) = pointless(probing) {
         return Some(why);
     }
     let lacking = reader.lacking_to_probe(namespace).await;

@@ -1,0 +1,89 @@
+//! From where can `probe --from` run, given `network.allow_clients`?
+//!
+//! The probe and the advice ask the same rule, so that no message advises a probe which would then be refused.
+//!
+//! For example, `allow_clients` admits only pods in `shop` that have the label `app=web`. If an application has its
+//! Secret there, the advised command has `--from shop --label app=web`. If not, no probe is advised.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use crate::{
+    desired::{Desired, probe::Sender},
+    value::shell::quoted,
+    world::rules::policies::{Client, NAMESPACE_NAME, keep_out},
+};
+
+/// Whether the stack's own NetworkPolicy certainly does not admit this client.
+pub fn is_left_out(desired: &Desired, client: Client<'_>) -> bool {
+    let own = Vec::from_iter(desired.network_policy.as_ref().map(|policy| &policy.body));
+    keep_out(&own, desired.names.ports.client, client)
+}
+
+/// Whether the sender's pod would fail only because it is not admitted, which would say nothing about applications.
+/// `namespace_labels` is `None` if the namespace was not read.
+pub fn is_refused(desired: &Desired, sender: &Sender<'_>, namespace_labels: Option<&Value>) -> bool {
+    let any_pod = Client { namespace: sender.namespace, namespace_labels, labels: None };
+    // If every pod of an application's namespace is kept out, the application is too, and the probe shows that.
+    let fails_like_the_application = sender.user.is_some() && is_left_out(desired, any_pod);
+    is_left_out(desired, Client { labels: Some(&json!(sender.labels)), ..any_pod })
+        && !fails_like_the_application
+}
+
+/// The command that probes as the first application, or else from the stack's namespace. A stack without TLS needs no
+/// Secret, so any namespace that `allow_clients` names will do too. `None` if all of these might be refused.
+pub fn command(desired: &Desired) -> Option<String> {
+    let mut namespaces = vec![desired.names.namespace.as_str()];
+    if !desired.uses_tls() {
+        namespaces.extend(
+            allowed_clients(desired)
+                .filter_map(|peer| peer["namespaceSelector"]["matchLabels"][NAMESPACE_NAME].as_str()),
+        );
+    }
+    let as_application = desired.stack.tls.users.iter().find_map(|user| command_for(desired, &user.name));
+    as_application.or_else(|| {
+        namespaces.into_iter().find_map(|namespace| {
+            with_admitted_labels(desired, &Sender { namespace, user: None, labels: BTreeMap::new() })
+        })
+    })
+}
+
+/// The command that probes as this user. `None` if the user has no application Secret, or the probe might be refused.
+pub fn command_for(desired: &Desired, name: &str) -> Option<String> {
+    let user = desired.stack.tls.users.iter().find(|user| user.name == name)?;
+    let namespace = user.mounted.as_ref()?.namespace.as_deref()?;
+    with_admitted_labels(desired, &Sender { namespace, user: Some(user), labels: BTreeMap::new() })
+}
+
+/// The command for this sender, with the labels that its pod needs to be admitted.
+fn with_admitted_labels(desired: &Desired, &Sender { namespace, user, .. }: &Sender<'_>) -> Option<String> {
+    let admitted_labels = allowed_clients(desired)
+        .filter_map(|peer| serde_json::from_value(peer["podSelector"]["matchLabels"].clone()).ok());
+    // The namespace has not been read, so the command must work with and without the labels that selectors ask for.
+    let only_name = json!({ NAMESPACE_NAME: namespace });
+    let sender = [BTreeMap::new()]
+        .into_iter()
+        .chain(admitted_labels)
+        .map(|labels| Sender { namespace, user, labels })
+        .find(|sender| {
+            !is_refused(desired, sender, None) && !is_refused(desired, sender, Some(&only_name))
+        })?;
+
+    let mut command = format!("etcdctl-stack probe FILE --from {}", quoted(namespace));
+    if let Some(user) = user
+        && desired.users_in(namespace).len() > 1
+    {
+        // After a space, a name that begins with a dash would be read as a flag.
+        let separator = if user.name.starts_with('-') { '=' } else { ' ' };
+        command += &format!(" --user{separator}{}", quoted(&user.name));
+    }
+    for (name, value) in &sender.labels {
+        command += &format!(" --label {}", quoted(&format!("{name}={value}")));
+    }
+    Some(command)
+}
+
+fn allowed_clients(desired: &Desired) -> impl Iterator<Item = &Value> {
+    desired.stack.network.iter().flat_map(|network| network.clients.iter().flatten())
+}

@@ -1,0 +1,71 @@
+//! What to do after a probe has failed.
+
+use super::{End, Probed, Probing};
+use crate::{
+    plan::applications::{foreign_policies, probes},
+    report::{path::Checked, status::PendingState},
+    stack::Network,
+    value::link::Link,
+    world::rules::policies::keep_out,
+};
+
+/// What to do about the first link that has failed. A fault that `status` finds in the stack comes first, because
+/// the pod's failure may follow from it.
+pub(super) fn next(
+    probing @ Probing { desired, status, sender, .. }: Probing<'_>,
+    probed: &Probed,
+    ends: &[(&str, End)],
+) -> String {
+    let mut own_faults =
+        status.path.iter().filter(|checked| checked.link != Link::Connection).flat_map(Checked::failures);
+    if let Some(fault) = own_faults.next() {
+        return format!(
+            "run `etcdctl-stack status FILE`, which says what to do about this: {}",
+            fault.problem
+        );
+    }
+    let (namespace, port) = (sender.namespace, desired.names.ports.client);
+    let is_stale =
+        sender.secret(desired).is_some_and(|key| status.application_secrets.get(&key) == Some(&"stale"));
+    let differs = status.pending.state == PendingState::Changes;
+    let only_service_fails = ends.len() > 1 && ends[1..].iter().all(|(_, end)| *end == End::Passed);
+    let labels = "If a policy admits pods by their labels, give this one the application's with `--label`";
+    let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
+        _ if is_stale => "run `etcdctl-stack apply FILE`, which writes the application's Secret again".to_owned(),
+        Some(Link::Tls | Link::Login) if differs => {
+            "run `etcdctl-stack apply FILE`, which shows how the cluster differs from the stack file, and asks".to_owned()
+        }
+        Some(Link::Name) => format!(
+            "fix DNS for pods in {namespace}: check the cluster's DNS server, and that no NetworkPolicy blocks port 53. \
+             {labels}"
+        ),
+        Some(Link::Connection) if only_service_fails => {
+            "check kube-proxy, or what replaces it, on the pod's node: the members' own addresses work".to_owned()
+        }
+        Some(Link::Connection) if is_kept_out(probing) => format!(
+            "add {} to `network.allow_clients`, which keeps the namespace `{namespace}` out, and apply",
+            Network::entry_for(namespace)
+        ),
+        Some(Link::Connection) => format!(
+            "have port {port} opened from pods in {namespace} to the members: check NetworkPolicies in both namespaces, \
+             firewalls, routes and the MTU. {labels}"
+        ),
+        Some(Link::Tls) => "replace the certificate that the error names, or add its CA to the other side".to_owned(),
+        Some(Link::Login) => {
+            "compare the user, its password and its roles with `etcdctl-stack plan FILE`".to_owned()
+        }
+        Some(Link::Member) => "find out what answers in the members' place: check DNS and the Service".to_owned(),
+        _ => "run `etcdctl-stack status FILE`".to_owned(),
+    };
+    let are_healthy =
+        status.members.iter().all(|member| member.healthy == Some(true)) && status.has_quorum == Some(true);
+    let members = if are_healthy { ". The members are healthy: restart and replace none" } else { "" };
+    format!("{what}. Then run this again{members}")
+}
+
+/// Whether `network.allow_clients` leaves the pod's namespace out, and no other NetworkPolicy is known to admit it.
+fn is_kept_out(probing @ Probing { desired, observed, .. }: Probing<'_>) -> bool {
+    let others = foreign_policies(desired, &observed.live, "Ingress");
+    probes::is_left_out(desired, probing.any_pod())
+        && (others.is_empty() || keep_out(&others, desired.names.ports.client, probing.any_pod()))
+}
