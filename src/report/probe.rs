@@ -6,6 +6,7 @@
 //! answered. Every name has resolved, the connection fails to those two, and what follows it is not checked for them.
 
 mod advice;
+pub mod notes;
 
 use std::collections::BTreeSet;
 
@@ -15,7 +16,7 @@ use serde_json::{Value, json};
 use super::{
     changed,
     path::{Changed, Checked, Failure, Seen, Verdict},
-    status::{ClusterStatus, State},
+    status::{ClusterStatus, State, rejected},
 };
 use crate::{
     desired::{Desired, probe::Sender},
@@ -68,7 +69,7 @@ pub struct Probed {
     pub unclassified: Vec<Failure>,
     pub changed: Vec<Changed>,
     /// What the application may meet, and the pod has not.
-    pub note: Option<String>,
+    pub notes: Vec<String>,
     pub next: Option<Remedy>,
 }
 
@@ -173,15 +174,16 @@ pub fn judge(
         path: path.filter(is_in_use).collect(),
         unclassified: Vec::from_iter(unclassified),
         changed: Vec::new(),
-        note: match own_policies {
+        notes: Vec::from_iter(match own_policies {
             Lookup::Failed(why) => Some(format!(
                 "NetworkPolicies in {} may treat the application differently from this pod, and are unknown: {why}",
                 sender.namespace
             )),
             Lookup::Found(_) | Lookup::Absent => untested(&others),
-        },
+        }),
         next: None,
     };
+    probed.notes.extend(rejected::notes_from(desired, &observed.live, sender.namespace));
     if probed.has_failed() {
         let drift = changed::by_others(desired, observed).map(|(drift, _)| drift);
         let egress = applying.into_iter().map(|policy| changed::of_policy(policy, "this pod"));

@@ -40,7 +40,7 @@ mod guard;
 mod health;
 mod member;
 mod monitoring;
-mod rejected;
+pub(super) mod rejected;
 mod schedule;
 mod slowness;
 mod streamer;

@@ -33,6 +33,8 @@ pub struct Vitals {
     pub open_files: u64,
     /// A size in bytes that its write-ahead log has reached since it started. It may have been larger.
     pub log_bytes: u64,
+    /// How many requests it has answered with an error since it started, by gRPC method and code.
+    pub refused: BTreeMap<(String, String), u64>,
     /// How fast its disk and its links are.
     pub performance: Performance,
 }
@@ -40,6 +42,7 @@ pub struct Vitals {
 impl Vitals {
     /// Reads the page `/metrics`.
     pub fn of_metrics(page: &str) -> Self {
+        let refused = refused_requests(page);
         // Most of the page is about gRPC, and the rest is searched many times.
         let is_read = |line: &&str| {
             ["etcd_", "go_memstats_", "process_"].iter().any(|start| line.starts_with(start))
@@ -47,7 +50,7 @@ impl Vitals {
         };
         let page = &page.lines().filter(is_read).collect::<Vec<_>>().join("\n");
         let peer = |(labels, count): (&str, f64)| {
-            let id = labels.split_once("Remote=\"")?.1.split_once('"')?.0;
+            let id = label(labels, "Remote")?;
             Some((id.parse::<Id>().ok()?, count > 0.0))
         };
         let peers: Vec<(Id, bool)> = series(page, "etcd_network_active_peers").filter_map(peer).collect();
@@ -61,6 +64,7 @@ impl Vitals {
         // The heartbeats of a stream have no sender, and only arrive at the member that has dialled.
         let has_dialled = page.contains("etcd_network_peer_received_bytes_total{From=\"0\"}");
         Vitals {
+            refused,
             heard: BTreeSet::new(),
             dials_nobody: !peers.is_empty() && connected.clone().next().is_none() && !has_dialled,
             snapshots: (sum("grpc_server_started_total") - sum("grpc_server_handled_total")) as u64,
@@ -76,6 +80,22 @@ impl Vitals {
     pub(crate) fn lacks(&self, id: Id) -> bool {
         self.unreached.contains_key(&id) || self.connected.as_ref().is_some_and(|all| !all.contains(&id))
     }
+}
+
+/// Counts failed requests by method and code. Streams are left out, because a watch ends with an error whenever its
+/// client disconnects. So are requests that the client has cancelled.
+fn refused_requests(page: &str) -> BTreeMap<(String, String), u64> {
+    let refusal = |(labels, count): (&str, f64)| {
+        let code = label(labels, "grpc_code")?;
+        let method = label(labels, "grpc_method")?;
+        let is_refusal = label(labels, "grpc_type")? == "unary" && !["OK", "Canceled"].contains(&code);
+        is_refusal.then(|| ((inert(method), inert(code)), count as u64))
+    };
+    series(page, "grpc_server_handled_total").filter(|(_, count)| *count > 0.0).filter_map(refusal).collect()
+}
+
+fn label<'a>(labels: &'a str, name: &str) -> Option<&'a str> {
+    labels.split_once(name)?.1.strip_prefix("=\"")?.split('"').next()
 }
 
 /// How many seconds of a log show every member that is unreachable: etcd repeats that every five.

@@ -6,8 +6,11 @@ use crate::{
     engine::{observe::Planned, stack_file::StackFile},
     plan::{Against, Intent},
     report::status,
-    value::binding::Bound,
-    world::recording::Recording,
+    value::{binding::Bound, vitals::Vitals},
+    world::{
+        observed::{Members, Rejection},
+        recording::Recording,
+    },
 };
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
@@ -111,9 +114,9 @@ fn a_certificate_that_cannot_be_loaded_proves_nothing_about_the_network() {
 #[test]
 fn a_pass_says_what_it_leaves_open() {
     let passed = probed(&[ANSWER; 4]);
-    assert!(advice(&passed).starts_with("if an application still fails") && passed.note.is_none());
+    assert!(advice(&passed).starts_with("if an application still fails") && passed.notes.is_empty());
     let unread = probed_among(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
-    assert!(unread.has_passed() && unread.note.unwrap().ends_with("are unknown: not allowed"));
+    assert!(unread.has_passed() && unread.notes[0].ends_with("are unknown: not allowed"));
 }
 
 #[test]
@@ -167,4 +170,52 @@ fn only_a_probe_that_allow_clients_admits_is_advised() {
     assert_eq!(advised(admitting("shop", "") + "[tls.client]\nmode = \"off\"").unwrap(), from_shop);
     let by_label = admitting("shop", ", podSelector.matchLabels.app = \"web\"");
     assert_eq!(advised(by_label + APP).unwrap(), format!("{from_shop} --label app=web"));
+}
+
+#[test]
+fn only_refusals_that_have_increased_are_reported() {
+    let after = |count: u64| {
+        let line = |(code, method, kind, count)| {
+            format!(
+                "grpc_server_handled_total{{grpc_code=\"{code}\",grpc_method=\"{method}\",grpc_type=\"{kind}\"}} {count}\n"
+            )
+        };
+        let lines = [
+            ("NotFound", "Put", "unary", count),
+            ("OK", "Put", "unary", count),
+            ("Unavailable", "Watch", "bidi_stream", count),
+            ("PermissionDenied", "Range", "unary", 4),
+        ];
+        let vitals = Vitals::of_metrics(&lines.map(line).concat());
+        let mut observed = planned("").observed;
+        let Members::Read(reading) = &mut observed.members else { panic!("no members") };
+        reading.vitals = reading.statuses.keys().map(|name| (name.clone(), Ok(vitals.clone()))).collect();
+        observed
+    };
+    let note = notes::refused_requests(&after(2), &after(9)).unwrap();
+    assert!(note.ends_with(": 21 Put with NotFound (as for a lease that has expired)"), "{note}");
+    assert_eq!(notes::refused_requests(&after(9), &after(2)), None);
+    assert!(notes::refused_requests(&planned("").observed, &after(9)).unwrap().contains("is unknown"));
+}
+
+#[test]
+fn a_pass_mentions_the_handshakes_that_were_rejected_from_its_namespace() {
+    let rejection = |(last, pod): (u8, &str)| Rejection {
+        member: "quickstart-0".into(),
+        at: NOW,
+        address: [10, 0, 0, last].into(),
+        pod: Some(pod.into()),
+        server_name: String::new(),
+        error: "tls: client offered only unsupported versions".into(),
+    };
+    let mut planned = planned("");
+    planned.observed.live.network.rejections =
+        Lookup::Found([(1, "shopping/app"), (2, "shop/app")].map(rejection).into());
+    let probed = probed_in(&planned, &[ANSWER; 4]);
+    assert!(probed.has_passed());
+    assert!(
+        matches!(&probed.notes[..], [note] if note.starts_with("TLS with pod shop/app")),
+        "{:?}",
+        probed.notes
+    );
 }

@@ -69,6 +69,16 @@ impl Client {
         }
     }
 
+    /// Whether any key has this prefix.
+    pub(crate) async fn has_keys(&self, prefix: &Key) -> Result<bool, Error> {
+        let (key, range_end) = prefix.range();
+        let message = proto::RangeRequest { key, range_end, limit: 1, ..Default::default() };
+        let call = async |channel, request| {
+            KvClient::new(channel).max_decoding_message_size(most(limit::ETCD_KEYS)).range(request).await
+        };
+        Ok(self.ask(READ_DEADLINE, message, call).await?.count > 0)
+    }
+
     /// The cheapest linearizable read.
     async fn touch(&self, revision: i64) -> Result<proto::RangeResponse, Error> {
         let message = proto::RangeRequest { key: vec![0], revision, ..Default::default() };

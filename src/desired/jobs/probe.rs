@@ -4,7 +4,10 @@
 //! quorum and a user that etcd accepts, and the answer names the cluster and the member. `member list` would not do,
 //! because etcd answers that to a certificate of any user, even of one that it does not know.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use serde_json::{Value, json};
 
@@ -16,8 +19,9 @@ use crate::{
     desired::{Desired, labels, stateful_set},
     stack::{Login, User},
     value::{
-        access::{Access, ROOT},
+        access::{Access, Keys, ROOT},
         binding::OF_CERTIFICATE,
+        key::Key,
         object::{Kind, Object, ObjectKey},
         shell::quoted,
     },
@@ -104,19 +108,32 @@ impl<'a> Sender<'a> {
 
     /// A key that the stack file lets this user read; `None` if auth is on, and no role of the user may read one.
     pub fn readable_key(&self, desired: &Desired) -> Option<String> {
-        let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);
-        let Some((auth, user)) = auth.zip(self.user) else { return Some(ANY_KEY.to_owned()) };
-        let roles = &auth.users.get(&user.name)?.roles;
-        if roles.contains(ROOT) {
-            return Some(ANY_KEY.to_owned());
-        }
-        let permissions = roles.iter().filter_map(|role| auth.roles.get(role)).flatten();
-        permissions.filter(|(_, access)| **access != Access::Write).find_map(|(keys, _)| {
-            match keys.start.as_slice() {
-                b"\0" => Some(ANY_KEY.to_owned()),
-                start => String::from_utf8(start.to_vec()).ok().filter(|key| !key.contains('\0')),
-            }
+        self.readable_ranges(desired).into_iter().find_map(|keys| match keys.start.as_slice() {
+            b"\0" => Some(ANY_KEY.to_owned()),
+            start => String::from_utf8(start.to_vec()).ok().filter(|key| !key.contains('\0')),
         })
+    }
+
+    /// The prefixes that the stack file lets this user read. The empty prefix stands for all keys.
+    pub fn readable_prefixes(&self, desired: &Desired) -> BTreeSet<Key> {
+        let as_prefix = |Keys { start, end }| {
+            let prefix = if start == b"\0" { Key::default() } else { Key(start) };
+            (prefix.range().1 == end).then_some(prefix)
+        };
+        self.readable_ranges(desired).into_iter().filter_map(as_prefix).collect()
+    }
+
+    fn readable_ranges(&self, desired: &Desired) -> Vec<Keys> {
+        let (start, end) = Key::default().range();
+        let everything = vec![Keys { start, end }];
+        let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);
+        let Some((auth, user)) = auth.zip(self.user) else { return everything };
+        let Some(user) = auth.users.get(&user.name) else { return Vec::new() };
+        if user.roles.contains(ROOT) {
+            return everything;
+        }
+        let permissions = user.roles.iter().filter_map(|role| auth.roles.get(role)).flatten();
+        permissions.filter(|(_, access)| **access != Access::Write).map(|(keys, _)| keys.clone()).collect()
     }
 }
 

@@ -14,7 +14,7 @@ pub fn probe(probed: &Probed, from: &str, target: &str, style: Style) -> String 
         below.extend(probed.changed.iter().map(path::changed));
     }
     let mut text = style.line("", 2, from) + &path::wrong(&wrong, style);
-    text.extend(probed.note.as_ref().map(|note| style.line(&format!("{} ", style.mind("!")), 2, note)));
+    text.extend(probed.notes.iter().map(|note| style.line(&format!("{} ", style.mind("!")), 2, note)));
     for (title, words) in path::summary(&probed.path) {
         text += &style.line(&format!("{title:<14}"), 14, &words);
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{ClusterStatus, MemberStatus};
 use crate::{
     plan::Command,
-    value::{member::Role, version::Version},
+    value::{member::Role, quantity::count, version::Version},
     world::rules::memory,
 };
 
@@ -33,9 +33,25 @@ fn killed(members: &[MemberStatus]) -> Vec<String> {
     let line = |member: &MemberStatus| {
         let at = member.killed_for_memory?.strftime("%Y-%m-%d %H:%M UTC");
         let back = if member.healthy == Some(true) { ", and is running again" } else { "" };
-        Some(format!("{} was killed for memory on {at}{back}: {}", member.name, memory::RAISE))
+        Some(format!(
+            "{} was killed for memory on {at}{back}: {}{}",
+            member.name,
+            memory::RAISE,
+            watchers(member, members).unwrap_or_default()
+        ))
     };
     members.iter().filter_map(line).collect()
+}
+
+/// A sentence with the number of watchers, because a client that leaks them outgrows any memory limit. If the killed
+/// member does not answer, the member with the most stands in for it. `None` if there are none, or no metrics.
+fn watchers(killed: &MemberStatus, members: &[MemberStatus]) -> Option<String> {
+    let of = |member: &MemberStatus| Some((member.performance.as_ref()?.watchers?, member.name.clone()));
+    let (number, name) = of(killed).or_else(|| members.iter().filter_map(of).max())?;
+    let watchers = count(usize::try_from(number).ok()?, "watcher");
+    (number > 0).then(|| {
+        format!(". {name} now has {watchers}; if that number keeps rising, a client may be leaking them")
+    })
 }
 
 /// Voters that share a node, without which there is no quorum.

@@ -13,12 +13,22 @@ const MOST: usize = 3;
 
 /// A note for each of the latest clients and its reason.
 pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
+    notes_about(desired, live, |_| true)
+}
+
+/// Like [`notes`], but only for clients that are known to be pods in this namespace.
+pub fn notes_from(desired: &Desired, live: &Live, namespace: &str) -> Vec<String> {
+    let prefix = format!("{namespace}/");
+    notes_about(desired, live, |rejection| rejection.pod.as_ref().is_some_and(|pod| pod.starts_with(&prefix)))
+}
+
+fn notes_about(desired: &Desired, live: &Live, is_wanted: impl Fn(&Rejection) -> bool) -> Vec<String> {
     let Lookup::Found(rejections) = &live.network.rejections else { return Vec::new() };
     // The error about an expired certificate has the time in it.
     let kind = |rejection: &Rejection| (rejection.address, rejection.error.replace(char::is_numeric, ""));
     let mut seen = BTreeSet::new();
     let latest: Vec<&Rejection> =
-        rejections.iter().filter(|rejection| seen.insert(kind(rejection))).collect();
+        rejections.iter().filter(|rejection| is_wanted(rejection) && seen.insert(kind(rejection))).collect();
     let note = |last: &&Rejection| {
         let Rejection { member, at, address, error, .. } = last;
         let client = last.pod.as_ref().map_or(address.to_string(), |pod| format!("pod {pod} ({address})"));

@@ -27,6 +27,9 @@ pub struct Performance {
     pub leader_changes: u64,
     /// The memory of its process that the kernel cannot take back.
     pub memory_bytes: u64,
+    /// How many watchers it has now; `None` if it does not say.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub watchers: Option<u64>,
     /// What it has logged in the last 15 minutes; `None` if the figures gave no reason to read that, or it
     /// could not be read.
     pub recent: Option<Recent>,
@@ -83,6 +86,7 @@ impl Performance {
             leader_changes: count("etcd_server_leader_changes_seen_total"),
             memory_bytes: count("go_memstats_sys_bytes")
                 .saturating_sub(count("go_memstats_heap_released_bytes")),
+            watchers: total(page, "etcd_debugging_mvcc_watcher_total").map(|count| count as u64),
             recent: None,
         }
     }

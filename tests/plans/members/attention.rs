@@ -2,6 +2,7 @@
 
 use etcdctl_stack::{
     report::status::{self, ClusterStatus, State},
+    value::vitals::Vitals,
     world::observed::{Intended, LeaseHolder, Lookup},
 };
 
@@ -59,4 +60,14 @@ fn claims_that_are_being_deleted_need_attention() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.terminating = true);
     assert!(status(&world).attention.concat().contains("is being deleted"));
+}
+
+#[test]
+fn the_number_of_watchers_is_shown_beside_a_kill_for_memory() {
+    let mut world = World::founded();
+    world.pods()[1].killed_for_memory = Some(NOW);
+    let vitals = Vitals::of_metrics("etcd_debugging_mvcc_watcher_total 1959");
+    world.reading().vitals.insert("orders-1".into(), Ok(vitals));
+    let attention = status(&world).attention.concat();
+    assert!(attention.contains("orders-1 now has 1959 watchers"), "{attention}");
 }

@@ -52,7 +52,10 @@ fn a_probe_from_the_application_passes_and_then_names_a_dropped_connection() {
     let shop = shop();
     let (place, applied) = serving(&shop, 1, "login = \"password\"\n", "");
     let suggested = place.types(&quoted(&applied.stderr, "etcdctl-stack probe")[0]).expect(0);
-    says(&suggested, &["links passed name, connection, TLS, quorum, login, members"]);
+    says(
+        &suggested,
+        &["links passed name, connection, TLS, quorum, login, members", "no keys under `/app/`"],
+    );
     if may_break("a packet filter") {
         fault(&["drop", &place.namespace, "s-0"]);
         says(&place.tool("status", &["--detailed-exitcode"]).expect(0), &["not checked name, connection"]);

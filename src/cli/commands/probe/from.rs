@@ -4,7 +4,7 @@ use crate::{
     cli::{
         approval::can_ask,
         arguments::{Global, Probe},
-        commands::status,
+        commands::{changes::healthy_member, status},
         exit::Exit,
         files::stacks,
         terminal::{consent, output::Output, signal::Signals},
@@ -17,9 +17,9 @@ use crate::{
     engine::{handle::Handle, stack_file::StackFile},
     output::render,
     plan::Remedy,
-    report::probe::{Attempt, Probing, alternative, foreign_secret, judge, pointless},
+    report::probe::{Attempt, Probing, alternative, foreign_secret, judge, notes, pointless},
     stack::DEFAULT_REPOSITORY,
-    value::{object::Object, shell::inert},
+    value::{key::Key, object::Object, shell::inert},
     world::observed::{Lookup, Observed},
 };
 
@@ -66,6 +66,13 @@ pub async fn from(
     let policies = cluster.reader().policies(namespace).await;
     let policies = policies.unwrap_or_else(|error| Lookup::Failed(error.to_string()));
     let mut probed = judge(probing, &attempts, &policies, ended_at);
+    probed.notes.extend(notes::refused_requests(observed, &planned.observed));
+    if probed.has_passed() {
+        probed.notes.extend(match empty_prefixes(probing, loaded, global).await {
+            Ok(prefixes) => notes::empty_prefixes(&prefixes).map(|note| output.with_commands(&note)),
+            Err(why) => Some(format!("whether the user's keys exist is unknown: {why}")),
+        });
+    }
     if let Some(Remedy::ByHand { what }) = &mut probed.next {
         *what = output.with_commands(what);
     }
@@ -78,6 +85,22 @@ pub async fn from(
         (false, true) => Exit::Success,
         (false, false) => Exit::Error,
     })
+}
+
+/// The user's prefixes that have no keys. This asks through a port-forward, so that no key gets into the pod's log.
+async fn empty_prefixes(
+    Probing { desired, sender, .. }: Probing<'_>,
+    loaded: &StackFile,
+    global: &Global,
+) -> Result<Vec<Key>, String> {
+    let member = healthy_member(loaded, global).await?;
+    let mut empty = Vec::new();
+    for prefix in sender.readable_prefixes(desired) {
+        if !member.has_keys(&prefix).await.map_err(|error| error.to_string())? {
+            empty.push(prefix);
+        }
+    }
+    Ok(empty)
 }
 
 fn not_checked(why: &str, output: &Output) -> Exit {

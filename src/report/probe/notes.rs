@@ -1,0 +1,74 @@
+//! What may fail an application although the probe's own read works. These notes change no verdict and no exit code.
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use crate::{
+    value::{key::Key, vitals::Vitals},
+    world::observed::{Members, Observed},
+};
+
+/// How many kinds of refused request are named.
+const MOST: usize = 5;
+
+/// Names the requests that members have refused between two readings, the most frequent first. `None` if there were
+/// none. Only members whose metrics were read both times are counted.
+pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
+    let earlier = metrics(before);
+    let samples: Vec<_> = metrics(after)
+        .into_iter()
+        .filter_map(|(member, later)| Some((*earlier.get(member)?, later)))
+        .collect();
+    if samples.is_empty() {
+        return Some(
+            "whether members refuse requests is unknown, because their metrics could not be read".to_owned(),
+        );
+    }
+    let mut increases: BTreeMap<&(String, String), u64> = BTreeMap::new();
+    for (earlier, later) in samples {
+        for (kind, count) in &later.refused {
+            // A restart resets the counters, so this may be too low, but never too high.
+            *increases.entry(kind).or_default() +=
+                count.saturating_sub(earlier.refused.get(kind).copied().unwrap_or(0));
+        }
+    }
+    let mut increases: Vec<_> = increases.into_iter().filter(|(_, count)| *count > 0).collect();
+    increases.sort_by_key(|(_, count)| Reverse(*count));
+    let kinds: Vec<String> = increases
+        .into_iter()
+        .take(MOST)
+        .map(|((method, code), count)| format!("{count} {method} with {code}{}", example(code)))
+        .collect();
+    (!kinds.is_empty()).then(|| {
+        format!(
+            "while the probe ran, members refused these requests, counting all clients: {}",
+            kinds.join(", ")
+        )
+    })
+}
+
+fn metrics(observed: &Observed) -> BTreeMap<&str, &Vitals> {
+    let Members::Read(reading) = &observed.members else { return BTreeMap::new() };
+    reading
+        .vitals
+        .iter()
+        .filter_map(|(member, vitals)| Some((member.as_str(), vitals.as_ref().ok()?)))
+        .collect()
+}
+
+/// What etcd uses a code for, if its name does not say so (`api/v3rpc/rpctypes/error.go`).
+fn example(code: &str) -> &'static str {
+    match code {
+        "NotFound" => " (as for a lease that has expired)",
+        "OutOfRange" => " (as for a revision that was compacted)",
+        "ResourceExhausted" => " (as for a full database)",
+        _ => "",
+    }
+}
+
+/// Says that no key has one of these prefixes. `None` if the list is empty.
+pub fn empty_prefixes(prefixes: &[Key]) -> Option<String> {
+    let places = prefixes.iter().map(Key::under).reduce(|list, place| format!("{list} or{place}"))?;
+    Some(format!(
+        "etcd has no keys{places}. If it should have some, `etcdctl-stack changes FILE --deleted` shows what was deleted"
+    ))
+}
