@@ -170,7 +170,10 @@ pub(super) fn check(
             "first bring the kubelet of its node back, or switch that machine off",
         ));
     }
-    if serving.iter().any(|stop| stop.others_serve) {
+    if roster.is_out_of_reach() {
+        let detail = "too few members answer this tool".to_owned();
+        plan.checks.push(Check { name: Check::QUORUM.to_owned(), outcome: Outcome::Unchecked, detail });
+    } else if serving.iter().any(|stop| stop.others_serve) {
         plan.checks.extend(links_check(roster));
     }
     let is_checked = plan.checks.iter().any(|check| check.name == Check::DRY_RUNS[0]);

@@ -269,6 +269,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let tls = trust::failures(desired, observed, &roster, &outlived, now);
     let mut path = way_in::links(desired, live, &roster, drift.as_ref(), tls, now);
     let mut problems = health::problems(desired, observed, &roster, &members, up);
+    problems.extend(within::without_leader(&roster, now).map(|failure| failure.problem));
     problems.extend(cuts.iter().map(ToString::to_string));
     problems.extend(path.iter().flat_map(Checked::failures).map(|failure| failure.problem.clone()));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();

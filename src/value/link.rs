@@ -43,9 +43,9 @@ const ERRORS: [(&str, Link); 21] = [
     ("handshake failed: context deadline exceeded", Link::Connection),
     ("i/o timeout", Link::Connection),
     ("waiting for connections to become ready", Link::Connection),
-    // Only one side uses TLS.
-    ("handshake failed: EOF", Link::Tls),
-    ("server preface: EOF", Link::Tls),
+    // A proxy that closes the connection looks the same as TLS on only one side.
+    ("handshake failed: EOF", Link::Connection),
+    ("server preface: EOF", Link::Connection),
     ("connection error", Link::Connection),
     ("etcdserver: authentication failed", Link::Login),
     ("etcdserver: permission denied", Link::Login),

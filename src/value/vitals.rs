@@ -117,6 +117,11 @@ pub(crate) fn quota(page: &str) -> Option<u64> {
     total(page, "etcd_server_quota_backend_bytes").map(|bytes| bytes as u64)
 }
 
+/// Whether the page `/metrics` says that its member has a leader; `None` if it does not say.
+pub(crate) fn has_leader(page: &str) -> Option<bool> {
+    total(page, "etcd_server_has_leader").map(|value| value > 0.0)
+}
+
 /// The ID of the member whose page `/metrics` this is.
 pub(crate) fn member_id(page: &str) -> Option<Id> {
     series(page, "etcd_server_id").next()?.0.split('"').nth(1)?.parse().ok()

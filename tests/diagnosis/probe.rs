@@ -219,3 +219,25 @@ fn a_pass_mentions_the_handshakes_that_were_rejected_from_its_namespace() {
         probed.notes
     );
 }
+
+#[test]
+fn a_connection_that_is_merely_closed_is_not_blamed_on_certificates() {
+    for error in ["error reading server preface: EOF", "authentication handshake failed: EOF"] {
+        let probed = probed(&[json!({ "error": error }).to_string().as_str(); 4]);
+        assert_eq!(states(&probed), "+x????");
+        assert!(advice(&probed).contains("likely a proxy"), "{}", advice(&probed));
+    }
+}
+
+#[test]
+fn a_member_that_has_just_restarted_is_not_called_healthy() {
+    let advice_after = |seconds: i64| {
+        let mut planned = planned("");
+        let Lookup::Found(pods) = &mut planned.observed.live.pods else { panic!("no pods") };
+        pods[1].exited_at = Some(NOW - jiff::SignedDuration::from_secs(seconds));
+        advice(&probed_in(&planned, &[DROPPED; 4])).to_owned()
+    };
+    let soon = advice_after(20);
+    assert!(soon.contains("quickstart-1 restarted") && !soon.contains("healthy"), "{soon}");
+    assert!(advice_after(600).contains("The members are healthy"));
+}

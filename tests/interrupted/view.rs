@@ -352,6 +352,7 @@ impl State {
             unready_since: pod.unready_since,
             counted: [].into(),
             readiness_changed: None,
+            exited_at: None,
             missing_labels: Vec::new(),
             finalizers: finalizers(&self.obstacles.held_pods, ordinal),
             stop_hook: pod.armed.then(|| StopHook {

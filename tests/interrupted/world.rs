@@ -137,7 +137,7 @@ impl World for Simulator {
         let state = self.read();
         let held = state.held.contains(&ordinal) && state.pods.contains_key(&ordinal);
         let (reason, message) = ("FailedScheduling".to_owned(), "no node is available".to_owned());
-        held.then_some(Event { claim: None, reason, message }).into_iter().collect()
+        held.then_some(Event { at: None, claim: None, reason, message }).into_iter().collect()
     }
 
     async fn evidence(&self, ordinal: usize, _: Option<Id>) -> Evidence {

@@ -48,11 +48,11 @@ impl Reader {
         events.sort_by(|one, other| last_seen(other).cmp(last_seen(one)));
         let event = |event: &Value| {
             let (reason, message) = (shown(event["reason"].as_str()?), cleaned(event["message"].as_str()?));
-            Some(Event { claim: None, reason, message })
+            Some(Event { claim: None, reason, message, at: last_seen(event).parse().ok() })
         };
         let mut told: Vec<Event> = Vec::new();
         for event in events.into_iter().filter_map(event) {
-            if !told.contains(&event) {
+            if !told.iter().any(|newer| newer.reason == event.reason && newer.message == event.message) {
                 told.push(event);
             }
         }

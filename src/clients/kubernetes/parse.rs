@@ -52,6 +52,9 @@ pub fn pod(value: &Value) -> Pod {
         phase: text(value, "/status/phase").unwrap_or_default(),
         ready: holds(value, "Ready"),
         unready_since: unready_since(value),
+        exited_at: etcd_container(value, STATES)
+            .and_then(last_end)
+            .and_then(|ended| text(ended, "/finishedAt")?.parse().ok()),
         readiness_changed: condition(value, "Ready")
             .and_then(|ready| text(ready, "/lastTransitionTime")?.parse().ok()),
         missing_labels: Vec::new(),

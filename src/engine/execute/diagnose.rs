@@ -297,7 +297,8 @@ mod tests {
             ("FailedMount", "secret \"orders-server\" not found", &crashed, true),
             ("Unhealthy", "Liveness probe failed: timeout", &pod(), true),
         ] {
-            let event = Event { claim: None, reason: reason.to_owned(), message: message.to_owned() };
+            let event =
+                Event { at: None, claim: None, reason: reason.to_owned(), message: message.to_owned() };
             assert_eq!(event.adds_to(pod), wanted, "{event}");
         }
     }

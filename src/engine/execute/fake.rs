@@ -172,6 +172,7 @@ fn pod(name: &str, ordinal: usize) -> Pod {
         unready_since: None,
         counted: [].into(),
         readiness_changed: None,
+        exited_at: None,
         missing_labels: Vec::new(),
         finalizers: Vec::new(),
         restarts: 0,

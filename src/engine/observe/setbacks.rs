@@ -1,20 +1,23 @@
 //! Reads why members have not come back: the Events of those without a pod, or with one that is not Ready,
 //! and the evidence about those that do not serve.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
 use futures::future::{join, join_all};
 use jiff::Timestamp;
 
 use crate::{
-    clients::kubernetes::Reader,
+    clients::{etcd, kubernetes::Reader, tunnel},
     desired::Names,
-    value::{crash_log, object::ObjectKey},
+    value::{crash_log, object::ObjectKey, vitals},
     world::{
         observed::{Evidence, Live, Lookup, Observed, Pod, Proposal},
         roster::{Known, Roster},
     },
 };
+
+/// How long to wait for the metrics of a member that has already failed to answer.
+const METRICS: Duration = Duration::from_secs(2);
 
 /// The pods with their last evictions, and why the missing ones were refused.
 pub async fn setbacks(
@@ -76,5 +79,19 @@ pub async fn evidence(
             || it.is_unpublished
             || live.pod(name).is_none_or(|pod| !pod.ready)
     });
+    if roster.reading.is_none() {
+        let running = all.iter_mut().filter(|(name, _)| live.pod(name).is_some_and(Pod::runs));
+        join_all(
+            running.map(async |(name, evidence)| evidence.has_leader = has_leader(reader, names, name).await),
+        )
+        .await;
+    }
     all
+}
+
+/// Asks a member's metrics port. A member that has started without a quorum answers there, but not on its client port.
+async fn has_leader(reader: &Reader, names: &Names, member: &str) -> Option<bool> {
+    let dial = tunnel::dial(reader, names.pod(names.ordinal_named(member)?), names.ports.metrics);
+    let page = tokio::time::timeout(METRICS, etcd::page(dial(), "/metrics")).await.ok()?.ok()?;
+    vitals::has_leader(&String::from_utf8_lossy(&page))
 }

@@ -180,13 +180,15 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
     let (voters, learners): (Vec<&Member>, Vec<&Member>) =
         members.iter().partition(|member| member.role == Role::Voter);
     let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();
-    // A quorum has just answered, so some of the voters that this tool could not ask must be working.
-    let known = if up < quorum(voters.len()) && *has_quorum { "known to be " } else { "" };
+    // The voters that this tool could not ask may be working. If a quorum has just answered, some of them must be.
+    let may_have_quorum = *has_quorum || plan.checks.iter().any(|check| check.name == plan::Check::QUORUM);
+    let known = if up < quorum(voters.len()) && may_have_quorum { "known to be " } else { "" };
     let health = format!("{up} of {} {known}healthy", count(voters.len(), "voter"));
     // A member that was deleted is still the leader of those that have not
     // noticed.
     let leader = match leader {
         Some(name) if up < quorum(voters.len()) && *has_quorum => format!("leader {}", plain(name)),
+        _ if up < quorum(voters.len()) && may_have_quorum => style.bad("quorum unknown"),
         _ if up < quorum(voters.len()) => style.bad("no quorum"),
         Some(name) if healthy.contains(name) => format!("leader {}", plain(name)),
         _ if *has_quorum => style.bad("leader unknown"),
@@ -197,8 +199,8 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
         if up == voters.len() { health } else { style.bad(&health) },
         leader,
     ];
-    // A recording does not hold what changes all the time.
-    parts.extend(plan.against.is_none().then(|| database(etcd)));
+    // A recording does not hold what changes all the time. A size of 0 means that no member has reported one.
+    parts.extend((plan.against.is_none() && etcd.db_size > 0).then(|| database(etcd)));
     if !learners.is_empty() {
         parts.insert(2, count(learners.len(), "learner"));
     }

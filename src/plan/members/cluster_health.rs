@@ -32,6 +32,10 @@ use crate::{
     },
 };
 
+/// The help for members that only this tool cannot reach.
+pub(super) const TRY_AGAIN: &str =
+    "their pods are Ready, and only this tool's own connections are known to fail, so try again";
+
 /// The cluster in a few numbers; `None` while no member can be asked.
 pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Option<Etcd> {
     let (reading, live) = (roster.reading?, &observed.live);
@@ -264,7 +268,9 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
         sick.iter().filter_map(|known| Some(format!("{}: {}", known.name, known.why_down()?))).collect();
     let cuts: Vec<String> =
         roster.reading.iter().flat_map(|reading| links::cuts(reading)).map(|cut| cut.to_string()).collect();
-    let help = if held_up.is_empty() && !cuts.is_empty() {
+    let help = if roster.is_out_of_reach() {
+        TRY_AGAIN.to_owned()
+    } else if held_up.is_empty() && !cuts.is_empty() {
         format!("first fix the network ({})", cuts.join("; "))
     } else if intended.maintain && (held_up.is_empty() || !intended.replace.is_empty()) {
         "check the pods named here. To replace a member that is lost, use `--abandon` and `--replace`, without \

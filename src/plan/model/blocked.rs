@@ -131,6 +131,8 @@ pub struct Check {
 impl Check {
     /// The name of the check that counts volumes.
     pub(crate) const VOLUMES: &str = "volumes";
+    /// The name of the check that a plan only has if this tool could not reach enough members to judge the quorum.
+    pub(crate) const QUORUM: &str = "quorum";
     /// The name of the check that nodes can run the members.
     pub(crate) const NODES: &str = "nodes";
     /// The names of the checks of admission: for the next pod, and for the next claim.

@@ -1,5 +1,7 @@
 //! What to do after a probe has failed.
 
+use jiff::{SignedDuration, Timestamp};
+
 use super::{End, Probed, Probing};
 use crate::{
     plan::applications::{foreign_policies, probes},
@@ -9,12 +11,16 @@ use crate::{
     world::rules::policies::keep_out,
 };
 
+/// A member that has exited within this time may have been down while the pod tried to connect.
+const LATELY: SignedDuration = SignedDuration::from_secs(60);
+
 /// What to do about the first link that has failed. A fault that `status` finds in the stack comes first, because
 /// the pod's failure may follow from it.
 pub(super) fn next(
     probing @ Probing { desired, status, sender, .. }: Probing<'_>,
     probed: &Probed,
     ends: &[(&str, End)],
+    now: Timestamp,
 ) -> String {
     let mut own_faults =
         status.path.iter().filter(|checked| checked.link != Link::Connection).flat_map(Checked::failures);
@@ -29,12 +35,17 @@ pub(super) fn next(
         sender.secret(desired).is_some_and(|key| status.application_secrets.get(&key) == Some(&"stale"));
     let differs = status.pending.state == PendingState::Changes;
     let only_service_fails = ends.len() > 1 && ends[1..].iter().all(|(_, end)| *end == End::Passed);
+    let restarted = restarted_members(probing, now).join(", ");
+    let is_closed = ends.iter().any(|(_, end)| matches!(end, End::Failed(Link::Connection, error) if error.ends_with("EOF") || error.ends_with("reset by peer")));
     let labels = "If a policy admits pods by their labels, give this one the application's with `--label`";
     let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
         _ if is_stale => "run `etcdctl-stack apply FILE`, which writes the application's Secret again".to_owned(),
         Some(Link::Tls | Link::Login) if differs => {
             "run `etcdctl-stack apply FILE`, which shows how the cluster differs from the stack file, and asks".to_owned()
         }
+        Some(Link::Connection | Link::Quorum) if !restarted.is_empty() => format!(
+            "run `etcdctl-stack status FILE`, because {restarted} restarted during the probe or just before it"
+        ),
         Some(Link::Name) => format!(
             "fix DNS for pods in {namespace}: check the cluster's DNS server, and that no NetworkPolicy blocks port 53. \
              {labels}"
@@ -45,6 +56,10 @@ pub(super) fn next(
         Some(Link::Connection) if is_kept_out(probing) => format!(
             "add {} to `network.allow_clients`, which keeps the namespace `{namespace}` out, and apply",
             Network::entry_for(namespace)
+        ),
+        Some(Link::Connection) if is_closed => format!(
+            "find out what accepts connections from {namespace} and then closes them. That is likely a proxy, such as \
+             a mesh's sidecar with a policy. An address with the wrong scheme, http or https, looks the same"
         ),
         Some(Link::Connection) => format!(
             "have port {port} opened from pods in {namespace} to the members: check NetworkPolicies in both namespaces, \
@@ -59,7 +74,11 @@ pub(super) fn next(
     };
     let are_healthy =
         status.members.iter().all(|member| member.healthy == Some(true)) && status.has_quorum == Some(true);
-    let members = if are_healthy { ". The members are healthy: restart and replace none" } else { "" };
+    let members = if are_healthy && restarted.is_empty() {
+        ". The members are healthy: restart and replace none"
+    } else {
+        ""
+    };
     format!("{what}. Then run this again{members}")
 }
 
@@ -68,4 +87,12 @@ fn is_kept_out(probing @ Probing { desired, observed, .. }: Probing<'_>) -> bool
     let others = foreign_policies(desired, &observed.live, "Ingress");
     probes::is_left_out(desired, probing.any_pod())
         && (others.is_empty() || keep_out(&others, desired.names.ports.client, probing.any_pod()))
+}
+
+/// The names of the members whose processes have exited lately. They may answer now, and be about to exit again.
+fn restarted_members(Probing { observed, .. }: Probing<'_>, now: Timestamp) -> Vec<&str> {
+    let pods = observed.live.pods.found().into_iter().flatten();
+    pods.filter(|pod| pod.exited_at.is_some_and(|at| now.duration_since(at) < LATELY))
+        .map(|pod| pod.name.as_str())
+        .collect()
 }

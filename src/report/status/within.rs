@@ -7,7 +7,10 @@ use jiff::Timestamp;
 use super::{MemberStatus, health::without_quorum};
 use crate::{
     report::path::{Checked, Failure, Seen, Verdict},
-    value::{link::Link, member::Id},
+    value::{
+        link::Link,
+        member::{Id, quorum},
+    },
     world::{
         roster::Roster,
         rules::{causes::Cause, links},
@@ -37,7 +40,7 @@ pub fn links(
             )
         }
         _ if roster.has_quorum() => Verdict::Ok,
-        _ => unreached(),
+        _ => Verdict::of(Vec::from_iter(without_leader(roster, now)), unreached()),
     };
     let mut all = vec![
         Checked::of_clients(
@@ -48,6 +51,25 @@ pub fn links(
     ];
     all.extend(between_members(roster, now).into_iter().filter_map(|(link, it)| Checked::of_peers(link, it)));
     all
+}
+
+/// The failure of the quorum, if so many recorded members report no leader in their metrics that the rest is no
+/// majority.
+pub fn without_leader(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
+    let recorded: Vec<_> = roster.members().filter(|known| known.record.is_some()).collect();
+    let leaderless: Vec<&str> = recorded
+        .iter()
+        .filter(|known| known.evidence().is_some_and(|evidence| evidence.has_leader == Some(false)))
+        .map(|known| known.name.as_str())
+        .collect();
+    if leaderless.is_empty() || recorded.len() - leaderless.len() >= quorum(recorded.len()) {
+        return None;
+    }
+    let source = format!("the metrics of {}", leaderless.join(", "));
+    Some(Failure::new(
+        format!("there is no quorum: {source} show no leader"),
+        Seen::new(source, now, "etcd_server_has_leader 0"),
+    ))
 }
 
 /// The failure of members that answer as another cluster than the `recorded` one.

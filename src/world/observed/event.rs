@@ -5,7 +5,7 @@ use std::fmt;
 use jiff::Timestamp;
 
 use super::Pod;
-use crate::value::shell::inert;
+use crate::value::{object::ObjectKey, shell::inert};
 
 /// An event about a pod, its StatefulSet or its claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,9 +16,33 @@ pub struct Event {
     pub reason: String,
     /// The rest.
     pub message: String,
+    /// When it was last reported; `None` if that is not known.
+    pub at: Option<Timestamp>,
 }
 
 impl Event {
+    /// Whether a later change has answered the Event: the pod has become Ready since, or the Secret or ConfigMap that
+    /// the kubelet missed exists now.
+    pub(crate) fn is_answered(&self, pod: &Pod, existing: &[&ObjectKey]) -> bool {
+        let is_ready_since = pod.ready
+            && self.claim.is_none()
+            && self.at.zip(pod.readiness_changed).is_some_and(|(at, ready)| at <= ready);
+        let was_missed = |key: &&ObjectKey| {
+            self.message.contains(&format!(
+                "{} \"{}\" not found",
+                key.kind.to_string().to_lowercase(),
+                key.name
+            ))
+        };
+        is_ready_since || existing.iter().any(was_missed)
+    }
+
+    /// How long ago it was last reported, as in `3 min ago`.
+    pub(crate) fn age(&self, now: Timestamp) -> Option<String> {
+        let seconds = now.duration_since(self.at?).as_secs().max(0);
+        Some(if seconds < 120 { format!("{seconds} s ago") } else { format!("{} min ago", seconds / 60) })
+    }
+
     /// Whether it says more than the pod's own state.
     pub(crate) fn adds_to(&self, pod: &Pod) -> bool {
         let is = |reason: &str| self.claim.is_none() && self.reason == reason;

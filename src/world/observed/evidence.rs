@@ -29,6 +29,8 @@ pub struct Evidence {
     pub database_behind: Option<(u64, u64)>,
     /// What other members have logged about it, each with the name of that member.
     pub reports: Vec<(String, Line)>,
+    /// Whether its metrics say that it has a leader. They are only read if no member answers; `None` if they were not.
+    pub has_leader: Option<bool>,
     /// When the logs were read, by the API server's clock; `None` if that is not known.
     pub read_at: Option<Timestamp>,
     /// What could not be read, each with the command that reads it.
@@ -55,7 +57,13 @@ impl Evidence {
         let words =
             |source: &str, text: String| clue(source, text.clone(), text.replace(char::is_numeric, ""));
         let events = self.events.iter().filter(|event| pod.is_none_or(|pod| event.adds_to(pod)));
-        let events = events.take(MOST[0]).map(|event| words("event", event.to_string()));
+        let events = events.take(MOST[0]).map(|event| {
+            let mut clue = words("event", event.to_string());
+            if let Some(age) = self.read_at.and_then(|now| event.age(now)) {
+                clue.text += &format!(" ({age})");
+            }
+            clue
+        });
         let log =
             self.log.iter().flatten().take(MOST[1]).map(|line| clue("log", line.to_string(), line.kind()));
         let ends = self.log_ends.map(|at| {

@@ -58,6 +58,9 @@ pub struct Pod {
     pub mounts_no_claim: bool,
     /// How often the etcd container was restarted.
     pub restarts: i32,
+    /// When the etcd container last exited in this pod; `None` if it has not, or that is not known. It is never stored.
+    #[serde(skip)]
+    pub exited_at: Option<Timestamp>,
     /// When the etcd container was killed for memory, if that is how it last ended. It may be
     /// running again.
     #[serde(default, skip_serializing_if = "Option::is_none")]

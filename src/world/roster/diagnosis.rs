@@ -61,7 +61,7 @@ pub struct Diagnosis<'a> {
     /// A proven gap between the member and another voter.
     cut: Option<Gap>,
     /// What is reported about the member, if it does not serve.
-    evidence: Option<&'a Evidence>,
+    evidence: Option<Evidence>,
     /// The cause that `evidence` shows.
     cause: Option<Cause>,
 }
@@ -77,14 +77,14 @@ impl<'a> Diagnosis<'a> {
         let Known { pod, claim, record, .. } = *known;
         let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
         let volume = without_its_node(live, &names.claim(known.ordinal));
-        let evidence = live.evidence.get(&known.name);
-        let cause = evidence.and_then(|evidence| {
+        let evidence = current_evidence(known, live);
+        let cause = evidence.as_ref().and_then(|evidence| {
             let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
             causes::shown(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
         });
         let cut = reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name));
         // The last words may be too short to include why etcd could not read its data.
-        let mut log = evidence.into_iter().flat_map(|evidence| evidence.log.iter().flatten());
+        let mut log = evidence.iter().flat_map(|evidence| evidence.log.iter().flatten());
         let is_hindered = log.any(|line| crash_log::refusal(&line.text).is_some());
         let loss = known.last_words().and_then(crash_log::loss).filter(|_| !is_hindered);
         // If each member has its own folder on its volume, another member's volume looks empty to etcd. So an empty
@@ -115,6 +115,17 @@ impl<'a> Diagnosis<'a> {
             cut,
         }
     }
+}
+
+/// What is reported about a member, without the Events that a later change has answered.
+fn current_evidence(known: &Known<'_>, live: &Live) -> Option<Evidence> {
+    let mut evidence = live.evidence.get(&known.name)?.clone();
+    if let Some(pod) = known.pod {
+        let existing: Vec<_> =
+            live.objects.values().filter_map(Lookup::found).map(|object| &object.key).collect();
+        evidence.events.retain(|event| !event.is_answered(pod, &existing));
+    }
+    Some(evidence)
 }
 
 /// The strongest sign that a member is running, from the strongest to none.
@@ -442,7 +453,7 @@ impl Known<'_> {
 impl Known<'_> {
     /// The evidence; `None` if the member serves, or nothing was read, as in a recording.
     pub(crate) fn evidence(&self) -> Option<&Evidence> {
-        self.diagnosis.evidence
+        self.diagnosis.evidence.as_ref()
     }
 
     /// The part of the evidence that is shown to the user.

@@ -392,6 +392,7 @@ pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
         unready_since: None,
         counted: [].into(),
         readiness_changed: None,
+        exited_at: None,
         missing_labels: Vec::new(),
         finalizers: Vec::new(),
         restarts: 0,

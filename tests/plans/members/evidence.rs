@@ -71,7 +71,12 @@ fn a_cause_is_named_only_if_the_evidence_shows_it() {
 fn a_pod_that_waits_for_its_volume_is_not_starting() {
     let mut world = World::founded();
     let message = "initialization failed for volume \"a\" : path \"/disks/a\" does not exist".to_owned();
-    silent(&mut world, 1, 5).events.push(Event { claim: None, reason: "FailedMount".into(), message });
+    silent(&mut world, 1, 5).events.push(Event {
+        at: None,
+        claim: None,
+        reason: "FailedMount".into(),
+        message,
+    });
     world.pods()[1].phase = "Pending".into();
     let words =
         ["has not started", "event: FailedMount", "Next: mount the disk of orders-1", "--replace orders-1`"];
@@ -196,4 +201,35 @@ fn a_member_that_has_exited_since_its_pod_was_read_keeps_its_cause() {
     // A member that runs on has not been ended by what it warns of.
     silent(&mut world, 1, 60).log = Some(logged("warn", "failed to list data directory", refusal));
     says(&world, &["cause: not known"], &["writable"]);
+}
+
+#[test]
+fn an_event_has_its_age_and_is_dropped_once_a_change_has_answered_it() {
+    let missing = |secret: &str| Event {
+        claim: None,
+        reason: "FailedMount".into(),
+        message: format!("secret \"{secret}\" not found"),
+        at: Some(NOW - SignedDuration::from_mins(3)),
+    };
+    let mut world = World::founded();
+    let evidence = silent(&mut world, 1, 200);
+    evidence.read_at = Some(NOW);
+    evidence.events = vec![missing("orders-peer-tls"), missing("other")];
+    says(&world, &["secret \"other\" not found (3 min ago)"], &["\"orders-peer-tls\" not found"]);
+    world.pods()[1].ready = true;
+    world.pods()[1].readiness_changed = Some(NOW - SignedDuration::from_mins(1));
+    says(&world, &[], &["FailedMount"]);
+}
+
+#[test]
+fn the_quorum_has_failed_if_the_metrics_of_a_majority_show_no_leader() {
+    let mut world = all_silent(60, &[]);
+    world.live.evidence.get_mut("orders-0").unwrap().has_leader = Some(false);
+    says(&world, &["quorum: too few members answer"], &["show no leader"]);
+    world.live.evidence.get_mut("orders-2").unwrap().has_leader = Some(false);
+    says(
+        &world,
+        &["orders-0, orders-2 show no leader", "links failed  members, quorum"],
+        &["too few members"],
+    );
 }

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use crate::harness::{
     edits::{edits_etcd, edits_pod, sets},
     records::run,
+    told,
     worlds::{NOW, World, days, titles},
 };
 
@@ -416,4 +417,23 @@ fn a_secret_that_is_wholly_of_another_authority_is_left_to_a_person() {
     let mut world = trusting_another_authority();
     world.certificate(&world.desired.names.server_secret()).signed_by = Some("other key".into());
     says(&world, State::Unhealthy, &["Next: `Secret/etcd-orders/orders-client-ca` holds a different CA"]);
+}
+
+#[test]
+fn a_plan_calls_the_quorum_unknown_if_only_this_tool_has_timed_out() {
+    for is_list_confirmed in [true, false] {
+        let mut world = World::founded();
+        world
+            .reading()
+            .statuses
+            .values_mut()
+            .for_each(|status| *status = Err("no connection within 5 s".into()));
+        world.reading().linearizable = is_list_confirmed;
+        world.intent.restart = true;
+        let about = render::About { file: "orders.toml", permissions: &Default::default(), unfinished: None };
+        let text = told::text(&world.plan(), about, None, 1000);
+        assert!(text.contains("0 of 3 voters known to be healthy  ·  quorum unknown\n"), "{text}");
+        assert!(text.contains("try again"), "{text}");
+        assert!(!text.contains("links between members ok") && !text.contains("no quorum"), "{text}");
+    }
 }

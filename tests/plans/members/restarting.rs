@@ -270,6 +270,7 @@ fn without_a_quorum_objects_are_put_right_all_the_same() {
     for name in ["orders-1", "orders-2"] {
         world.reading().statuses.insert(name.into(), Err("connection refused".into()));
     }
+    world.status("orders-0").leader.0 = 0;
     let plan = world.plan();
     assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.blocked);
     assert_eq!(titles(&plan), ["apply Service/etcd-orders/orders-peer"]);

@@ -7,7 +7,7 @@ use crate::{
     desired::{CLUSTER_ID, Desired, Window},
     plan::{
         Blocked, Code, Command, Ending, Intent, Restore,
-        members::procedures::due_for_restart,
+        members::{cluster_health, procedures::due_for_restart},
         model::{blocked::saves, given::Given},
         ownership::adopt_cluster,
     },
@@ -457,6 +457,13 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
         }
     }
     let voters = answer.len() + silent.len();
+    if roster.is_out_of_reach() {
+        return Blocked::because(
+            Code::NoQuorum,
+            format!("the quorum is unknown, because this tool got no answer from {}", silent.join(", ")),
+            cluster_health::TRY_AGAIN,
+        );
+    }
     let (with, holder) =
         if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "PVC") };
     let meanwhile = format!(
