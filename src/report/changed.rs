@@ -10,7 +10,7 @@ use crate::{
     stack::parse_and_check,
     value::{
         field,
-        object::Named,
+        object::{Named, ObjectKey},
         shell::{backquoted, inert},
     },
     world::{
@@ -71,8 +71,10 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
         news(run.started_at, format!("the last run began, by {}", inert(short_name(&run.who))))
     }));
     let applied_at = run.and_then(|run| run.finished_at);
-    // Drift does not compare the values of Secrets.
-    for secret in live.secrets.keys().filter_map(|key| live.object(key)) {
+    // Drift only covers the Secrets that the stack has written.
+    let has_drifted =
+        |key: &ObjectKey| drift.iter().flat_map(|drift| &drift.fields).any(|field| field.object == *key);
+    for secret in live.secrets.keys().filter(|key| !has_drifted(key)).filter_map(|key| live.object(key)) {
         let writes = field::managers(&secret.body).into_iter().filter(|owner| !owner.is_us());
         changes.extend(writes.filter_map(|owner| {
             let at = owner.time?.parse().ok().filter(|at| Some(*at) >= applied_at)?;

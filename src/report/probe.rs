@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{
     desired::{Desired, probe::Sender},
-    plan::{Remedy, applications::probes},
+    plan::{Plan, Remedy, applications::probes},
     value::{binding::COPY_OF, crash_log::shortened, link::Link, member::Id},
     world::{
         observed::{Journal, Lookup, Observed},
@@ -46,6 +46,8 @@ pub struct Attempt {
 /// What a probe is judged by.
 #[derive(Clone, Copy)]
 pub struct Probing<'a> {
+    /// The plan without one-time operations.
+    pub plan: &'a Plan,
     pub desired: &'a Desired,
     pub observed: &'a Observed,
     /// The stack, as this tool saw it through port-forwards.
@@ -189,7 +191,8 @@ pub fn judge(
         let egress = applying.into_iter().map(|policy| changed::of_policy(policy, "this pod"));
         probed.changed =
             changed::latest(egress.chain(changed::around(desired, observed, drift.as_ref(), now)).collect());
-        probed.next = Some(Remedy::ByHand { what: advice::next(probing, &probed, &ends, now) });
+        probed.next = advice::revert(probing, now)
+            .or_else(|| Some(Remedy::ByHand { what: advice::next(probing, &probed, &ends, now) }));
     } else if probed.has_passed() {
         probed.next = Some(Remedy::ByHand { what: BEYOND_THE_LINKS.to_owned() });
     }

@@ -44,7 +44,7 @@ fn planned(more: &str) -> Planned {
 fn from_shop<T>(Planned { plan, desired, observed }: &Planned, check: impl FnOnce(Probing<'_>) -> T) -> T {
     let sender = &Sender { namespace: "shop", user: desired.stack.tls.users.first(), labels: [].into() };
     let status = &status::of(plan, desired, observed, NOW);
-    check(Probing { desired, observed, status, sender, namespace_labels: None })
+    check(Probing { plan, desired, observed, status, sender, namespace_labels: None })
 }
 
 fn attempts(observed: &Observed, logs: &[&str]) -> Vec<Attempt> {
@@ -240,4 +240,28 @@ fn a_member_that_has_just_restarted_is_not_called_healthy() {
     let soon = advice_after(20);
     assert!(soon.contains("quickstart-1 restarted") && !soon.contains("healthy"), "{soon}");
     assert!(advice_after(600).contains("The members are healthy"));
+}
+
+#[test]
+fn an_edit_of_the_listen_address_is_reverted_before_the_network_is_blamed() {
+    let mut planned = planned("");
+    let Planned { plan, desired, observed } = &mut planned;
+    let Some(Lookup::Found(set)) = observed.live.objects.get_mut(&desired.names.stateful_set()) else {
+        panic!("no StatefulSet")
+    };
+    let arguments = set.body["spec"]["template"]["spec"]["containers"][0]["args"].as_array_mut().unwrap();
+    arguments.push(json!("--listen-client-urls=https://127.0.0.1:2379"));
+    let containers = json!({ "f:containers": { r#"k:{"name":"etcd"}"#: { "f:args": {} } } });
+    let fields = json!({ "f:spec": { "f:template": { "f:spec": containers } } });
+    let edit = json!({ "manager": "kubectl-replace", "operation": "Update", "fieldsV1": fields });
+    set.body["metadata"]["managedFields"].as_array_mut().unwrap().push(edit);
+    observed.proposals = crate::plan::predict(desired, &observed.live, &Intent::default());
+    *plan = crate::plan::plan(desired, observed, &Intent::default(), NOW);
+
+    assert_eq!(from_shop(&planned, |probing| probing.status.remedy.clone()), None);
+    let next = probed_in(&planned, &[DROPPED; 4]).next;
+    assert!(
+        matches!(&next, Some(Remedy::Apply { flags, .. }) if flags[0].ends_with(".args@kubectl-replace'")),
+        "{next:?}"
+    );
 }

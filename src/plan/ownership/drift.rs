@@ -14,7 +14,7 @@ use super::{
     inventory::known,
 };
 use crate::{
-    desired::{Desired, NewDefault, is_protection, missing_protection},
+    desired::{CERTIFICATE_KEYS, Desired, NewDefault, is_protection, missing_protection},
     plan::{
         AccessChange, Intent,
         model::{
@@ -24,7 +24,7 @@ use crate::{
         trust::{access, bindings},
     },
     value::{
-        field::{self, Owner},
+        field::{self, Owner, Path},
         member::{Id, Member},
         object::{Kind, NOT_SHOWN, Object, ObjectKey},
     },
@@ -113,6 +113,7 @@ pub fn drift(applied: &Desired, observed: &Observed, since: Timestamp) -> Drift 
     drift.access(applied, observed);
     drift.bindings(applied, observed);
     drift.added_fields(applied, observed, since);
+    drift.certificates(applied, observed, since);
     drift.fields.sort_by(|a, b| (&a.object, &a.path).cmp(&(&b.object, &b.path)));
     drift
 }
@@ -168,18 +169,42 @@ impl Drift {
     }
 
     fn added_fields(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
-        let is_new = |one: &Foreign| {
-            let time = one.time.as_ref().and_then(|time| time.parse::<Timestamp>().ok());
-            // The server writes times in whole seconds.
-            !one.tolerated && time.is_none_or(|time| time.as_second() >= since.as_second())
-        };
-        let added = foreign::foreign(applied, &observed.live).into_iter().filter(is_new);
+        let added =
+            foreign::foreign(applied, &observed.live).into_iter().filter(|field| field.is_drift(since));
         self.fields.extend(added.map(|one| {
             let Foreign { key, field, manager, time, value, .. } = one;
             let by = Some(SetBy { manager, subresource: None, time });
             let now = Some(value.unwrap_or_else(|| json!(NOT_SHOWN)));
             Drifted { object: key, path: field, applied: None, now, by }
         }));
+    }
+
+    /// A dry-run sends a Secret's live values, so only the field managers show that someone has overwritten one.
+    fn certificates(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
+        for live in applied.secrets.iter().filter_map(|secret| observed.live.object(&secret.object.key)) {
+            let owners = field::owners(&live.body);
+            for path in CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])) {
+                // Whoever changes a value takes the field from us.
+                let mut writers = owners.iter().filter(|owner| owner.fields.contains(&path));
+                let is_listed =
+                    self.fields.iter().any(|field| field.object == live.key && path.is_shown_as(&field.path));
+                if is_listed || writers.clone().any(|owner| owner.manager == field::OURS) {
+                    continue;
+                }
+                let Some(writer) = writers.find(|owner| foreign::may_be_since(owner.time.as_deref(), since))
+                else {
+                    continue;
+                };
+                let Owner { manager, subresource, time, .. } = writer.clone();
+                self.fields.push(Drifted {
+                    object: live.key.clone(),
+                    path: path.to_string(),
+                    applied: Some(json!(NOT_SHOWN)),
+                    now: Some(json!(NOT_SHOWN)),
+                    by: Some(SetBy { manager, subresource, time }),
+                });
+            }
+        }
     }
 
     fn bindings(&mut self, applied: &Desired, observed: &Observed) {

@@ -14,6 +14,7 @@
 
 use std::{cell::LazyCell, collections::BTreeSet};
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -69,6 +70,11 @@ pub struct Foreign {
 }
 
 impl Foreign {
+    /// Whether the field is not tolerated, and may have been added after the apply that finished at `since`.
+    pub(crate) fn is_drift(&self, since: Timestamp) -> bool {
+        !self.tolerated && may_be_since(self.time.as_deref(), since)
+    }
+
     /// The field and its manager, as they are named in order to take it.
     pub fn owned(&self) -> Owned {
         let Foreign { key, field, manager, .. } = self;
@@ -190,6 +196,12 @@ fn described(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Fo
 /// ways out.
 pub fn dangerous(all: &[Foreign]) -> Vec<Blocked> {
     all.iter().filter(|one| one.blocks()).filter_map(blocking_reason).collect()
+}
+
+/// Whether a field manager's time is unknown, or not before `since`. The server writes times in whole seconds.
+pub(super) fn may_be_since(time: Option<&str>, since: Timestamp) -> bool {
+    time.and_then(|time| time.parse::<Timestamp>().ok())
+        .is_none_or(|time| time.as_second() >= since.as_second())
 }
 
 fn blocking_reason(one: &Foreign) -> Option<Blocked> {

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Remedy, new_pods::new_pods_offer};
+use super::{Remedy, edits, new_pods::new_pods_offer};
 use crate::{
     plan::{
         Blocked, Plan, Step,
@@ -136,17 +136,23 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 
 /// Advises raising the values in the stack file that members have run out of: the memory limit, the volume size, or
 /// the quota. A member that may not write to its volume gets advice for that instead. `None` if nothing of the kind
-/// is wrong.
+/// is wrong. If someone else has lowered the memory limit, the advice is to undo that.
 ///
 /// A value is not raised again if the stack file already gives more than the member has. So a pod only counts if it
 /// has the current template and the plan keeps that template, and a volume only if it has the wanted size.
 pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    if let Some(remedy) = edits::resources_taken_back(given, plain_plan) {
+        return Some(remedy);
+    }
     let Given { desired, observed, roster, .. } = given;
     let (stack, key) = (&desired.stack, desired.names.stateful_set());
     let revision = observed.live.object(&key).and_then(|set| current_revision(&observed.live, set));
     let mut fields =
         plain_plan.changes.iter().filter(|change| change.key == key).flat_map(|change| &change.fields);
-    let template_changes = fields.any(|field| field.path.starts_with("spec.template"));
+    // A plan that is blocked by a field of the StatefulSet lists no change for that object.
+    let mut contested = plain_plan.blocked.iter().filter_map(edits::contested);
+    let template_changes = fields.any(|field| field.path.starts_with("spec.template"))
+        || contested.any(|owned| edits::is_of_resources(&owned));
     let down = || roster.members().filter(|known| known.answer().is_none());
     let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
     let as_wanted = || down().filter(|known| known.pod.iter().any(keeps_its_template));
@@ -236,5 +242,5 @@ pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
 /// The field of the replicas, if this reason blocks the plan because someone else has set them. It is the only
 /// field that `PlannedAdvice` takes back by itself: other foreign fields may have been set for a reason.
 pub fn scaled_by(reason: &Blocked) -> Option<Owned> {
-    super::edits::contested(reason).filter(|field| field.field == REPLICAS)
+    edits::contested(reason).filter(|field| field.field == REPLICAS)
 }

@@ -10,6 +10,7 @@ use super::{PlannedAdvice, Remedy, describe};
 use crate::{
     plan::{Blocked, Code, Foreign, Intent, Plan, model::given::Given},
     value::{field::Owned, object::Kind, shell::inert},
+    world::observed::Trouble,
 };
 
 /// Advises putting back the peer URL of a member that etcd lists under its recorded ID, but at another address than
@@ -34,26 +35,83 @@ pub fn service_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy>
     take_all(given, plain_plan, routes, CUTS_OFF)
 }
 
-/// Advises taking back whatever others have changed. If the cluster is well, that is only advised for the spec of a
-/// Service: all members can serve while a Service leads no client to them.
+/// The parts of a pod template that decide where etcd listens, and which handshakes it accepts.
+const SERVING: [&str; 8] =
+    [".args", ".command", ".env", ".image", ".ports", ".volume", ".hostNetwork", ".metadata.labels"];
+
+/// Advises taking back what others have changed, if that could explain something that fails.
+///
+/// Any field may keep a member down. If all members serve, the field must fit the symptom. The spec of a Service needs
+/// no symptom, because nothing else may show that it leads no client to the members.
 pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    if given.roster.has_quorum() && given.roster.members().all(|known| known.evidence().is_none()) {
-        let is_of_service = |owned: &Owned| owned.kind == Kind::Service && owned.field.starts_with("spec.");
-        return take_all(given, plain_plan, is_of_service, CUTS_OFF);
+    if !given.roster.has_quorum() || given.roster.members().any(|known| known.evidence().is_some()) {
+        return take_all(given, plain_plan, |_| true, "be the cause");
     }
-    take_all(given, plain_plan, |_| true, "be the cause")
+    let network = &given.observed.live.network;
+    let has_rejections = network.rejections.found().is_some_and(|rejections| !rejections.is_empty());
+    let affects_clients = |owned: &Owned| match owned.kind {
+        Kind::Service => owned.field.starts_with("spec."),
+        Kind::NetworkPolicy => network.has_failed_probe && owned.field.starts_with("spec."),
+        _ => {
+            let affects_serving = is_in_pod_template(owned)
+                && SERVING.iter().any(|part| owned.field.contains(part))
+                || owned.kind == Kind::Secret && owned.field.starts_with("data.");
+            affects_serving && (network.has_failed_probe || has_rejections)
+        }
+    };
+    take_all(given, plain_plan, affects_clients, CUTS_OFF)
+}
+
+/// Advises taking back an edit of the members' resources, if a member has run out of memory.
+pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let mut pods = given.roster.members().filter_map(|known| known.pod);
+    if !pods
+        .any(|pod| pod.killed_for_memory.is_some() || pod.trouble.as_ref().is_some_and(Trouble::is_of_memory))
+    {
+        return None;
+    }
+    take_all(given, plain_plan, is_of_resources, "leave the members too little memory")
+}
+
+/// Advises taking back any edit of the pod template, for a pod that is refused.
+pub fn template_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    take_all(given, plain_plan, is_in_pod_template, "keep the pod from starting")
+}
+
+/// Whether the field is a request or a limit of the members' pods.
+pub fn is_of_resources(owned: &Owned) -> bool {
+    is_in_pod_template(owned) && owned.field.contains(".resources")
+}
+
+fn is_in_pod_template(owned: &Owned) -> bool {
+    owned.kind == Kind::StatefulSet && owned.field.starts_with("spec.template.")
+}
+
+/// The fields that others have added to the pods' spec or to the NetworkPolicy since the last apply. Most of them block
+/// no plan, so a plain `apply` would keep them.
+fn added_lately(given: Given<'_>, plain_plan: &Plan) -> Vec<Owned> {
+    let last_run = given.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+    let Some(applied_at) = last_run.and_then(|run| run.finished_at) else { return Vec::new() };
+    let takes_effect = |added: &Owned| match added.kind {
+        Kind::StatefulSet => added.field.starts_with("spec.template.spec."),
+        Kind::NetworkPolicy => added.field.starts_with("spec."),
+        _ => false,
+    };
+    let added = plain_plan.foreign.iter().filter(|field| field.removable && field.is_drift(applied_at));
+    added.map(Foreign::owned).filter(takes_effect).collect()
 }
 
 /// Advises taking back all fields that block the plain plan because another manager owns them, or has added them and
-/// they are dangerous. `effect` says what the first suspect may do. `None` if no field is a suspect, or if the plan
-/// would still be blocked by more than the API server.
+/// they are dangerous, and the suspects that were added lately. `effect` says what the first suspect may do. `None` if
+/// no field is a suspect, or if the plan would still be blocked by more than the API server.
 fn take_all(
     given: Given<'_>,
     plain_plan: &Plan,
     is_suspect: impl Fn(&Owned) -> bool,
     effect: &str,
 ) -> Option<Remedy> {
-    let take = blocking_fields(plain_plan);
+    let mut take = blocking_fields(plain_plan);
+    take.extend(added_lately(given, plain_plan).into_iter().filter(&is_suspect));
     let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
     let purpose = format!(
         "undoes what {} has changed in {kind}/{name}, which may {effect}. Stop that program first, or it may do \
@@ -80,16 +138,15 @@ pub(super) fn blocking_fields(plain_plan: &Plan) -> Vec<Owned> {
 /// What the managers of these fields have added to the same pod template. The `apply` restarts every member with the
 /// template that is left, so a part of the edit that stayed would reach the healthy members too.
 fn added_alongside(plain_plan: &Plan, taken: &[Owned]) -> Vec<Owned> {
-    let is_in_template = |owned: &Owned| owned.field.starts_with("spec.template.");
     let is_alongside = |added: &Owned| {
-        let mut in_template = taken.iter().filter(|owned| is_in_template(owned));
+        let mut in_template = taken.iter().filter(|owned| is_in_pod_template(owned));
         in_template.any(|owned| {
             (owned.kind, &owned.name, &owned.manager) == (added.kind, &added.name, &added.manager)
         })
     };
     let added =
         plain_plan.foreign.iter().filter(|field| field.removable && !field.tolerated).map(Foreign::owned);
-    added.filter(|added| is_in_template(added) && is_alongside(added)).collect()
+    added.filter(|added| is_in_pod_template(added) && is_alongside(added)).collect()
 }
 
 /// The field that a reason is about, in the form that `--take` needs. `None` unless someone else owns that field.

@@ -6,7 +6,7 @@
 //! For example, the pod of `orders-2` was deleted while an admission webhook is down, and the API server refuses
 //! the new pod. The advice is to fix what refuses the pod, and not to replace the member, whose data is intact.
 
-use super::{Remedy, describe};
+use super::{Remedy, describe, edits};
 use crate::{
     plan::{Code, Plan, model::given::Given, trust::fit},
     world::rules::certificates::Misfit,
@@ -36,11 +36,11 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
 }
 
 /// Advises fixing whatever makes the API server refuse a member's pod. `None` if no pod is refused, or if the plain
-/// plan changes the StatefulSet, which may be the fix.
-pub fn refused_pod(Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+/// plan changes the StatefulSet, which may be the fix. Someone else's edit of the pod template is undone first.
+pub fn refused_pod(given @ Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
     let name = &roster.members().find(|known| known.is_refused())?.name;
     let what =
         format!("fix what refuses the pod of {name}. The StatefulSet keeps trying, at growing intervals");
-    (!is_changed).then_some(Remedy::ByHand { what })
+    edits::template_taken_back(given, plain_plan).or((!is_changed).then_some(Remedy::ByHand { what }))
 }

@@ -4,7 +4,11 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{End, Probed, Probing};
 use crate::{
-    plan::applications::{foreign_policies, probes},
+    plan::{
+        Remedy,
+        applications::{foreign_policies, probes},
+        remedy,
+    },
     report::{path::Checked, status::PendingState},
     stack::Network,
     value::link::Link,
@@ -13,6 +17,20 @@ use crate::{
 
 /// A member that has exited within this time may have been down while the pod tried to connect.
 const LATELY: SignedDuration = SignedDuration::from_secs(60);
+
+/// Tells the adviser of `status` that the probe has failed, and returns its advice if that is to undo someone's edit.
+///
+/// Its other advice refers to evidence that only `status` shows, so `next` sends the user there.
+pub(super) fn revert(Probing { plan, desired, observed, .. }: Probing<'_>, now: Timestamp) -> Option<Remedy> {
+    let mut observed = observed.clone();
+    observed.live.network.has_failed_probe = true;
+    let advice = remedy(desired, &observed, plan, now)?;
+    let Remedy::Apply { flags, .. } = &advice else { return None };
+    let takes = |flag: &String| flag.starts_with("--take ");
+    let only_reverts =
+        flags.iter().any(takes) && flags.iter().all(|flag| takes(flag) || flag == "--allow-downtime");
+    only_reverts.then_some(advice)
+}
 
 /// What to do about the first link that has failed. A fault that `status` finds in the stack comes first, because
 /// the pod's failure may follow from it.

@@ -21,6 +21,8 @@ pub struct Network {
     pub namespaces: BTreeMap<String, Value>,
     /// The connections that members have rejected lately.
     pub rejections: Lookup<Vec<Rejection>>,
+    /// Whether the pod of `probe --from` has just failed to get an answer. `false` if no probe has run.
+    pub(crate) has_failed_probe: bool,
 }
 
 impl Default for Network {
@@ -30,6 +32,7 @@ impl Default for Network {
             policies: Lookup::Absent,
             namespaces: BTreeMap::new(),
             rejections: Lookup::Absent,
+            has_failed_probe: false,
         }
     }
 }

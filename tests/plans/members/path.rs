@@ -7,13 +7,13 @@ use etcdctl_stack::{
         certificate::{Refused, Side, Usage},
         member::Id,
     },
-    world::observed::{Lookup, Members, Pod, Proposal, Rejection, journal::Run},
+    world::observed::{Conflict, Lookup, Members, Pod, Proposal, Rejection, journal::Run},
 };
 use jiff::SignedDuration;
 use serde_json::{Value, json};
 
 use crate::harness::{
-    edits::{edits_etcd, edits_pod, sets},
+    edits::{adds_env, edits_etcd, edits_pod, sets},
     records::run,
     told,
     worlds::{NOW, World, days, titles},
@@ -377,7 +377,10 @@ fn a_certificate_that_does_not_name_the_members_is_issued_although_none_answers(
         assert!(world.plan().is_applicable());
         sets(&mut world, &secret, "kubectl-patch", json!({ "f:data": { "f:tls.crt": {} } }));
         was_applied_with(&mut world, APP);
-        let changed = format!("changed: 2026-11-17 09:12:44 Secret/{}, by kubectl-patch", secret.name);
+        let changed = format!(
+            "changed: 2026-11-17 09:12:44 `data.tls.crt` of Secret/{}, by kubectl-patch",
+            secret.name
+        );
         let next =
             format!("Next: etcdctl-stack apply orders.toml --take Secret/{}:data.tls.crt", secret.name);
         says(&world, State::Unhealthy, &[&changed, &next]);
@@ -436,4 +439,36 @@ fn a_plan_calls_the_quorum_unknown_if_only_this_tool_has_timed_out() {
         assert!(text.contains("try again"), "{text}");
         assert!(!text.contains("links between members ok") && !text.contains("no quorum"), "{text}");
     }
+}
+
+#[test]
+fn an_added_variable_is_only_taken_back_once_clients_are_rejected() {
+    let mut world = routed();
+    was_applied_with(&mut world, APP);
+    let key = world.desired.names.stateful_set();
+    sets(&mut world, &key, "etcdctl-stack", json!({}));
+    adds_env(&mut world, "GODEBUG", "fips140=only");
+    assert_eq!(status(&world).remedy, None);
+    let message = "rejected connection on client endpoint";
+    let entry = json!({ "msg": message, "remote-addr": "10.0.1.1:1", "error": "tls: no cipher suite" });
+    world.live.network.rejections =
+        Lookup::Found(Rejection::in_log("orders-0", &format!("{NOW} {entry}"), str::to_owned));
+    says(&world, State::Healthy, &["Next: etcdctl-stack apply orders.toml --take", "GODEBUG"]);
+}
+
+#[test]
+fn a_lowered_memory_limit_is_taken_back_after_a_kill() {
+    let mut world = routed();
+    let key = world.desired.names.stateful_set();
+    sets(&mut world, &key, "etcdctl-stack", json!({}));
+    let object = world.live.object(&key).unwrap().clone();
+    let fields = json!({ "f:resources": { "f:limits": { "f:memory": {} } } });
+    edits_etcd(&mut world, fields, |etcd| etcd["resources"]["limits"]["memory"] = json!("192Mi"));
+    let field = r#"spec.template.spec.containers[name="etcd"].resources.limits.memory"#.to_owned();
+    let conflicts = vec![Conflict { field, manager: "kubectl-edit".into() }];
+    let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
+    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    assert_eq!(status(&world).remedy, None);
+    world.pods()[1].killed_for_memory = Some(NOW);
+    says(&world, State::Healthy, &["Next: etcdctl-stack apply orders.toml --take", "too little memory"]);
 }

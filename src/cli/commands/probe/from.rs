@@ -39,7 +39,14 @@ pub async fn from(
         .map_err(|why| not_checked(&(why + &alternative(desired)), output))?;
     let sender = &Sender { namespace, user, labels: arguments.label.iter().cloned().collect() };
     let labels = cluster.reader().namespace_labels([namespace].into()).await;
-    let probing = Probing { desired, observed, status, sender, namespace_labels: labels.get(namespace) };
+    let probing = Probing {
+        plan: &planned.plan,
+        desired,
+        observed,
+        status,
+        sender,
+        namespace_labels: labels.get(namespace),
+    };
     if let Some(why) = obstacle(&cluster, probing).await {
         return Err(not_checked(&why, output));
     }
@@ -62,7 +69,7 @@ pub async fn from(
     // The pod may have run for half a minute, and the advice says how the members are now.
     let planned = status::read(loaded, &cluster).await.map_err(|error| output.cluster_error(&error))?;
     let status = &status::status_of(loaded, &planned, global, output.now());
-    let probing = Probing { observed: &planned.observed, status, ..probing };
+    let probing = Probing { plan: &planned.plan, observed: &planned.observed, status, ..probing };
     let policies = cluster.reader().policies(namespace).await;
     let policies = policies.unwrap_or_else(|error| Lookup::Failed(error.to_string()));
     let mut probed = judge(probing, &attempts, &policies, ended_at);
