@@ -19,10 +19,10 @@ use crate::{
     clients::kubernetes::{self, Reader},
     desired::{Desired, desired},
     plan::{
-        Against, Intent, Plan, Remedy, as_applied, new_defaults, offline, peers_are_as_mounted, plan,
-        predict,
+        Advice, Against, Intent, Plan, Remedy, advice, as_applied, new_defaults, offline,
+        peers_are_as_mounted, plan, predict,
         reads::{self, Read, Reads},
-        remedy, settle,
+        settle,
     },
     stack::Stack,
     world::observed::{Members, Observed},
@@ -46,12 +46,17 @@ pub struct Planned {
 impl Planned {
     /// What to do instead, if this plan for this intent is blocked, or leaves the cluster unwell.
     pub fn remedy(&self, intent: &Intent, now: Timestamp) -> Option<Remedy> {
+        self.advice(intent, now).map(|advice| advice.remedy)
+    }
+
+    /// Like [`remedy`](Self::remedy), but keeps a last resort apart from the harmless step that comes first.
+    pub(crate) fn advice(&self, intent: &Intent, now: Timestamp) -> Option<Advice> {
         let Planned { plan: made, desired, observed } = self;
         if *intent == Intent::default() {
-            return remedy(desired, observed, made, now);
+            return advice(desired, observed, made, now);
         }
         let is_stuck = !made.blocked.is_empty() && intent.end.is_none() && made.against.is_none();
-        is_stuck.then(|| remedy(desired, observed, &plan(desired, observed, &Intent::default(), now), now))?
+        is_stuck.then(|| advice(desired, observed, &plan(desired, observed, &Intent::default(), now), now))?
     }
 
     /// The desired state with the defaults of this release, if the plan restarts every member.

@@ -76,6 +76,7 @@ pub(crate) use plan::blocked;
 pub use plan::{About, Hint, View, plan};
 pub(crate) use probe::probe;
 pub use prometheus::prometheus;
+pub(crate) use remedy::advice;
 pub use remedy::remedy;
 pub(crate) use status::status_with;
 pub use status::{status, statuses};

@@ -36,6 +36,7 @@ use crate::{
     },
 };
 
+mod advice;
 mod causes;
 mod caveats;
 mod choices;
@@ -52,6 +53,8 @@ mod surroundings;
 mod template;
 mod unexplained;
 
+pub(crate) use advice::Advice;
+pub use advice::LastResort;
 pub(crate) use caveats::rollback as rollback_caveat;
 pub(crate) use last_resort::last_resort;
 pub(crate) use template::of_the_unwell as template_of_the_unwell;
@@ -115,6 +118,16 @@ pub enum Remedy {
 /// plan against a recording. Nor is there any if the PVCs, the pods or the journal could not be read: data that
 /// still exists would look lost.
 pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Timestamp) -> Option<Remedy> {
+    advice(desired, observed, plain_plan, now).map(|advice| advice.remedy)
+}
+
+/// Like [`remedy`], but keeps a last resort apart from the harmless step that comes first.
+pub(crate) fn advice(
+    desired: &Desired,
+    observed: &Observed,
+    plain_plan: &Plan,
+    now: Timestamp,
+) -> Option<Advice> {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
     let is_busy = live.lease.found().is_some_and(|holder| holder.holds_at(now));
     let is_ending = live.journal.found().and_then(|journal| journal.unfinished()?.intended.end).is_some();
@@ -138,7 +151,7 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Ti
 /// Advises `--adopt-restored` for a stack whose objects or claims a backup tool such as Velero has restored, if the
 /// cluster has a quorum. The claims are not the recorded ones, but the members have their data, so only the voters
 /// that cannot start again are replaced.
-fn from_a_backup(given: Given<'_>) -> Option<Remedy> {
+fn from_a_backup(given: Given<'_>) -> Option<Advice> {
     let (desired, live) = (given.desired, &given.observed.live);
     let is_due = restored::has_objects(desired, live) || restored::has_claims(desired, live);
     let purpose =
@@ -161,14 +174,14 @@ fn from_a_backup(given: Given<'_>) -> Option<Remedy> {
 /// `None` if the cluster has a quorum or seems to serve, was never bootstrapped, or keeps its data in pods
 /// (`last_copy` handles that case). Also `None` if it is too early to give the cluster up, or if a plain `apply`
 /// can resume a restore or start the members again.
-fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let is_restoring = restore::pending(desired, live, &plain_plan.intended).is_some();
     if roster.has_quorum() || roster.serves_unseen() || !given.bootstrapped || desired.names.data_in_pods {
         return None;
     }
     if is_restoring && plain_plan.is_applicable() {
-        return causes::holding_up_a_restore(given, plain_plan);
+        return causes::holding_up_a_restore(given, plain_plan).map(Advice::from);
     }
     let remains = restore::remains(given);
     let is_blocked_by = |code: Code| remains.as_ref().is_err_and(|reason| reason.is(code));
@@ -184,7 +197,7 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         let none = live.snapshots.describe_none();
         let what =
             || format!("no member or its PVC has any data, and {none}{}", caveats::unread_volumes(given));
-        return Some(match choices::going_back(given) {
+        let remedy = match choices::going_back(given) {
             Some(remedy) => remedy,
             None if live.snapshots.unread.is_some() => {
                 let newest = if desired.stack.continuous().is_some() { "@end" } else { "latest" };
@@ -200,7 +213,8 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
                 Remedy::ByHand { what }
             }
             None => Remedy::NoCopy { what: what() },
-        });
+        };
+        return Some(remedy.into());
     }
     let planned =
         PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
@@ -218,7 +232,7 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
 ///
 /// `None` if there is nothing of the kind to repair, or if the cluster has no quorum and no added flag brings its
 /// members back.
-fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     // A pending restore gives every member new data, and cannot be combined with a repair.
     if plain_plan.is_applicable()
         && restore::pending(given.desired, &given.observed.live, given.intended).is_some()
@@ -238,14 +252,17 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         (false, false) => format!("rebuilds {names} from the other members"),
         (false, true) => format!("rebuilds {names}, and frees space by deleting the old values of keys"),
     };
-    let purpose = format!("{purpose}{}", caveats::stranded(given, &replace));
+    let stranded: Vec<&Known<'_>> =
+        given.roster.members().filter(|known| known.is_stranded() && replace.contains(&known.name)).collect();
     let planned = PlannedAdvice::with(given, Intent { replace, maintain, ..Intent::default() });
     if planned.plan.is_applicable() {
-        return Some(planned.advise(&purpose));
+        return Some(causes::unless_reachable(&stranded, planned.into_advice(&purpose)));
     }
     if given.roster.has_quorum() {
         // Another fault may be what blocks this repair.
-        let other_fault = || path::between_members(given).or_else(|| unexplained::way_out(given, plain_plan));
+        let other_fault = || {
+            path::between_members(given).map(Advice::from).or_else(|| unexplained::way_out(given, plain_plan))
+        };
         let is_unhealthy = planned
             .plan
             .blocked
@@ -253,7 +270,7 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
             .any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
         return causes::only_kept_by_pods(given)
             .or_else(|| is_unhealthy.then(other_fault)?)
-            .or_else(|| Some(planned.advise(&purpose)));
+            .or_else(|| Some(planned.into_advice(&purpose)));
     }
     // Members may have to come back before any can be replaced.
     let without_repair = PlannedAdvice::with(given, Intent::default());
@@ -261,7 +278,7 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         return Some(unexplained::or_recover(given, Remedy::ByHand { what: describe(reason) }));
     }
     (without_repair.intent != Intent::default() && without_repair.plan.is_applicable())
-        .then(|| without_repair.advise("brings the members back"))
+        .then(|| without_repair.into_advice("brings the members back"))
 }
 
 /// A reason and its help text, as one sentence.
@@ -317,32 +334,33 @@ impl PlannedAdvice {
         self.plan.is_applicable() && self.plan.steps.iter().flat_map(|step| &step.after).any(waits)
     }
 
-    /// Turns the plan into a remedy: an `apply` with all flags and allowances, and with `purpose` followed by the
+    /// Like `into_advice`, for a place that can only hold a single remedy, such as a choice.
+    fn advise(self, purpose: &str) -> Remedy {
+        self.into_advice(purpose).remedy
+    }
+
+    /// Turns the plan into advice: an `apply` with all flags and allowances, and with `purpose` followed by the
     /// caveats.
     ///
     /// If the plan is blocked, the remedy says why instead. If the plan gives up the data on a volume that is only
     /// full, the remedy is to free space first, because that data is intact.
-    fn advise(self, purpose: &str) -> Remedy {
+    fn into_advice(self, purpose: &str) -> Advice {
         let PlannedAdvice { intent, plan, only_full, rollback } = self;
         if !plan.is_applicable() {
             let why = plan.blocked.first().map_or("not everything could be read".to_owned(), describe);
             return Remedy::ByHand {
                 what: format!("{} would help, but is blocked: {why}", Command::apply(intent)),
-            };
+            }
+            .into();
         }
         let flags = [intent.flags(), needed(&plan).flags()].concat();
         let (others, authority) = (caveats::other_losses(&intent, &plan), caveats::authority(&intent));
         let purpose = format!("{purpose}{rollback}{others}{authority}");
         if only_full.is_empty() {
-            return Remedy::Apply { flags, purpose };
+            return Remedy::Apply { flags, purpose }.into();
         }
-        Remedy::ByHand {
-            what: format!(
-                "free space on the volume of {}, which keeps the data. Only if you cannot, run `etcdctl-stack apply \
-                 FILE {}`, which {purpose}",
-                only_full.join(" and of "),
-                flags.join(" ")
-            ),
-        }
+        let free_space =
+            format!("free space on the volume of {}, which keeps the data", only_full.join(" and of "));
+        Advice::by_hand_or(free_space, "you cannot free space", Remedy::Apply { flags, purpose })
     }
 }

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    plan::{self, Against, Code, Plan, Remedy, days_left, new_defaults, recorded_cluster},
+    plan::{self, Against, Code, LastResort, Plan, Remedy, days_left, new_defaults, recorded_cluster},
     value::{
         certificate::{Handshake, Side},
         member::{Alarm, Id, Role, quorum},
@@ -121,6 +121,9 @@ pub struct ClusterStatus {
     pub next: Option<Next>,
     /// The same exactly, if a plain `apply` is not what helps.
     pub remedy: Option<Remedy>,
+    /// `remedy` as a harmless step, a condition, and the step that needs the condition; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_resort: Option<LastResort>,
     /// The snapshot that would bring back a stack that no longer exists.
     pub snapshot: Option<KnownSnapshot>,
     /// The recording that this is from; `None` if it is from the cluster.
@@ -292,7 +295,9 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let busy = live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| inert(&holder.identity));
     let busy = busy.as_deref();
     let next = advice::next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
-    let remedy = advice::remedy(Situation { plan, desired, observed, state, next, busy, now });
+    let advice = advice::remedy(Situation { plan, desired, observed, state, next, busy, now });
+    let (remedy, last_resort) =
+        advice.map_or((None, None), |advice| (Some(advice.remedy), advice.last_resort));
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
     let mut status = ClusterStatus {
         attention: interrupted
@@ -333,6 +338,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         changed_by_others: if unread.is_empty() { changed_by_others } else { None },
         next,
         remedy,
+        last_resort,
         snapshot: plan::snapshot_of_vanished(desired, live),
         against: plan.against.clone(),
         unread,

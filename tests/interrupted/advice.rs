@@ -3,6 +3,9 @@
 //! that a volume or a snapshot still has. The exceptions are claims that are all being deleted (see
 //! [`End`]), and a single member that has lost its node or a member with foreign data, which each take one more.
 //!
+//! The user types `Next:` without thinking, and takes a last resort only if its condition is true in the world. `Next:`
+//! never deletes a PVC or a node with kubectl, and never starts a recovery that waiting or new pods would have spared.
+//!
 //! Looking (`status`, `plan`) and editing the stack file do not count as commands. `WORLDS=all` takes
 //! every world instead of a sample; `WORLDS=n` about n of them, and `SEEDS=n` other ones. `ONLY=text`
 //! takes those whose description has that text.
@@ -11,7 +14,7 @@ use std::collections::BTreeMap;
 
 use etcdctl_stack::{
     output::render::{self, Style},
-    plan::{Intent, Restore, needed},
+    plan::{Intent, LastResort, Remedy, Restore, needed},
     report::{
         Outcome, Report,
         status::{self, State},
@@ -55,7 +58,7 @@ struct OnCall {
 }
 
 impl OnCall {
-    /// The `Next:` line of `status`, or the command that the plan prints.
+    /// The `Next:` line of `status`, its last resort if that is due, or the command that the plan prints.
     fn ask(&self) -> Result<Option<(String, Vec<String>)>, String> {
         let world = &self.world;
         let (observed, plan) = (world.observed(&Intent::default()), world.plan());
@@ -66,7 +69,17 @@ impl OnCall {
         {
             return Err(format!("no next step in\n{text}"));
         }
+        self.require_harmless(last.unwrap_or_default())?;
         let advice = match last {
+            _ if let Some(resort) = &status.last_resort
+                && self.is_true(resort)? =>
+            {
+                let step = render::remedy(&resort.step, "orders.toml", Style { color: false, width: 10_000 });
+                if step.contains("--maintain") != step.contains("the old values of keys") {
+                    return Err("it is wrong about what the command deletes".to_owned());
+                }
+                step.lines().next().unwrap_or_default().to_owned()
+            }
             Some(line) if status.remedy.is_some() && !line.contains("but read its plan first") => {
                 line.to_owned()
             }
@@ -82,11 +95,66 @@ impl OnCall {
         Ok(Some((advice, titles(&plan).into_iter().map(str::to_owned).collect())))
     }
 
+    fn require_harmless(&self, next: &str) -> Result<(), String> {
+        let is_conditional = ["only if", "delete pvc", "delete node", "data up"]
+            .iter()
+            .any(|words| next.to_lowercase().contains(words));
+        if is_conditional || next.contains("--recover") && self.heals_with_new_pods() {
+            return Err(format!("this is not harmless: {next}"));
+        }
+        Ok(())
+    }
+
+    /// Whether a copy of the world has a leader after its unready pods were deleted, and some minutes have passed.
+    fn heals_with_new_pods(&self) -> bool {
+        let world = self.world.clone();
+        let mut unready: Vec<usize> = world.read().pods.keys().copied().collect();
+        unready.retain(|ordinal| !world.read().is_ready(*ordinal));
+        unready.into_iter().for_each(|ordinal| world.delete_pod(ordinal));
+        world.let_time_pass(180);
+        world.read().leader.is_some()
+    }
+
+    /// Whether the condition of a last resort holds in the world.
+    fn is_true(&self, LastResort { condition, step, .. }: &LastResort) -> Result<bool, String> {
+        let state = self.world.read();
+        let says = |words: &str| condition.contains(words);
+        let mut named = match step {
+            Remedy::Kubectl { arguments, .. } => arguments.as_slice(),
+            _ => &[],
+        }
+        .iter()
+        .filter(|word| word.ends_with(char::is_numeric))
+        .map(|name| ordinal(name));
+        Ok(match step {
+            _ if says("never come back") || says("switched off") => {
+                named.all(|node| !state.ailments.without_kubelet.contains(&node))
+            }
+            _ if says("no node will ever") || says("gone for good") => {
+                state.ailments.repelled.iter().all(|ordinal| state.is_stranded(*ordinal))
+            }
+            _ if says("PVC is empty") => named.all(|claim| state.claims[&claim].data.is_none()),
+            _ if says("cannot be fixed") => state.obstacles.severed.is_empty() && !self.heals_with_new_pods(),
+            _ if says("at fault") => !state.ailments.hung.is_empty() || !state.ailments.damaged.is_empty(),
+            _ if says("backup has succeeded") => self.most == BY_HAND,
+            _ if says("cannot be copied") => false,
+            _ if says("no other copy") => state.source.is_none(),
+            // Where another fault blocks the way without the volume, they get the volume back.
+            Remedy::ByHand { what } if says("right volume") => {
+                ["` rebuilds", "` continues", "delete pvc/"].iter().any(|way| what.contains(way))
+            }
+            _ => return Err(format!("an unknown condition: {condition}")),
+        })
+    }
+
     fn follow(&mut self) -> Result<End, String> {
         loop {
             // Long enough for a member to have tried again.
             self.world.let_time_pass(45);
-            self.world.write_a_key();
+            // The clients stay stopped after a last backup.
+            if !self.told.last().is_some_and(|(line, _)| line.contains("Stop the clients")) {
+                self.world.write_a_key();
+            }
             let Some(told) = self.ask()? else { return Ok(End::Healthy(self.commands)) };
             // Waiting is no command.
             if told.0.contains("`status` offers a recovery") && !told.0.contains("reconnect") {
@@ -114,14 +182,16 @@ impl OnCall {
                 {
                     return Err("the member on that node still votes".to_owned());
                 }
+                // Nor is moving other pods away.
+                ["Next:", "get", "the", "pod", ..] => {
+                    self.world.by_hand(|state| state.ailments.repelled.clear());
+                    continue;
+                }
                 _ if self.restart_kubelets(&line) => continue,
                 _ if self.commands >= self.most => return Err("too many commands".to_owned()),
                 ["Next:", "etcdctl-stack", "apply", "orders.toml", flags @ ..] => self.apply(flags)?,
-                _ if let Some((_, nodes)) = line.split_once("kubectl delete node ")
-                    && !line.contains("is blocked")
-                    && !line.contains("own volume back") =>
-                {
-                    nodes.trim_end_matches('`').split(' ').for_each(|node| self.delete_node(node))
+                ["Next:", "kubectl", "delete", "node", nodes @ ..] => {
+                    nodes.iter().for_each(|node| self.delete_node(node))
                 }
                 ["Next:", "kubectl", "-n", "ns", "set", "image", "pod", pods @ .., image] => {
                     self.world.by_hand(|state| {
@@ -149,33 +219,25 @@ impl OnCall {
                             .expect("data");
                         state.save(data.cluster, data.log.keys.clone());
                     });
-                    self.delete_pods(&line);
-                    (self.commands, self.most) = (self.commands + 1, BY_HAND);
+                    self.most = BY_HAND;
                 }
                 _ if line.contains("says what to do") => return Err("it leads in a circle".to_owned()),
-                ["Next:", "give", pod, ..] if line.contains("delete pvc/") => {
-                    self.world.lose_claim(ordinal(pod))
+                _ if let Some((_, claim)) = line.split_once("delete pvc/") => {
+                    self.world.lose_claim(ordinal(claim.split(' ').next().unwrap_or_default()))
                 }
-                // Where another fault blocks the way without the volume, they get the volume back.
-                ["Next:", "give", ..]
-                    if !["` rebuilds", "` continues"].iter().any(|way| line.contains(way)) =>
-                {
-                    self.give_volumes_back(&line);
-                }
+                ["Next:", "give", ..] => self.give_volumes_back(&line),
                 // The command line adds the allowances to a command in a sentence.
                 _ if let Some((_, flags)) = line.split_once("`etcdctl-stack apply orders.toml ")
-                    && (line.contains("at fault, run `") || line.contains("own volume back")) =>
+                    && (line.contains("` rebuilds") || line.contains("` continues")) =>
                 {
                     let flags: Vec<&str> = flags.split('`').next().unwrap_or_default().split(' ').collect();
-                    if flags.contains(&"--maintain") != line.contains("deletes the old values of keys") {
-                        return Err("it is wrong about what the command deletes".to_owned());
-                    }
                     let allowances = needed(&self.world.plan_with(&intent(&flags)?)).flags().join(" ");
                     self.apply(&flags.into_iter().chain(allowances.split_whitespace()).collect::<Vec<_>>())?;
                 }
                 _ if line.contains("`etcdctl-stack connect orders.toml -- etcdctl alarm disarm`") => {
                     self.world.by_hand(|state| state.alarms.clear());
                 }
+                _ if line.contains("new pods and the same data") => self.delete_pods(&line),
                 _ => return Err("that cannot be typed".to_owned()),
             }
             self.commands += 1;
@@ -401,6 +463,8 @@ fn well_known_incidents_take_few_commands() {
         (pruned.into_iter().collect(), 1),
         (vec![Incident::Deleted(vec![Part::Authority(etcdctl_stack::value::certificate::Side::Client)])], 1),
         (vec![Incident::Scaled(1), Incident::Deleted(vec![Part::Claims])], 3),
+        (vec![Incident::Repelled(2)], 0),
+        (vec![Incident::Unmounted], 1),
         (vec![Incident::AllHung], 1),
         (vec![Incident::Hung(0), Incident::Hung(1)], 1),
         (vec![Incident::Hung(1)], 2),

@@ -55,6 +55,10 @@ pub struct Ailments {
     pub without_kubelet: BTreeSet<usize>,
     /// The uids of claims whose node was deleted.
     pub stranded: BTreeSet<String>,
+    /// Members whose nodes have other pods that repel theirs.
+    pub repelled: BTreeSet<usize>,
+    /// When the kubelet next tries to mount the Secrets of the pods with these uids.
+    pub mount_retries: BTreeMap<String, jiff::Timestamp>,
     /// Whether objects were deleted, so that Secrets may be missing or have other keys.
     pub pruned: bool,
     /// Every snapshot that was saved.
@@ -111,7 +115,10 @@ impl State {
     }
 
     fn is_seen_to_run(&self, ordinal: usize) -> bool {
-        !self.ailments.silent.contains(&ordinal)
+        let waits_for_mount =
+            |pod: &Pod| self.ailments.mount_retries.contains_key(&pod.uid) && !self.can_start(ordinal, pod);
+        !self.pods.get(&ordinal).is_some_and(waits_for_mount)
+            && !self.ailments.silent.contains(&ordinal)
             && !self.is_stranded(ordinal)
             && self.ailment(ordinal).is_none()
     }
@@ -126,6 +133,15 @@ impl State {
             && !self.ailments.images.contains_key(&self.pods[&ordinal].uid)
     }
 
+    /// Whether the scheduler finds no node for the pod, for good or for now.
+    pub fn is_unschedulable(&self, ordinal: usize) -> bool {
+        self.is_stranded(ordinal) || self.is_repelled(ordinal)
+    }
+
+    fn is_repelled(&self, ordinal: usize) -> bool {
+        self.ailments.repelled.contains(&ordinal) && !self.ailments.silent.contains(&ordinal)
+    }
+
     pub fn is_stranded(&self, ordinal: usize) -> bool {
         self.claims.get(&ordinal).is_some_and(|claim| self.ailments.stranded.contains(&claim.uid))
     }
@@ -135,7 +151,8 @@ impl State {
         let is_mounted =
             |side| self.secrets.get(&self.names.mounted(side)).is_some_and(|one| one.certificate.is_some());
         let has_secrets = !self.ailments.pruned || pod.restarts > 0 || Side::BOTH.into_iter().all(is_mounted);
-        has_secrets && !self.ailments.silent.contains(&ordinal) && !self.is_stranded(ordinal)
+        let is_due = self.ailments.mount_retries.get(&pod.uid).is_none_or(|at| *at <= self.now);
+        has_secrets && is_due && !self.ailments.silent.contains(&ordinal) && !self.is_unschedulable(ordinal)
     }
 
     /// What Kubernetes says about a pod that one of these keeps from running.
@@ -148,6 +165,11 @@ impl State {
         };
         if self.is_stranded(ordinal) {
             return Some(trouble("Unschedulable", "3 node(s) had volume node affinity conflict", None));
+        }
+        if self.is_repelled(ordinal) {
+            let message = "1 node(s) didn't satisfy existing pods anti-affinity rules, 2 node(s) didn't match \
+                           PersistentVolume's node affinity";
+            return Some(trouble("Unschedulable", message, None));
         }
         let is_killed = self.pods.get(&ordinal)?.words.as_deref() == Some(OUT_OF_MEMORY);
         is_killed.then(|| trouble("OOMKilled", "back-off restarting failed container", Some(137)))

@@ -62,6 +62,10 @@ pub enum Incident {
     /// It runs and never serves, in any pod, and nothing says why.
     Hung(usize),
     AllHung,
+    /// So many members lose their pods, and other pods keep the new ones from the nodes with their volumes.
+    Repelled(usize),
+    /// The peers' Secret is deleted, and so are the pods of a majority. The kubelet is slow to notice a new Secret.
+    Unmounted,
     /// From the next member.
     Cut(usize),
     /// Damages every log.
@@ -119,6 +123,9 @@ pub fn all(members: usize) -> Vec<Incident> {
         Incident::PowerCut,
         Incident::AllOutOfMemory,
         Incident::AllHung,
+        Incident::Repelled(1),
+        Incident::Repelled(members / 2 + 1),
+        Incident::Unmounted,
         Incident::Full,
         Incident::Bloated,
         Incident::Orphaned,
@@ -146,6 +153,24 @@ impl Incident {
                 (0..members).for_each(|one| Incident::OutOfMemory(one).befalls(world))
             }
             Incident::AllHung => (0..members).for_each(|one| Incident::Hung(one).befalls(world)),
+            Incident::Repelled(count) => {
+                for ordinal in (members - count..members).filter(is_in_reach) {
+                    world.by_hand(|state| state.ailments.repelled.insert(ordinal));
+                    world.delete_pod(ordinal);
+                }
+            }
+            Incident::Unmounted => {
+                delete(world, Part::Mounted(Side::Peer));
+                (members / 2..members).filter(is_in_reach).for_each(|ordinal| world.delete_pod(ordinal));
+                world.let_time_pass(130);
+                world.by_hand(|state| {
+                    let retry = state.now + jiff::SignedDuration::from_secs(170);
+                    state
+                        .ailments
+                        .mount_retries
+                        .extend(state.pods.range(members / 2..).map(|(_, pod)| (pod.uid.clone(), retry)));
+                });
+            }
             Incident::Cut(one) if members > 1 => {
                 let other = (one + 1) % members;
                 world.by_hand(|state| state.obstacles.severed.insert((other.min(*one), other.max(*one))));

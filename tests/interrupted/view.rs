@@ -316,7 +316,7 @@ impl State {
         let pod = self.pods.get(&ordinal)?;
         let ready =
             self.is_ready(ordinal) || self.is_only_ready(ordinal) || self.serves_foreign_data(ordinal);
-        let held = self.held.contains(&ordinal) && !self.runs(ordinal) || self.is_stranded(ordinal);
+        let held = self.held.contains(&ordinal) && !self.runs(ordinal) || self.is_unschedulable(ordinal);
         let trouble = match &pod.words {
             _ if held => Some(("Unschedulable", "no node is available", None)),
             Some(words) if !self.runs(ordinal) && !self.hangs(ordinal) => {

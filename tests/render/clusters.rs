@@ -70,6 +70,7 @@ pub fn healthy() -> ClusterStatus {
         unread: Vec::new(),
         next: None,
         remedy: None,
+        last_resort: None,
         snapshot: None,
         against: None,
     }

@@ -210,10 +210,10 @@ fn show(
     }
     let mut text = render::plan(plan, view(about, global.verbose), style);
     if (!plan.is_applicable() || plan.is_empty())
-        && let Some(remedy) = planned.remedy(&arguments.intents.assumed(), now)
+        && let Some(advice) = planned.advice(&arguments.intents.assumed(), now)
     {
-        let remedy = Commands::of(loaded, global).in_remedy(remedy, Found(planned, now));
-        text.push_str(&render::remedy(&remedy, &stacks::target(loaded, global), style));
+        let advice = Commands::of(loaded, global).in_advice(advice, Found(planned, now));
+        text.push_str(&render::advice(&advice, &stacks::target(loaded, global), style));
     }
     if arguments.how.json || is_news {
         output.say(&text);

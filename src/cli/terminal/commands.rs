@@ -17,7 +17,7 @@ use jiff::Timestamp;
 use crate::{
     cli::arguments::{Apply, Arguments, Command, Global, Intents},
     engine::{observe::Planned, stack_file::StackFile},
-    plan::{self, Fact, Remedy},
+    plan::{self, Advice, Fact, LastResort, Remedy},
     report::{path::Verdict, status::ClusterStatus},
     stack::helm::{IN_JOBS, Release},
     value::shell::{self, FILE, PROGRAM, quoted, verb_and_flags, with_commands},
@@ -124,10 +124,31 @@ impl Commands {
         let texts = status.notes.iter_mut().chain(&mut status.attention).chain(clues).chain(reasons);
         texts.for_each(|text| *text = self.in_text(text, Some(found)));
         status.remedy = status.remedy.take().map(|remedy| self.in_remedy(remedy, found));
+        status.last_resort = status.last_resort.take().map(|resort| self.in_last_resort(resort, found));
+    }
+
+    /// Completes the commands in both forms of the advice.
+    pub(crate) fn in_advice(&self, Advice { remedy, last_resort }: Advice, found: Found<'_>) -> Advice {
+        Advice {
+            remedy: self.in_remedy(remedy, found),
+            last_resort: last_resort.map(|resort| self.in_last_resort(resort, found)),
+        }
+    }
+
+    fn in_last_resort(
+        &self,
+        LastResort { try_first, condition, step }: LastResort,
+        found: Found<'_>,
+    ) -> LastResort {
+        LastResort {
+            try_first: self.in_remedy(try_first, found),
+            condition,
+            step: self.in_remedy(step, found),
+        }
     }
 
     /// The remedy with whole commands in its words.
-    pub fn in_remedy(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
+    fn in_remedy(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
         let [typed, of_kubectl] = &self.connection;
         if let (Remedy::Kubectl { arguments, .. }, true) = (&mut remedy, typed != of_kubectl) {
             arguments.splice(..0, shell::split(of_kubectl).unwrap_or_default().into_iter().take(2));

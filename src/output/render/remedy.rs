@@ -2,13 +2,23 @@
 
 use super::style::{Style, plain};
 use crate::{
-    plan::Remedy,
+    plan::{Advice, LastResort, Remedy},
     value::shell::{quoted, with_stack},
 };
 
 /// As whole lines. A command has one to itself, however long: it is meant to be copied.
 pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
     labelled("Next: ", remedy, target, style)
+}
+
+/// Like [`remedy`], but a step that has a condition comes after the harmless one, and after its condition.
+pub(crate) fn advice(advice: &Advice, target: &str, style: Style) -> String {
+    let Some(LastResort { try_first, condition, step }) = &advice.last_resort else {
+        return remedy(&advice.remedy, target, style);
+    };
+    remedy(try_first, target, style)
+        + &style.line(&style.mind("Last resort: "), 6, &format!("only if {condition}:"))
+        + &labelled("      ", step, target, style)
 }
 
 fn labelled(label: &str, remedy: &Remedy, target: &str, style: Style) -> String {

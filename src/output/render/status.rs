@@ -7,10 +7,11 @@ use super::{
     path::{self, Wrong},
     performance::performance,
     plan::recording,
-    remedy::remedy,
+    remedy::advice,
     style::{Style, bytes, count, padded, plain, when},
 };
 use crate::{
+    plan::Advice,
     report::status::{
         CertificateStatus, Clue, ClusterStatus, MemberStatus, Next, Pending, PendingState, SOON, State,
     },
@@ -42,7 +43,10 @@ pub fn status_with(status: &ClusterStatus, target: &str, figures: bool, style: S
 
 /// What to do next, as whole lines.
 pub(super) fn next_step(status: &ClusterStatus, target: &str, style: Style) -> Option<String> {
-    let exact = status.remedy.as_ref().map(|one| remedy(one, target, style));
+    let exact = status
+        .remedy
+        .clone()
+        .map(|remedy| advice(&Advice { remedy, last_resort: status.last_resort.clone() }, target, style));
     exact.or_else(|| Some(format!("{}\n", next_command(status.next?, target))))
 }
 

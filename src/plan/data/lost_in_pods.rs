@@ -61,9 +61,10 @@ pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(
         Code::CannotRecover,
         format!("{name} does not answer, and its pod may have newer data than any other copy"),
-        format!(
-            "keep the pod of {name}, and bring the member back. Only to give its data up, run `kubectl -n {} delete pod {name}`",
-            desired.names.namespace
+        Blocked::with_last_resort(
+            &format!("keep the pod of {name}, and bring the member back"),
+            "it cannot be brought back",
+            &format!("give its data up with `kubectl -n {} delete pod {name}`", desired.names.namespace),
         ),
     ))
 }

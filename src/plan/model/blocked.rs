@@ -80,7 +80,22 @@ impl Fact {
     }
 }
 
+const LAST_RESORT: &str = ". As a last resort, only if ";
+
 impl Blocked {
+    /// Appends a step that needs a condition to a help text. Saved plans store the help as one string, so it always has
+    /// this wording, which `split_last_resort` takes apart when advice quotes it.
+    pub(crate) fn with_last_resort(help: &str, condition: &str, step: &str) -> String {
+        format!("{help}{LAST_RESORT}{condition}: {step}")
+    }
+
+    /// Returns the three arguments of `with_last_resort`; `None` if the text has no last resort.
+    pub(crate) fn split_last_resort(text: &str) -> Option<[&str; 3]> {
+        let (help, rest) = text.rsplit_once(LAST_RESORT)?;
+        let (condition, step) = rest.split_once(": ")?;
+        Some([help, condition, step])
+    }
+
     /// Creates a reason with its code and what helps.
     pub fn new(code: &str, reason: String, help: impl Into<String>) -> Self {
         let (code, help) = (code.to_owned(), Some(help.into()));

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Remedy, edits, new_pods::new_pods_offer};
+use super::{Advice, Remedy, edits, new_pods::new_pods_offer};
 use crate::{
     plan::{
         Blocked, Plan, Step,
@@ -31,24 +31,45 @@ use crate::{
 
 /// Advises deleting the claims of stranded members, on the condition that no node will ever reach their data again.
 /// `None` if no member is stranded.
-pub fn stranded_volumes(given: Given<'_>) -> Option<Remedy> {
-    let claims = claims_of(given.roster.members().filter(|known| known.is_stranded()));
-    delete(given, "pvc", &claims, "only if no node will ever reach that data again: it may be the newest")
+pub fn stranded_volumes(given: Given<'_>) -> Option<Advice> {
+    let stranded: Vec<&Known<'_>> = given.roster.members().filter(|known| known.is_stranded()).collect();
+    let step = delete(
+        given,
+        "pvc",
+        &claims_of(stranded.iter().copied()),
+        "deletes that data, which may be the newest",
+    )?;
+    Some(unless_reachable(&stranded, step.into()))
+}
+
+/// Makes advice that gives up the volumes of these stranded members a last resort, because a pool of nodes that is
+/// scaled to zero looks like a pool that is gone. Returns the advice unchanged if the list is empty.
+pub fn unless_reachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
+    if stranded.is_empty() {
+        return advice;
+    }
+    let names = Vec::from_iter(stranded.iter().map(|known| known.name.as_str())).join(" and of ");
+    advice.only_if(
+        &format!("no node will ever reach the volume of {names} again"),
+        format!("bring back a node that can reach the volume of {names}"),
+    )
 }
 
 /// Advises deleting the claims that keep members from being started, because nothing says whose data they hold.
 /// `None` if there is no such claim, and also unless another claim may hold the data: a doubtful claim could then
 /// be the last copy.
-pub fn doubtful_claims(given: Given<'_>) -> Option<Remedy> {
+pub fn doubtful_claims(given: Given<'_>) -> Option<Advice> {
     given.roster.members().find(|known| known.may_hold_data())?;
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
-    let purpose =
-        "only if that PVC is empty, as one is that was recreated: it is not the one that its member had";
-    delete(given, "pvc", &claims_of(doubtful), purpose)
+    let claims = claims_of(doubtful);
+    let step = delete(given, "pvc", &claims, "lets the other members start without it")?;
+    let look =
+        format!("find out what is on PVC {}: it is not the one that its member had", claims.join(" and "));
+    Some(Advice::conditional(look, "that PVC is empty, as one is that was recreated", step))
 }
 
 /// Advises `kubectl delete` for these objects in the stack's namespace. `None` if `names` is empty.
-fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: &str) -> Option<Remedy> {
+pub fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: &str) -> Option<Remedy> {
     let command = ["-n", &given.desired.names.namespace, "delete", kind];
     kubectl(&command, names, purpose.to_owned())
 }
@@ -68,16 +89,15 @@ fn keeping_their_claims(given: Given<'_>) -> Vec<&str> {
 /// Advises a backup, and then deleting the pods, if every voter's claim is being deleted. Such a cluster serves,
 /// but its members can neither restart nor be replaced. `None` if fewer claims are being deleted than there are
 /// voters.
-pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
+pub fn only_kept_by_pods(given: Given<'_>) -> Option<Advice> {
     let pods = keeping_their_claims(given);
-    (pods.len() >= given.roster.voters()).then(|| Remedy::ByHand {
-        what: format!(
-            "every PVC is being deleted, so the data is lost with the pods. Stop the clients, and run `etcdctl-stack \
-             backup FILE --no-drill`. Only then run `kubectl -n {} delete pod {}`, and `status` offers that snapshot",
-            given.desired.names.namespace,
-            pods.join(" ")
-        ),
-    })
+    if pods.len() < given.roster.voters() {
+        return None;
+    }
+    let save = "every PVC is being deleted, so the data is lost with the pods. Stop the clients, and run `etcdctl-stack \
+                backup FILE --no-drill`";
+    let step = delete(given, "pod", &pods, "deletes the data. `status` then offers that snapshot")?;
+    Some(Advice::by_hand_or(save.to_owned(), "that backup has succeeded", step))
 }
 
 /// Advises deleting the pods that keep a terminating claim, because an interrupted restore does not stop these pods
@@ -124,26 +144,26 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
 /// Advises on a CORRUPT alarm about a member that etcd does not list; `None` without such an alarm. The cluster may
 /// have been restored from that member's data. The fence of a move looks the same, and disarming a fence would let
 /// two copies take writes, so a person has to decide.
-pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
-    let what = "the CORRUPT alarm is about no member, as the fence of a move is. If this stack has been moved into \
-                another one, it is the old copy: destroy it, and do not disarm. If that move is unfinished, finish or \
-                abandon it. Otherwise, if you trust the data and no other copy of it serves, run `etcdctl-stack connect \
-                FILE -- etcdctl alarm disarm`, or restore an earlier snapshot";
+    let look = "find out whether this stack has been moved into another one, because the CORRUPT alarm is about no member, \
+                as the fence of a move is. After a move, this is the old copy: destroy it, and do not disarm. An \
+                unfinished move has to be finished or abandoned";
+    let disarm = "run `etcdctl-stack connect FILE -- etcdctl alarm disarm`, or restore an earlier snapshot";
+    let step = Remedy::ByHand { what: disarm.to_owned() };
     let has_inherited_alarm = roster.reading?.alarms.iter().any(is_inherited);
-    has_inherited_alarm.then(|| Remedy::ByHand { what: what.to_owned() })
+    has_inherited_alarm.then(|| {
+        Advice::by_hand_or(look.to_owned(), "you trust the data and no other copy of it serves", step)
+    })
 }
 
 /// Advises raising the values in the stack file that members have run out of: the memory limit, the volume size, or
 /// the quota. A member that may not write to its volume gets advice for that instead. `None` if nothing of the kind
-/// is wrong. If someone else has lowered the memory limit, the advice is to undo that.
+/// is wrong.
 ///
 /// A value is not raised again if the stack file already gives more than the member has. So a pod only counts if it
 /// has the current template and the plan keeps that template, and a volume only if it has the wanted size.
 pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    if let Some(remedy) = edits::resources_taken_back(given, plain_plan) {
-        return Some(remedy);
-    }
     let Given { desired, observed, roster, .. } = given;
     let (stack, key) = (&desired.stack, desired.names.stateful_set());
     let revision = observed.live.object(&key).and_then(|set| current_revision(&observed.live, set));

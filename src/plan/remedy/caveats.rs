@@ -6,8 +6,6 @@
 //! For example, the PVC of `orders-0` was deleted, the cluster has no quorum, and a restore is advised. This tool
 //! does not read volumes that have no claim, so the advice adds that a Released volume may still have the data.
 
-use std::collections::BTreeSet;
-
 use crate::{
     desired::Desired,
     plan::{Intent, Plan, data::served, model::given::Given, needed},
@@ -52,17 +50,6 @@ pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
         ". Check that cluster {} was this stack, and not one with the same names in another context",
         snapshot.cluster_id
     )
-}
-
-/// Warns against replacing a stranded member whose node may return: a pool of nodes that is scaled to zero looks
-/// like a pool that is gone.
-pub fn stranded(given: Given<'_>, replace: &BTreeSet<String>) -> String {
-    let stranded =
-        given.roster.members().filter(|known| known.is_stranded() && replace.contains(&known.name));
-    let say = |known: &Known<'_>| {
-        format!(". Only do that if no node will reach the volume of {} again", known.name)
-    };
-    stranded.map(say).collect()
 }
 
 /// Names the claims and objects that the advised `apply` also deletes, because of other changes in the stack file.

@@ -7,7 +7,7 @@
 //! contains the first, so the advice is to restore the snapshot at 250. If the bucket also has a snapshot of an
 //! unrelated cluster with the same names, no backup has every write, and a person has to choose.
 
-use super::{PlannedAdvice, Remedy, caveats, describe, edits};
+use super::{Advice, PlannedAdvice, Remedy, caveats, describe, edits};
 use crate::{
     plan::{
         Intent, Plan, Restore,
@@ -68,10 +68,10 @@ pub fn without_restored_data(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
 /// Advises `planned`, which continues with the members' data. If a backup may have writes that the members lack, or
 /// the backups could not be read, `planned` is only the last of several choices, after a restore of each such
 /// backup.
-pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Remedy {
+pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Advice {
     let (beyond, unread) = (way_back::beyond_members(given), given.observed.live.snapshots.unread.as_ref());
     if beyond.is_empty() && unread.is_none() {
-        return planned.advise(purpose);
+        return planned.into_advice(purpose);
     }
     let unread = unread.map(|why| format!(", as {why}")).unwrap_or_default();
     let backups = beyond
@@ -84,6 +84,7 @@ pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str
         ),
         choices: backups.chain([planned.advise(&format!("{purpose}{}", left_out(given)))]).collect(),
     }
+    .into()
 }
 
 /// A caveat that names the writes which backups may have and the members lack. Empty if the backups were read and

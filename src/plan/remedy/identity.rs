@@ -7,7 +7,7 @@
 //! stops etcd in that pod. Once the pod is stopped, the advice is to give `orders-0` its own volume back, or else
 //! to retain the foreign volume and run `--replace orders-0`.
 
-use super::{PlannedAdvice, Remedy, causes, choices, describe};
+use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe};
 use crate::{
     plan::{Code, Command, Intent, Restore, data::way_back, model::given::Given},
     value::object::CONTAINER,
@@ -16,21 +16,21 @@ use crate::{
 
 /// Advises stopping the pods that run on the wrong data, first those with another cluster's data. If there is no
 /// pod to stop, advises giving the members their own volumes back. `None` if no member has a mixup.
-pub fn mixups(given: Given<'_>) -> Option<Remedy> {
+pub fn mixups(given: Given<'_>) -> Option<Advice> {
     let mut mixed_up: Vec<&Known<'_>> =
         given.roster.members().filter(|known| known.mixup().is_some()).collect();
     mixed_up.sort_by_key(|known| !known.is_foreign());
     mixed_up.first()?;
-    stop(given, &mixed_up).or_else(|| {
+    stop(given, &mixed_up).map(Advice::from).or_else(|| {
         let (pods, namespace) = (names(&mixed_up), &given.desired.names.namespace);
         let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
         let what = format!(
-            "give {} {whose} own volume back, and only then run `kubectl -n {namespace} delete pod {}`. If that cannot be done: {}",
+            "give {} {whose} own volume back, and only then run `kubectl -n {namespace} delete pod {}`",
             pods.join(" and "),
             pods.join(" "),
-            do_without(given, &mixed_up)
         );
-        Some(Remedy::ByHand { what })
+        let step = Remedy::ByHand { what: do_without(given, &mixed_up) };
+        Some(Advice::by_hand_or(what, "the right volume cannot be brought back", step))
     })
 }
 

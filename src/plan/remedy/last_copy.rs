@@ -7,7 +7,7 @@
 //! usual advice for a finalizer is to remove it, which could delete the volumes. The advice here is to set their
 //! reclaim policy to `Retain` first.
 
-use super::{PlannedAdvice, Remedy, choices, describe};
+use super::{Advice, PlannedAdvice, Remedy, choices, describe};
 use crate::{
     plan::{
         Code, Intent, Restore,
@@ -20,11 +20,14 @@ use crate::{
 
 /// Advises the step that keeps the data of a cluster without a quorum. `None` if the cluster has a quorum, or none
 /// of the three dangers applies.
-pub fn to_keep(given: Given<'_>) -> Option<Remedy> {
+pub fn to_keep(given: Given<'_>) -> Option<Advice> {
     if given.roster.has_quorum() {
         return None;
     }
-    on_held_claims(given).or_else(|| in_pods(given)).or_else(|| on_full_volumes(given))
+    on_held_claims(given)
+        .map(Advice::from)
+        .or_else(|| in_pods(given))
+        .or_else(|| on_full_volumes(given).map(Advice::from))
 }
 
 /// Advises retaining the volumes of claims that may hold the data, are being deleted, and are kept only by a
@@ -55,15 +58,15 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 /// A pod whose member does not answer may have the newest data, so bringing that member back comes first. After
 /// that, the advice is a backup if no voter answers or a backup has more, and otherwise a recovery from the newest
 /// voter. If that recovery is blocked, the advice is to save the voter's data.
-fn in_pods(given: Given<'_>) -> Option<Remedy> {
+fn in_pods(given: Given<'_>) -> Option<Advice> {
     let reason = lost_in_pods::beyond_repair(given)?;
     let recover =
         PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
     if let Some(unsaved) = lost_in_pods::unsaved(given) {
-        return Some(Remedy::ByHand { what: describe(&unsaved) });
+        return Some(Remedy::ByHand { what: describe(&unsaved) }.into());
     }
     let refusal = recover.plan.blocked.first().cloned();
-    match given.roster.newest_voter() {
+    let remedy = match given.roster.newest_voter() {
         None => choices::going_back(given).or(Some(Remedy::ByHand { what: reason.help? })),
         Some(_) if recover.plan.blocked.iter().any(|reason| reason.is(Code::SnapshotIsNewer)) => {
             choices::going_back(given)
@@ -76,9 +79,10 @@ fn in_pods(given: Given<'_>) -> Option<Remedy> {
             let purpose = format!(
                 "saves the data of {name}, which is lost with its pod, and starts a new cluster with the keys"
             );
-            Some(choices::or_backups(given, recover, &purpose))
+            return Some(choices::or_backups(given, recover, &purpose));
         }
-    }
+    };
+    remedy.map(Advice::from)
 }
 
 /// Advises a larger `storage.size` if so many members cannot start on full volumes that the rest is no quorum, and

@@ -5,15 +5,23 @@
 //!
 //! For example, `node-b` is not Ready, and `orders-1` on it does not answer. If the other two members still hear
 //! from `orders-1`, the advice is to restart the kubelet and to delete nothing. If they answer and do not hear from
-//! it, the advice is `kubectl delete node node-b`, but only if that node will never come back.
+//! it, the advice is to start the node again, with `kubectl delete node node-b` as the last resort.
 
 use std::collections::BTreeSet;
 
-use super::{Remedy, causes::kubectl};
+use super::{
+    Advice, Remedy,
+    causes::{delete, kubectl},
+    new_pods::new_pods_offer,
+};
 use crate::{
     plan::{Command, model::given::Given},
     value::shell::inert,
-    world::{observed::Node, roster::Known, rules::placement},
+    world::{
+        observed::{Node, Trouble},
+        roster::Known,
+        rules::placement,
+    },
 };
 
 /// Advises on members that do not answer and whose nodes are silent or gone. `None` if there is no such member.
@@ -21,13 +29,15 @@ use crate::{
 /// Deleting a node stops no process. So `kubectl delete node` is only the remedy if some member answers, and the
 /// silent voters are neither a majority nor needed for the present quorum. In every other case etcd may still be
 /// serving there, and the advice is to bring the kubelet or the node back.
-pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
     let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
     let node_list = nodes.join(" and ");
     let silent_voters =
         roster.members().filter(|known| known.is_voter() && known.unseen_on().is_some()).count();
     let may_serve = roster.relies_on_silent_voters() || 2 * silent_voters > roster.voters();
+    let delete_nodes =
+        kubectl(&["delete", "node"], &nodes, "lets Kubernetes start the pods elsewhere".to_owned());
     let what = if !voting.is_empty() {
         let node = |known: &&Known<'_>| {
             known.silent_node().map_or(format!("the former node of {}", known.name), str::to_owned)
@@ -37,60 +47,82 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
             voting.iter().map(node).collect::<Vec<_>>().join(" and ")
         )
     } else if nodes.is_empty() || roster.has_answers() && !may_serve {
-        return kubectl(
-            &["delete", "node"],
-            &nodes,
-            format!("only if {node_list} will never come back; otherwise start it again"),
-        );
+        let start = format!("start {node_list} again, or wait until it is back");
+        return Some(Advice::conditional(start, &format!("{node_list} will never come back"), delete_nodes?));
     } else if roster.has_quorum() {
         format!(
             "bring the kubelet on {node_list} back. Delete no node: the cluster has a quorum, so members that do not answer still vote"
         )
     } else {
-        format!(
-            "bring {node_list} back. If only a kubelet has failed, etcd may still be serving. Only for a machine that is switched off for good, run `kubectl delete node {}`",
-            nodes.join(" ")
-        )
+        let start =
+            format!("bring {node_list} back. If only a kubelet has failed, etcd may still be serving");
+        return Some(Advice::by_hand_or(start, "the machine is switched off for good", delete_nodes?));
     };
-    Some(Remedy::ByHand { what })
+    Some(Remedy::ByHand { what }.into())
 }
 
-/// Advises how to get a stranded member's pod back onto the node with its volume, if that node may only be
-/// cordoned, tainted or full. Such a node looks like a lost one, but the data is still there, so giving the volume
-/// up is at most mentioned as the way out for a node that is gone for good.
-///
-/// `None` if the scheduler turns no such pod away for a reason that may pass.
-pub fn closed(given: Given<'_>) -> Option<Remedy> {
-    let advice_for = |known: &Known<'_>| {
-        let scheduler_message =
-            known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?.essence();
-        let (name, node) = (&known.name, node_of_volume(given, known));
-        let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
-        let how = match node {
-            Some(Node { schedulable: false, name, .. }) => format!(", with `kubectl uncordon {name}`"),
-            None if scheduler_message.contains("were unschedulable") => {
-                ", for example with `kubectl uncordon`".to_owned()
-            }
-            Some(Node { ready: false, .. }) => ", by bringing it back".to_owned(),
-            _ if scheduler_message.contains("Insufficient")
-                || scheduler_message.contains("Too many pods") =>
-            {
-                ", by making room there, or with a higher `placement.priority_class`".to_owned()
-            }
-            _ => String::new(),
-        };
-        let what =
-            format!("get the pod of {name} onto {place} with its volume{how}: {}", inert(scheduler_message));
-        let otherwise = match node {
-            Some(Node { ready: true, schedulable, .. }) if *schedulable || !given.roster.has_quorum() => {
-                return Some(what);
-            }
-            _ if given.roster.has_quorum() => Command::replace(name).to_string(),
-            _ => format!("`kubectl -n {} delete pvc {}`", given.desired.names.namespace, known.claim?.name),
-        };
-        Some(format!("{what}. Only if that node is gone for good, run {otherwise}"))
+/// Advises how to get a stranded member's pod back onto the node with its volume, if that node is Ready, or may only
+/// be cordoned, tainted or full. The scheduler says of all other nodes that they cannot reach a local volume, so such a
+/// node looks like a lost one, but the data is still there. `None` if there is no such member.
+pub fn closed(given: Given<'_>) -> Option<Advice> {
+    given
+        .roster
+        .members()
+        .filter(|known| known.is_stranded())
+        .find_map(|known| back_onto_its_node(given, known))
+}
+
+fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>) -> Option<Advice> {
+    let name = &known.name;
+    let trouble = known.trouble()?;
+    let node = node_of_volume(given, known);
+    if !trouble.may_pass() && !node.is_some_and(|node| node.ready) {
+        return None;
+    }
+    let replace = Remedy::ByHand { what: format!("run {}", Command::replace(name)) };
+    if let Some(node) = node
+        && roster.has_quorum()
+        && trouble.is_of_anti_affinity()
+        && let Some(other) =
+            roster.members().find(|other| other.pod.is_some_and(|pod| pod.node.as_ref() == Some(&node.name)))
+    {
+        let add =
+            format!("add a node for {name}: {} runs on {}, the node with its volume", other.name, node.name);
+        return Some(Advice::by_hand_or(add, "a node is free, and cannot reach that volume", replace));
+    }
+    let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
+    let what = format!(
+        "get the pod of {name} onto {place} with its volume{}: {}",
+        how_to_open(node, trouble),
+        inert(trouble.essence())
+    );
+    let step = match node {
+        // A Ready node is not gone. A cordoned one may be about to go, but only a quorum can spare its data.
+        Some(Node { ready: true, schedulable, .. }) if *schedulable || !roster.has_quorum() => {
+            // After the obstacle is gone, the scheduler can take five minutes to try the same pod again.
+            return Some(Remedy::ByHand { what: what + &new_pods_offer(given) }.into());
+        }
+        _ if roster.has_quorum() => replace,
+        _ => delete(given, "pvc", &[&known.claim?.name], "deletes that data, which may be the newest")?,
     };
-    given.roster.members().find_map(advice_for).map(|what| Remedy::ByHand { what })
+    Some(Advice::by_hand_or(what, "that node is gone for good", step))
+}
+
+/// Says what would make the node accept the pod, as a clause that begins with a comma. Empty if that is not known.
+fn how_to_open(node: Option<&Node>, trouble: &Trouble) -> String {
+    let message = trouble.essence();
+    match node {
+        Some(Node { schedulable: false, name, .. }) => format!(", with `kubectl uncordon {name}`"),
+        None if message.contains("were unschedulable") => ", for example with `kubectl uncordon`".to_owned(),
+        Some(Node { ready: false, .. }) => ", by bringing it back".to_owned(),
+        _ if trouble.is_of_anti_affinity() => {
+            ", by moving the pods that it may not share that node with".to_owned()
+        }
+        _ if message.contains("Insufficient") || message.contains("Too many pods") => {
+            ", by making room there, or with a higher `placement.priority_class`".to_owned()
+        }
+        _ => String::new(),
+    }
 }
 
 /// Among the nodes that can reach the member's volume, the node that is closest to taking the pod: a Ready node

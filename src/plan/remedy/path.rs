@@ -6,7 +6,7 @@
 //! For example, the pod of `orders-2` has lost a label, so no Service has it. Its peers cannot look it up, which
 //! resembles broken DNS. The advice is the `kubectl label` that puts the label back.
 
-use super::{Remedy, causes::kubectl, edits, services};
+use super::{Advice, Remedy, causes::kubectl, edits, services};
 use crate::{
     plan::{Plan, applications::probes, model::given::Given},
     value::object::Kind,
@@ -18,7 +18,7 @@ use crate::{
 
 /// Advises undoing what keeps the Services from leading to the members, and only to them. An edit of a Service comes
 /// first, because any other difference may follow from it.
-pub fn to_the_members(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn to_the_members(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { desired, observed, roster, now, .. } = given;
     let undo = |mismatch: Mismatch<'_>| match mismatch {
         Mismatch::Stranger(endpoint) => without_stranger(given, endpoint),
@@ -29,7 +29,8 @@ pub fn to_the_members(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
                 "gives {} back to the Services and the StatefulSet, with its data and without a restart",
                 pod.name
             ),
-        ),
+        )
+        .map(Advice::from),
         Mismatch::Unready(_) | Mismatch::Unfit(_) | Mismatch::LeftOut(..) => None,
     };
     let mismatches = roster.mismatches(&desired.names, &observed.live, now);
@@ -37,18 +38,21 @@ pub fn to_the_members(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         && plain_plan.changes.iter().any(|change| change.key.kind == Kind::Service);
     edits::service_taken_back(given, plain_plan)
         .or_else(|| (!mismatches.is_empty() && !apply_helps).then(|| services::patched(given))?)
+        .map(Advice::from)
         .or_else(|| mismatches.into_iter().find_map(undo))
 }
 
 /// Advises deleting an EndpointSlice that someone has added, or taking a stray pod out of the selector. `None` for
 /// an address that Kubernetes itself should have dropped.
-fn without_stranger(Given { desired, observed, .. }: Given<'_>, endpoint: Endpoint<'_>) -> Option<Remedy> {
+fn without_stranger(Given { desired, observed, .. }: Given<'_>, endpoint: Endpoint<'_>) -> Option<Advice> {
     let names = &desired.names;
     if !endpoint.is_selected() {
-        let purpose =
-            "only if nobody meant to add that EndpointSlice. If a program keeps it, stop that first";
+        let purpose = "keeps clients away from its addresses";
         let slice = endpoint.slice?["metadata"]["name"].as_str()?;
-        return kubectl(&["-n", &names.namespace, "delete", "endpointslice"], &[slice], purpose.to_owned());
+        let step =
+            kubectl(&["-n", &names.namespace, "delete", "endpointslice"], &[slice], purpose.to_owned())?;
+        let ask = format!("find out who has added EndpointSlice {slice}, and stop any program that keeps it");
+        return Some(Advice::conditional(ask, "nobody meant to add that EndpointSlice", step));
     }
     // A pod without this stack's labels is only selected after an edit of the Service, and may be another stack's member.
     let poses_as_member =
@@ -58,6 +62,7 @@ fn without_stranger(Given { desired, observed, .. }: Given<'_>, endpoint: Endpoi
     let purpose = "keeps new connections away from that pod. Open ones stay until it ends, and what clients wrote \
                    to it is only there";
     kubectl(&["-n", &names.namespace, "label", "pod", pod], &[&format!("{label}-")], purpose.to_owned())
+        .map(Advice::from)
 }
 
 /// Advises reconnecting the first two voters that are proven not to reach each other. `None` if no cut is known.

@@ -6,7 +6,7 @@
 //! For example, the pod of `orders-2` was deleted while an admission webhook is down, and the API server refuses
 //! the new pod. The advice is to fix what refuses the pod, and not to replace the member, whose data is intact.
 
-use super::{Remedy, describe, edits};
+use super::{Advice, Remedy, describe, edits};
 use crate::{
     plan::{Code, Plan, model::given::Given, trust::fit},
     world::rules::certificates::Misfit,
@@ -27,12 +27,14 @@ pub fn misfit(Given { desired, observed, roster, .. }: Given<'_>, plain_plan: &P
 
 /// Advises removing a finalizer that holds the pod of a member that does not answer, or the claim of a member that
 /// was removed. `None` if there is no such finalizer.
-pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
     let hold = roster.members().find_map(|known| known.hold_to_lift(roster.has_quorum()))?;
-    Some(Remedy::Kubectl {
+    let step = Remedy::Kubectl {
         arguments: hold.removal(&desired.names.namespace),
-        purpose: format!("only if its program will not let go: {hold}"),
-    })
+        purpose: "removes the finalizer".to_owned(),
+    };
+    let check = format!("check the program that owns the finalizer, which may only be down: {hold}");
+    Some(Advice::conditional(check, "its program will not let go", step))
 }
 
 /// Advises fixing whatever makes the API server refuse a member's pod. `None` if no pod is refused, or if the plain

@@ -12,21 +12,28 @@
 //! advice is to fix what `status` shows, and to run `--replace orders-1` only if the volume or the data is at
 //! fault.
 
-use super::{PlannedAdvice, Remedy, causes, describe, new_pods::new_pods_offer};
+use jiff::{SignedDuration, Timestamp};
+
+use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe, new_pods::new_pods_offer};
 use crate::{
-    plan::{Action, Code, Command, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
-    value::object::Kind,
+    plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
+    value::{field, object::Kind},
     world::{observed::Pod, roster::Known, rules::causes::Cause},
 };
 
 const SHOWN: &str = "fix what is shown above";
+
+const UNFIXABLE: &str = "the fault cannot be fixed";
+
+/// How long a repair may take to bring members back. The kubelet retries a failed mount about every two minutes.
+const TAKES_EFFECT: SignedDuration = SignedDuration::from_mins(3);
 
 /// Advises on stuck members, or on a cluster without a quorum, if no more specific rule does.
 ///
 /// `None` while members may only be starting, and before the bootstrap. Also `None` if a plain `apply` has
 /// something to try, unless that `apply` would only resume a run and wait in vain for a member that is down for a
 /// known cause.
-pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.stays_unready(given.now));
     let is_stuck =
         |known: &&Known<'_>| known.shown_cause().is_some() || known.evidence().is_some() && has_waited(known);
@@ -79,7 +86,7 @@ fn advice_with_quorum(
     explained: Option<&Known<'_>>,
     stuck: &[&Known<'_>],
     cure: Option<String>,
-) -> Option<Remedy> {
+) -> Option<Advice> {
     let lost = causes::to_replace(given);
     // Prefer a member that need not be replaced anyway: it is the one that holds the replacement up.
     let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
@@ -96,18 +103,21 @@ fn advice_with_quorum(
         let runtime = silent.filter_map(|known| known.pod?.node.as_ref()).next().map(|node| {
             format!(". If the pod does not end, check the container runtime of {node}: etcd hangs when nobody reads its log")
         });
-        return Some(Remedy::Kubectl {
-            arguments: ["-n", &names.namespace, "delete", "pod"]
-                .iter()
-                .chain(&pods)
-                .map(|word| (*word).to_owned())
-                .collect(),
-            purpose: format!(
-                "starts {} again, with the data. If that does not help, {SHOWN}{}",
-                pods.join(" and "),
-                runtime.unwrap_or_default()
-            ),
-        });
+        return Some(
+            Remedy::Kubectl {
+                arguments: ["-n", &names.namespace, "delete", "pod"]
+                    .iter()
+                    .chain(&pods)
+                    .map(|word| (*word).to_owned())
+                    .collect(),
+                purpose: format!(
+                    "starts {} again, with the data. If that does not help, {SHOWN}{}",
+                    pods.join(" and "),
+                    runtime.unwrap_or_default()
+                ),
+            }
+            .into(),
+        );
     }
     // A member that runs has its data, and a new one would meet the same cause.
     let is_elsewhere =
@@ -116,18 +126,18 @@ fn advice_with_quorum(
     let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
     what += &new_pods_offer(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
-    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::with(
+    let planned = PlannedAdvice::with(
         given,
         Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() },
     );
-    if may_help && plan.is_applicable() {
-        let replace = Command::apply(intent.clone());
-        what += &format!(". Only if the volume or the data is at fault, run {replace}");
-        if intent.maintain {
-            what += ". That also deletes the old values of keys (current ones stay)";
-        }
+    if !may_help || !planned.plan.is_applicable() {
+        return Some(Remedy::ByHand { what }.into());
     }
-    Some(Remedy::ByHand { what })
+    let mut purpose = "deletes that data, and copies it again from the other members".to_owned();
+    if planned.intent.maintain {
+        purpose += ". That also deletes the old values of keys (current ones stay)";
+    }
+    Some(Advice::by_hand_or(what, "the volume or the data is at fault", planned.advise(&purpose)))
 }
 
 /// Whether an unready pod was Ready at some time. If it never was, a new pod would fail in the same way. The
@@ -138,60 +148,87 @@ fn was_ready(pod: &Pod) -> bool {
         .is_some_and(|(created, since)| since.duration_since(created).as_secs() > 10)
 }
 
-/// Advises on a cluster that has no quorum, although its members are not known to have lost their data. If no cure
-/// is known and a recovery is applicable, the recovery is the advice. Otherwise the advice is to fix the fault,
-/// with a recovery as the alternative.
+/// Advises on a cluster that has no quorum, although its members are not known to have lost their data: fix the fault,
+/// or wait for a recent repair to work. A recovery is at most the last resort.
 ///
 /// `None` if a member may be serving, or no pod tells since when none has.
-fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Remedy> {
+fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advice> {
     let from = stalled::recoverable_from(given.roster)?;
-    let recover = recovery(given);
-    if cure.is_none() && recover.plan.is_applicable() {
-        return Some(recover.advise(&format!(
-            "continues with the newest database that the members have, as a new cluster. Only run it if you cannot \
-             {SHOWN}: the cluster would then recover by itself{}",
-            new_pods_offer(given)
-        )));
-    }
-    let fix = format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(SHOWN));
-    Some(Remedy::ByHand { what: fix + &new_pods_offer(given) + &recovery_offer(given, from, &recover) })
+    let fix = match (&cure, recent_repair(given)) {
+        (None, Some(at)) => {
+            format!("wait, because the change at {} may not have reached the pods yet", stalled::time(at))
+        }
+        _ => format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(SHOWN)),
+    };
+    // Without a known cure, programs find the recovery itself in `remedy`.
+    let combine = if cure.is_none() { Advice::conditional } else { Advice::by_hand_or };
+    Some(with_recovery(given, from, fix + &new_pods_offer(given), combine))
 }
 
-/// Plans `--recover`.
-fn recovery(given: Given<'_>) -> PlannedAdvice {
-    PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() })
+/// When the stack was last applied, or one of its Secrets written, if that was after a member went down and less than
+/// `TAKES_EFFECT` ago.
+fn recent_repair(Given { observed, roster, now, .. }: Given<'_>) -> Option<Timestamp> {
+    let live = &observed.live;
+    let down_since = roster.members().filter_map(|known| known.pod?.unready_since).min()?;
+    let run = live.journal.found().and_then(|journal| journal.run.as_ref());
+    let applied = run.map(|run| run.finished_at.unwrap_or(run.started_at));
+    let written = live
+        .secrets
+        .keys()
+        .filter_map(|key| field::last_manager(&live.object(key)?.body)?.time?.parse().ok());
+    written.chain(applied).max().filter(|at| *at > down_since && now < *at + TAKES_EFFECT)
 }
 
-/// A sentence that offers a recovery after advice that may not work. `from` is the time from which the cluster may
-/// be given up, and `recover` is the recovery as planned now.
+/// Adds a recovery as the last resort to a `fix` that may not work. `from` is the time from which the cluster may be
+/// given up, and `combine` makes the advice if the recovery is due.
 ///
-/// If the recovery only becomes applicable at `from`, the sentence names that time. If it would be blocked even
-/// then, no recovery is promised: the sentence describes a lost claim that blocks it, or is empty.
-fn recovery_offer(given: Given<'_>, from: jiff::Timestamp, recover: &PlannedAdvice) -> String {
-    let command = Command::apply(recover.intent.clone());
-    if recover.plan.is_applicable() {
-        return format!(
-            ". If that cannot be done, {command} continues with the newest database that the members have{}",
-            super::choices::left_out(given)
+/// Before `from`, or while a recent repair may still work, the advice only says when a recovery will be offered. If it
+/// would be blocked even then, none is promised.
+fn with_recovery(
+    given: Given<'_>,
+    from: Timestamp,
+    fix: String,
+    combine: fn(String, &str, Remedy) -> Advice,
+) -> Advice {
+    let plan_at = |now| {
+        PlannedAdvice::with(
+            Given { now, ..given },
+            Intent { restore: Some(Restore::Survivors), ..Intent::default() },
+        )
+    };
+    let repaired_by = recent_repair(given).map(|at| at + TAKES_EFFECT);
+    let recovery = plan_at(given.now);
+    if recovery.plan.is_applicable() && repaired_by.is_none() {
+        let purpose = format!(
+            "continues with the newest database that the members have, as a new cluster{}",
+            choices::left_out(given)
         );
+        return combine(fix, UNFIXABLE, recovery.advise(&purpose));
     }
-    let later = (from > given.now).then(|| recovery(Given { now: from, ..given }));
-    let plan = &later.as_ref().unwrap_or(recover).plan;
+    let from = from.max(repaired_by.unwrap_or(from));
+    let plan = if from > given.now { plan_at(from).plan } else { recovery.plan };
     if plan.is_applicable() {
-        return format!(
-            ". If there is still no quorum at {}, `status` offers a recovery from the members' data",
+        let what = format!(
+            "{fix}. If there is still no quorum at {}, `status` offers a recovery from the members' data",
             stalled::time(from)
         );
+        return Remedy::ByHand { what }.into();
     }
-    let kept = plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost));
-    kept.map(|reason| format!(". If that cannot be done: {}", describe(reason))).unwrap_or_default()
+    match plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
+        Some(reason) => Advice::by_hand_or(fix, UNFIXABLE, Remedy::ByHand { what: describe(reason) }),
+        None => Remedy::ByHand { what: fix }.into(),
+    }
 }
 
 /// Adds the offer of a recovery to a `Remedy::ByHand`, if the cluster has no quorum and no member may be serving.
-/// Any other remedy is returned as it is.
-pub fn or_recover(given: Given<'_>, remedy: Remedy) -> Remedy {
-    let from = stalled::recoverable_from(given.roster).filter(|_| !given.roster.has_quorum());
-    let (Remedy::ByHand { what }, Some(from)) = (&remedy, from) else { return remedy };
-    let recover = recovery(given);
-    Remedy::ByHand { what: format!("{what}{}", recovery_offer(given, from, &recover)) }
+/// Any other remedy, and one that has a last resort already, is returned as it is.
+pub fn or_recover(given: Given<'_>, remedy: Remedy) -> Advice {
+    match (Advice::from(remedy), stalled::recoverable_from(given.roster)) {
+        (Advice { remedy: Remedy::ByHand { what }, last_resort: None }, Some(from))
+            if !given.roster.has_quorum() =>
+        {
+            with_recovery(given, from, what, Advice::by_hand_or)
+        }
+        (advice, _) => advice,
+    }
 }

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use super::{Next, State};
 use crate::{
     desired::Desired,
-    plan::{self, Code, Plan, Remedy, applications::probes, move_in::Unfinished},
+    plan::{self, Advice, Code, Plan, Remedy, applications::probes, move_in::Unfinished},
     world::{observed::Observed, roster::Roster},
 };
 
@@ -27,14 +27,18 @@ pub struct Situation<'a> {
 /// to resume a run; and a last resort, so that a cluster that is down never ends without advice.
 pub fn remedy(
     Situation { plan, desired, observed, state, next, busy, now }: Situation<'_>,
-) -> Option<Remedy> {
+) -> Option<Advice> {
     let is_down = state == State::Unhealthy || Unfinished::of(desired, observed).is_some();
     let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
     let rollback_caveat = plan::rollback_caveat(plan, desired, &observed.live);
-    plan::remedy(desired, observed, plan, now)
-        .or_else(|| (state == State::Unknown).then(|| out_of_reach(desired, observed))?)
+    if let Some(advice) = plan::advice(desired, observed, plan, now) {
+        return Some(advice);
+    }
+    let unreached = if state == State::Unknown { out_of_reach(desired, observed) } else { None };
+    unreached
         .or_else(|| resuming(plan, &rollback_caveat, next))
         .or_else(|| needs_advice.then(|| plan::last_resort(plan, &rollback_caveat, busy, now)))
+        .map(Advice::from)
 }
 
 /// The plain command that comes next. `unfinished` says whether a run was interrupted; `busy`, whether one is in

@@ -57,6 +57,12 @@ impl Trouble {
         ["were unschedulable", "taint", "Insufficient", "Too many pods"]
             .iter()
             .any(|words| self.message.contains(words))
+            || self.is_of_anti_affinity()
+    }
+
+    /// Whether some node turns the pod away because of other pods that run there.
+    pub(crate) fn is_of_anti_affinity(&self) -> bool {
+        self.message.contains("anti-affinity")
     }
 
     /// What the operating system has refused the process. One that ran out of memory could not log why it ended.

@@ -5,12 +5,15 @@ use etcdctl_stack::{
     plan::Restore,
     report::status,
     value::member_log::{Line, lines, telling},
-    world::observed::{Event, Evidence, Members, Trouble},
+    world::observed::{Event, Evidence, Lookup, Members, Trouble, journal::Run},
 };
 use jiff::SignedDuration;
 use serde_json::json;
 
-use crate::harness::worlds::{NOW, World, reasons, titles};
+use crate::harness::{
+    records::run,
+    worlds::{NOW, World, reasons, titles},
+};
 
 fn logged(level: &str, message: &str, error: Option<&str>) -> Vec<Line> {
     let entry = json!({ "level": level, "msg": message, "error": error });
@@ -78,8 +81,12 @@ fn a_pod_that_waits_for_its_volume_is_not_starting() {
         message,
     });
     world.pods()[1].phase = "Pending".into();
-    let words =
-        ["has not started", "event: FailedMount", "Next: mount the disk of orders-1", "--replace orders-1`"];
+    let words = [
+        "has not started",
+        "event: FailedMount",
+        "Next: mount the disk of orders-1",
+        "at fault:\n      etcdctl-stack apply orders.toml --replace orders-1",
+    ];
     says(&world, &words, &["is starting"]);
 }
 
@@ -96,7 +103,8 @@ fn members_that_never_serve_are_recovered_after_a_while_unless_one_may_be_servin
     assert!(reasons(&world.plan())[0].1.contains("only been down since 07:59:00 UTC"));
 
     let mut world = all_silent(120, &log);
-    says(&world, &["Next: etcdctl-stack apply orders.toml --recover --allow-rollback\n"], &[]);
+    let recover = "cannot be fixed:\n      etcdctl-stack apply orders.toml --recover --allow-rollback\n";
+    says(&world, &["Next: fix what is shown above", "Last resort: only if", recover], &[]);
     world.intent.restore = Some(Restore::Survivors);
     let plan = world.plan();
     assert!(titles(&plan)[0].starts_with("stop ") && titles(&plan)[1].starts_with("verify a copy"));
@@ -232,4 +240,62 @@ fn the_quorum_has_failed_if_the_metrics_of_a_majority_show_no_leader() {
         &["orders-0, orders-2 show no leader", "links failed  members, quorum"],
         &["too few members"],
     );
+}
+
+#[test]
+fn no_recovery_is_offered_until_a_repair_has_had_time_to_work() {
+    let repaired = |seconds: i64| {
+        let mut world = all_silent(600, &[]);
+        let finished_at = Some(NOW - SignedDuration::from_secs(seconds));
+        world.journal().run = Some(Run { finished_at, ..run(Default::default(), None) });
+        world
+    };
+    says(
+        &repaired(19),
+        &["Next: wait", "delete pod orders-0", "no quorum at 08:02:41"],
+        &["Last resort", "--recover --allow"],
+    );
+    says(&repaired(180), &["Last resort", "--recover --allow"], &["Next: wait"]);
+}
+
+/// Two members cannot be scheduled, and the scheduler mentions their volumes.
+fn unschedulable() -> World {
+    let mut world = World::founded();
+    for ordinal in [1, 2] {
+        silent(&mut world, ordinal, 600);
+        let message = "2 node(s) didn't match PersistentVolume's node affinity".to_owned();
+        let pod = &mut world.pods()[ordinal];
+        pod.trouble =
+            Some(Trouble { reason: "Unschedulable".into(), message, last_words: None, exit_code: None });
+        pod.phase = "Pending".into();
+        pod.node = None;
+    }
+    world.reading().linearizable = false;
+    world
+}
+
+#[test]
+fn deleting_a_pvc_is_a_last_resort_and_stays_the_remedy_in_json() {
+    let world = unschedulable();
+    says(
+        &world,
+        &["Next: bring back a node", "again:\n      kubectl -n etcd-orders delete pvc data-orders-1"],
+        &[],
+    );
+    let status = json!(status::of(&world.plan(), &world.desired, &world.observed(), NOW));
+    assert_eq!(status["remedy"]["do"], "kubectl");
+    assert_eq!(status["remedy"]["arguments"], status["last_resort"]["step"]["arguments"]);
+    assert_eq!(status["last_resort"]["try_first"]["do"], "by_hand");
+}
+
+#[test]
+fn no_pvc_is_given_up_while_the_node_of_its_volume_is_ready() {
+    let mut world = unschedulable();
+    let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": ["node-2"] }] });
+    let volume = json!({
+        "name": "local-1", "claim": "etcd-orders/data-orders-1", "free": false, "on_demand": true, "emptied": true,
+        "access_modes": [], "mode": "Filesystem", "nodes": { "nodeSelectorTerms": [term] },
+    });
+    world.live.volumes = Lookup::Found(vec![serde_json::from_value(volume).unwrap()]);
+    says(&world, &["Next: get the pod of orders-1 onto node-2"], &["delete pvc", "Last resort"]);
 }

@@ -46,3 +46,12 @@ pub fn quoted(text: &str, words: &str) -> Vec<String> {
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     text.split('`').skip(1).step_by(2).filter(|part| part.starts_with(words)).map(str::to_owned).collect()
 }
+
+/// The command that has a line to itself below `Last resort:`.
+#[track_caller]
+pub fn last_resort(text: &str) -> &str {
+    let mut below = text.lines().skip_while(|line| !line.starts_with("Last resort: ")).map(str::trim);
+    below
+        .find(|line| line.starts_with("etcdctl-stack ") || line.starts_with("kubectl "))
+        .unwrap_or_else(|| panic!("no last resort in\n{text}"))
+}

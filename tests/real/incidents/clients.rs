@@ -11,7 +11,7 @@ use crate::{
         cleaning::Finally,
         identities::Identity,
         kubernetes::{Ended, Place, fault, may_break, run, says, signal, wait_until},
-        typing::quoted,
+        typing::{last_resort, quoted},
     },
 };
 
@@ -136,7 +136,7 @@ fn soak_a_lost_label_and_a_foreign_slice_end_with_one_command_each() {
     });
     place.gets(&slice.to_string());
     let status = place.sees(&["UNHEALTHY", ":2379, which is no member", "EndpointSlice s-old"]);
-    place.follows(&status, "Next:").expect(0);
+    place.types(last_resort(&status.stdout)).expect(0);
     place.tool("status", &["--detailed-exitcode"]).expect(0);
 }
 

@@ -119,7 +119,7 @@ fn soak_status_names_what_keeps_a_deleted_pod_from_coming_back() {
     let mut person = OnCall::of(&place);
     let (webhook, _held) = (webhook_that_is_down(&place), hold(&place, "pod/held-1"));
     place.kubectl(&["delete", "pod", "held-1", "--wait=false"]).expect(0);
-    person.follows(&["is held by the finalizer `example.com/hold`", "Next: kubectl"]);
+    person.resorts(&["is held by the finalizer `example.com/hold`"]);
     person.sees(&["held-1 is down: the StatefulSet could not create its pod", "policy.example.com"]);
     says(&place.tool("plan", &[]), &["could not create its pod"]);
     drop(webhook);

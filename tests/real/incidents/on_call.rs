@@ -3,6 +3,7 @@
 use crate::harness::{
     kubernetes::{Ended, Place, wait_until},
     load::Load,
+    typing::last_resort,
 };
 
 /// A stack that clients write to, and the commands that were typed since something went wrong.
@@ -41,6 +42,13 @@ impl<'a> OnCall<'a> {
             command.is_some()
         });
         self.types(&command.expect("a next step"))
+    }
+
+    /// Waits for `status` to say these words, and types its last resort.
+    #[track_caller]
+    pub fn resorts(&mut self, words: &[&str]) -> Ended {
+        let status = self.sees(&[words, &["Last resort: only if"]].concat());
+        self.types(last_resort(&status.stdout))
     }
 
     /// Types a line, which must work.

@@ -11,6 +11,7 @@ use crate::harness::{
     kubernetes::{Place, fault, kubectl, may_break, says},
     policies::ClusterWide,
     snapshots::has,
+    typing::last_resort,
 };
 
 fn node_of(place: &Place, pod: &str) -> String {
@@ -147,10 +148,10 @@ fn recovered_from_zeroed_logs(count: usize) {
     let status = place.sees(&[
         "is Ready, but does not answer",
         "failed to publish",
-        "Next: etcdctl-stack apply",
+        "Last resort:",
         "--allow-downtime",
     ]);
-    place.follows(&status, "Next:").expect(0);
+    place.types(last_resort(&status.stdout)).expect(0);
     place.is_settled(count);
     assert_eq!(has(&place, "key"), "90");
 }

@@ -99,8 +99,8 @@ fn soak_alone_a_cluster_that_lost_a_node_shrinks() {
     let node = place.get("pod", "less-1")["spec"]["nodeName"].as_str().expect("a node").to_owned();
     let _node = Registered::as_it_is(&place, &node);
     let _cut = Cut::node_of(&place, "less-1");
-    person.follows(&["Next: kubectl delete node"]);
+    person.resorts(&["kubectl delete node"]);
     place.write("[cluster]\nmembers = 2\n");
-    person.follows(&["Next: etcdctl-stack apply", "--replace less-1"]);
+    person.resorts(&["no node will ever reach", "--replace less-1"]);
     assert_eq!(person.ends("a node is lost, and the cluster shrinks", 2), 0);
 }

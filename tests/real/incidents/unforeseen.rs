@@ -8,7 +8,7 @@ use crate::harness::{
     changing::{members, steady},
     cleaning::Finally,
     kubernetes::{Place, fault, may_break, run, says, try_fault, wait_until},
-    typing::{after, quoted},
+    typing::{after, last_resort, quoted},
 };
 
 /// Kills a member, and holds the lock on its database from then on.
@@ -67,8 +67,8 @@ fn soak_members_that_stay_locked_are_recovered_with_every_write() {
     let _second = locked(&place, "stuck-2");
     person.sees(&["no quorum", "`status` offers a recovery"]);
     says(&place.tool("plan", &["--recover"]).expect(3), &["may still come back"]);
-    let status = person.sees(&["If that cannot be done"]);
-    person.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]);
+    let status = person.sees(&["Last resort: only if the fault cannot be fixed"]);
+    person.types(last_resort(&status.stdout));
     assert_eq!(person.ends("two locked databases", 3), 0);
 }
 
@@ -115,7 +115,7 @@ fn soak_a_volume_whose_folder_is_gone_is_named() {
         "event: FailedMount",
         "mount the disk",
     ]);
-    person.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]);
+    person.types(last_resort(&status.stdout));
     assert_eq!(person.ends("a disk is gone", 3), 0);
 }
 
@@ -144,7 +144,7 @@ fn soak_full_volumes_that_cannot_grow_are_left_for_larger_ones() {
     }
     place.write(&file(&person.is_told_to_set("storage.size")));
     let status = person.sees(&["Next: free space on the volume of brim-0", "--recover --allow-data-loss"]);
-    person.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]);
+    person.types(last_resort(&status.stdout));
     assert_eq!(place.get("pvc", "data-brim-2")["spec"]["resources"]["requests"]["storage"], "512Mi");
     assert_eq!(person.ends("full volumes that cannot grow", 3), 0);
 }

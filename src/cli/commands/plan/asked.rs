@@ -31,7 +31,7 @@ use crate::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
     },
-    plan::{Intent, Plan, Remedy},
+    plan::{Advice, Intent, Plan},
     report::{Allowances, Unfinished, helm, unfinished},
     stack::helm::Release,
 };
@@ -63,7 +63,7 @@ pub struct PlanOfFile<'e> {
     pub unfinished: Option<Unfinished>,
     /// What was requested once.
     intent: Intent,
-    remedy: Option<Remedy>,
+    advice: Option<Advice>,
     /// When the last run began.
     last_run: Option<Timestamp>,
     /// By the clock of its own API server.
@@ -200,12 +200,12 @@ impl<'a> Asked<'a> {
         snapshots::announce(&mut planned.plan, &loaded.checked.stack, None, false);
         let commands = Commands::of(loaded, self.global);
         commands.in_planned(&mut planned, now);
-        let remedy = (self.format == Format::Text).then(|| planned.remedy(&intent, now)).flatten();
+        let advice = (self.format == Format::Text).then(|| planned.advice(&intent, now)).flatten();
         let live = &planned.observed.live;
         let mut made = PlanOfFile {
             loaded,
             unfinished: unfinished(&planned.plan, live, now),
-            remedy: remedy.map(|remedy| commands.in_remedy(remedy, commands::Found(&planned, now))),
+            advice: advice.map(|advice| commands.in_advice(advice, commands::Found(&planned, now))),
             last_run: live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.started_at)),
             made_at: now,
             intent,
@@ -263,9 +263,9 @@ impl<'a> Asked<'a> {
         };
         let hint = (self.hints && !made.loaded.is_rendered()).then_some(hint);
         let (about, detail) = (self.about(made), Detail::asked(self.global.verbose));
-        let remedy = made.remedy.as_ref().map(|one| render::remedy(one, &target, style));
+        let advice = made.advice.as_ref().map(|one| render::advice(one, &target, style));
         render::plan(&made.whole(), View { about, detail, made_namespace: false, hint }, style)
-            + &remedy.unwrap_or_default()
+            + &advice.unwrap_or_default()
     }
 
     /// The plan as JSON, with the warnings of its file, or why there is none.

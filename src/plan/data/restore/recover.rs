@@ -134,8 +134,10 @@ fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> 
     if let Some((pod, node)) = all_voters.iter().find_map(|known| Some((&known.name, known.unseen_on()?))) {
         return not_yet(
             format!("{pod} is on {node}, which does not answer, so the member may still be running there"),
-            format!(
-                "bring {node} back. If it is gone for good, delete it (`kubectl delete node {node}`), and plan again"
+            Blocked::with_last_resort(
+                &format!("bring {node} back"),
+                "it is gone for good",
+                &format!("run `kubectl delete node {node}`, and plan again"),
             ),
         );
     }
@@ -190,11 +192,12 @@ fn kept_by_pods(given: Given<'_>, all_voters: &[&Known<'_>], has_other_volumes: 
     let mut help = "keep its pod, because the data is deleted with it. Follow \"Copying a member's database\" in docs/runbooks.md".to_owned();
     if has_other_volumes {
         let pods: Vec<&str> = kept.iter().map(|known| known.name.as_str()).collect();
-        help += &format!(
-            ". Or give that data up with `kubectl -n {} delete pod {}`, and recover from the other volumes",
+        let give_up = format!(
+            "give that data up with `kubectl -n {} delete pod {}`, and recover from the other volumes",
             given.desired.names.namespace,
             pods.join(" ")
         );
+        help = Blocked::with_last_resort(&help, "the database cannot be copied", &give_up);
     }
     let reason = format!(
         "no member answers, and the PVC of {} is being deleted, so no other pod can read it",

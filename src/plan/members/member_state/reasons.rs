@@ -467,7 +467,7 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
     let (with, holder) =
         if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "PVC") };
     let meanwhile = format!(
-        "Until then, do not delete any {holder}, and do not restart {}, which would stop answering: save its data with {}",
+        "Until then, do not delete any {holder} whose data may still be usable, and do not restart {}, which would stop answering: save its data with {}",
         answer.join(" or "),
         answer.first().map(|name| saves(name)).unwrap_or_default(),
     );

@@ -1,0 +1,100 @@
+//! Separates the step that is always safe from one that is only safe under a condition.
+//!
+//! A tired user pastes the command after `Next:` without reading on. So if a command is only safe when something is
+//! true that this tool cannot check, a rule must also name a harmless step, even if that is to wait:
+//!
+//! ```text
+//! Next: start node-2 again, or wait until it is back
+//! Last resort: only if node-2 will never come back:
+//!       kubectl delete node node-2
+//! ```
+
+use serde::Serialize;
+
+use super::Remedy;
+use crate::{
+    plan::Blocked,
+    value::shell::{FILE, PROGRAM, quoted},
+};
+
+/// What a rule advises.
+#[derive(Clone, Debug)]
+pub(crate) struct Advice {
+    /// All of the advice as one remedy, with any condition in its text. Programs written against earlier releases read
+    /// only this.
+    pub remedy: Remedy,
+    /// The same advice in its parts; `None` if it has no condition.
+    pub last_resort: Option<LastResort>,
+}
+
+/// A step that is only safe under a condition which this tool cannot check, and the harmless step that comes first.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct LastResort {
+    /// The harmless step, which is printed after `Next:`.
+    pub try_first: Remedy,
+    /// What must be true, in words that follow "only if".
+    pub condition: String,
+    /// What to do if the condition is true.
+    pub step: Remedy,
+}
+
+impl From<Remedy> for Advice {
+    /// A remedy that quotes the help of a blocked plan gets the last resort of that help.
+    fn from(remedy: Remedy) -> Self {
+        if let Remedy::ByHand { what } = &remedy
+            && let Some([help, condition, step]) = Blocked::split_last_resort(what)
+        {
+            return Advice::by_hand_or(help.to_owned(), condition, Remedy::ByHand { what: step.to_owned() });
+        }
+        Advice { remedy, last_resort: None }
+    }
+}
+
+impl Advice {
+    /// Advice with a last resort, whose `remedy` is the conditional `step`.
+    pub(super) fn conditional(try_first: String, condition: &str, step: Remedy) -> Self {
+        let mut remedy = step.clone();
+        if let Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } = &mut remedy {
+            *purpose = format!("only if {condition}: {purpose}");
+        }
+        Advice { remedy, ..Advice::by_hand_or(try_first, condition, step) }
+    }
+
+    /// Advice with a last resort, whose `remedy` is a [`Remedy::ByHand`] that describes both steps.
+    pub(super) fn by_hand_or(try_first: String, condition: &str, step: Remedy) -> Self {
+        let what = format!("{try_first}. Only if {condition}, {}", as_sentence(&step));
+        let last_resort = LastResort {
+            try_first: Remedy::ByHand { what: try_first },
+            condition: condition.to_owned(),
+            step,
+        };
+        Advice { remedy: Remedy::ByHand { what }, last_resort: Some(last_resort) }
+    }
+
+    /// Puts a condition on this advice. Advice that already has a last resort keeps that step, under both conditions.
+    pub(super) fn only_if(self, condition: &str, try_first: String) -> Self {
+        match self.last_resort {
+            None => Advice::conditional(try_first, condition, self.remedy),
+            Some(inner) => Advice::by_hand_or(
+                format!("{}. Also {try_first}", as_sentence(&inner.try_first)),
+                &format!("{}, and {condition}", inner.condition),
+                inner.step,
+            ),
+        }
+    }
+}
+
+fn as_sentence(step: &Remedy) -> String {
+    match step {
+        Remedy::Apply { flags, purpose } => {
+            format!("run `{PROGRAM} apply {FILE} {}`, which {purpose}", flags.join(" "))
+        }
+        Remedy::Kubectl { arguments, purpose } => {
+            let words: Vec<String> = arguments.iter().map(|word| quoted(word)).collect();
+            format!("run `kubectl {}`, which {purpose}", words.join(" "))
+        }
+        Remedy::Save { purpose, .. } | Remedy::Edit { purpose, .. } => purpose.clone(),
+        Remedy::ByHand { what } | Remedy::NoCopy { what } | Remedy::Choose { what, .. } => what.clone(),
+    }
+}
