@@ -17,6 +17,7 @@ use crate::{
     value::{
         member::DataPlace,
         object::{DATA_MOUNT, items},
+        shell::backquoted,
     },
     world::observed::Live,
 };
@@ -68,15 +69,18 @@ fn other_place(desired: &Desired, recorded: &DataPlace, active: Option<&String>)
         _ if recorded.folder != wanted.folder => {
             let place = match active {
                 Some(restored) if *restored != recorded.folder => format!(
-                    "in the folder `{restored}`, which a restore has put in the place of `{}`",
-                    recorded.folder
+                    "in the folder {}, which a restore has put in the place of {}",
+                    backquoted(restored),
+                    backquoted(&recorded.folder)
                 ),
-                _ => format!("in the folder `{}`", recorded.folder),
+                _ => format!("in the folder {}", backquoted(&recorded.folder)),
             };
             ("inherited.data_dir", place, quoted(&recorded.folder))
         }
         _ if recorded.log != wanted.log => match &recorded.log {
-            Some(log) => ("inherited.wal_dir", format!("with its log in the folder `{log}`"), quoted(log)),
+            Some(log) => {
+                ("inherited.wal_dir", format!("with its log in the folder {}", backquoted(log)), quoted(log))
+            }
             None => ("inherited.wal_dir", "with its log in the usual place".to_owned(), None),
         },
         _ => return None,

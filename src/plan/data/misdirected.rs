@@ -9,7 +9,7 @@ use super::folders;
 use crate::{
     desired::{Desired, set_folder},
     plan::{Blocked, Code},
-    value::shell::quoted,
+    value::shell::{backquoted, quoted},
     world::{
         observed::Observed,
         roster::{Known, Roster},
@@ -50,9 +50,10 @@ impl Misdirected {
         ];
         Some(Misdirected {
             reason: format!(
-                "the members run on the folder `{running}`, but `data-folder` in `{bootstrap}` names `{}`: a member \
+                "the members run on the folder {}, but `data-folder` in `{bootstrap}` names {}: a member \
                  that restarts would come back with other data",
-                journal.folder.as_deref()?
+                backquoted(running),
+                backquoted(journal.folder.as_deref()?)
             ),
             patch: arguments.map(str::to_owned).into(),
         })

@@ -7,7 +7,7 @@
 use crate::{
     desired::{Desired, MISSING_KEYS},
     plan::{Command, Intent},
-    value::put_back::PutBack,
+    value::{put_back::PutBack, shell::inert},
     world::observed::{Intended, Journal, Live},
 };
 
@@ -48,7 +48,7 @@ pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Co
 pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
     Some(format!(
         "this plan opens a new cluster that may lack keys of {}, which an interrupted run was putting back. {} puts them back first",
-        origin(desired, live)?,
+        inert(&origin(desired, live)?),
         command(desired, live, intended)?
     ))
 }

@@ -18,6 +18,7 @@ use super::{
 use crate::{
     desired::Desired,
     plan::{Action, Command, Cost, Expects, Intent, Plan, Step, model::facts::data_folder},
+    value::shell::{backquoted, inert},
     world::{
         observed::{Journal, Live, Observed, Served, VolumeRecord, journal::Source},
         roster::Roster,
@@ -77,7 +78,8 @@ fn gap_of_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
         Ok(record) => record,
         Err(why) => {
             let what = format!(
-                "the data in the folder `{folder}`, which may be older than what clients were last served: {why}"
+                "the data in the folder {}, which may be older than what clients were last served: {why}",
+                backquoted(&folder)
             );
             return Some(Gap { what, way_back: None });
         }
@@ -129,7 +131,7 @@ pub fn given_up(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
             (Some(Source::Survivors), _) => "any writes that the recovered database lacks".to_owned(),
             (Some(Source::Cluster(_)), _) => "any writes that the copy of the source lacks".to_owned(),
             (Some(Source::Folder(_)), _) => {
-                format!("any writes that are only in the folder `{}`", data_folder(desired, live))
+                format!("any writes that are only in the folder {}", backquoted(&data_folder(desired, live)))
             }
             _ if missing_keys::origin(desired, live).is_some() => {
                 "the keys that have not been put back yet".to_owned()
@@ -143,11 +145,11 @@ pub fn given_up(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
 fn other_served_folders(desired: &Desired, live: &Live) -> String {
     let served = record(desired, live).map(|record| record.served).unwrap_or_default();
     let active = data_folder(desired, live);
-    let others: Vec<&str> = served.other_than(&active).collect();
+    let others: Vec<String> = served.other_than(&active).map(backquoted).collect();
     if others.is_empty() {
         "another folder on the volumes".to_owned()
     } else {
-        format!("the folder `{}`", others.join("` or `"))
+        format!("the folder {}", others.join(" or "))
     }
 }
 
@@ -177,11 +179,11 @@ fn describe(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
     let snapshot = founding.as_ref().and_then(|founding| founding.snapshot.as_ref());
     let what = match (cluster, snapshot.map(|sha256| record.snapshots.get(sha256))) {
         (Some(id), _) => format!("the data of cluster {id}"),
-        (None, Some(Some(name))) => format!("the snapshot {name}"),
+        (None, Some(Some(name))) => format!("the snapshot {}", inert(name)),
         (None, Some(None)) => "a restored snapshot".to_owned(),
         (None, None) => "the data".to_owned(),
     };
-    format!("{what} in the folder `{folder}`")
+    format!("{what} in the folder {}", backquoted(folder))
 }
 
 /// Adds a warning to a plan, and makes it need `--allow-rollback`, if it starts data that may lack what clients

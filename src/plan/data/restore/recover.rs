@@ -22,7 +22,10 @@ use crate::{
         model::{blocked::saves, facts::is_scaled_to_zero, given::Given},
         trust::lost_authority,
     },
-    value::member::quorum,
+    value::{
+        member::quorum,
+        shell::{backquoted, inert},
+    },
     world::{
         observed::{
             Journal, Observed,
@@ -262,8 +265,10 @@ fn where_saved(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>
         Source::Snapshot { .. } | Source::Folder(_) | Source::Cluster(_) => "",
     };
     Some(format!(
-        "{who} saved the members' data to `{path}`. To continue with that data, {resume}pass that file \
-         or a copy of it to `--restore`"
+        "{} saved the members' data to {}. To continue with that data, {resume}pass that file \
+         or a copy of it to `--restore`",
+        inert(who),
+        backquoted(path)
     ))
 }
 
