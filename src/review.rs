@@ -1,4 +1,4 @@
-//! Plans on pull requests: what a comment says, and how it reaches GitHub or GitLab.
+//! Posts plans as comments on GitHub and GitLab pull requests, and checks which plans were approved there.
 
 pub mod comment;
 pub mod forge;

@@ -1,13 +1,13 @@
-//! The comment on a pull request: its text, and how it is found again. Values in,
-//! text out; `forge` talks to GitHub and GitLab.
+//! Builds the pull request comment that shows a plan, and recognizes it on later runs. This module does no
+//! I/O: `forge` talks to GitHub and GitLab.
 //!
 //! ```text
-//! marker    the first line: which comment it is, of which run
-//! body      the text below it, within the limit of the forge
-//! decide    which comment is written, and which are hidden
-//! follow    the events of an apply -> its state
-//! request   a pull request, its comments and reviews
-//! approved  which digest a review approved
+//! marker    the invisible first line, which identifies the comment and the CI run that wrote it
+//! body      renders the comment within the forge's size limit
+//! decide    chooses which comment to write and which duplicates to hide
+//! follow    tracks a plan's state from the events of `apply --json`
+//! request   types for a pull request, its comments and its reviews
+//! approved  finds the plan digest that a reviewer approved
 //! ```
 
 use jiff::Timestamp;
@@ -30,59 +30,59 @@ pub use follow::Followed;
 pub use marker::{Marker, Mentioned};
 pub use request::{Note, Request, Review, Verdict};
 
-/// One stack of a comment.
+/// One stack's section of a comment.
 #[derive(Clone, Copy, Debug)]
 pub struct Part<'a> {
-    /// Its plan, or why there is none.
+    /// The stack's plan, or the reason why there is no plan.
     pub saved: &'a Saved,
-    /// What happened to it.
+    /// The plan's progress.
     pub state: &'a State,
 }
 
-/// What happened to a plan.
+/// A plan's progress, as shown in the comment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum State {
-    /// It was made.
+    /// The plan has not been applied yet.
     #[default]
     Planned,
-    /// It is being applied.
+    /// The plan is being applied.
     Applying {
-        /// The current step, from 1.
+        /// The current step, counting from 1.
         step: usize,
-        /// How many there are.
+        /// The total number of steps.
         of: usize,
-        /// What it does.
+        /// The title of the current step.
         title: String,
     },
-    /// It was applied.
+    /// The plan was applied successfully.
     Applied {
-        /// How many steps it took.
+        /// The number of completed steps.
         steps: usize,
     },
-    /// Its apply failed.
+    /// `apply` failed or was interrupted.
     Failed {
-        /// At which step, from 1; `None` before the first one.
+        /// The step that failed, counting from 1. `None` if the failure is not tied to a step.
         step: Option<usize>,
-        /// What was reported, a line each, the reason first.
+        /// The lines of the error report, starting with the reason.
         lines: Vec<String>,
     },
-    /// It is outdated, for this reason.
+    /// The plan is outdated, for the given reason.
     Outdated(String),
 }
 
-/// The run that writes a comment.
+/// The CI run that writes a comment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
     /// The commit that was planned.
     pub head: Option<String>,
-    /// The commit that it is to be merged into.
+    /// The commit that `head` will be merged into.
     pub base: Option<String>,
-    /// The page of the run.
+    /// A link to the CI run.
     pub url: Option<String>,
-    /// The page of the saved plans.
+    /// A link to the CI artifact that contains the saved plans.
     pub artifact: Option<String>,
-    /// When its plans were made, the first of them.
+    /// When the earliest plan in the comment was made.
     pub started_at: Timestamp,
-    /// Which attempt it is, from 1.
+    /// The CI run's attempt number, counting from 1.
     pub attempt: u32,
 }

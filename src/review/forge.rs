@@ -1,16 +1,16 @@
-//! GitHub and GitLab, including self-hosted ones: the comments and reviews of a
-//! pull or merge request.
+//! API clients for pull request comments and reviews. A "forge" is a GitHub or GitLab server, which may be
+//! self-hosted.
 //!
 //! ```text
-//! http     one request: retries, waits, errors. No other file here uses `reqwest`
-//! error    what can go wrong, in words for people
-//! github   REST, and GraphQL for what REST lacks
-//! gitlab   REST
-//! push     which of the requests that were merged together changed a file
+//! http     sends HTTP requests, with retries and rate limits; the only user of `reqwest` here
+//! error    error messages and help texts
+//! github   the GitHub client: REST, plus GraphQL for what REST lacks
+//! gitlab   the GitLab client: REST only
+//! push     finds the pull request that changed a file when several were merged in one push
 //! ```
 //!
-//! A token is sent in one header and nowhere else. If the response to a new comment
-//! is lost, the comment is searched for before it is created again.
+//! The token is sent in one header and nowhere else. If we post a comment and the response is lost, we check
+//! whether the comment exists before posting it again.
 
 use crate::review::comment::{Note, Request, Review, same};
 
@@ -27,12 +27,12 @@ pub use http::{Patience, Sent, Token};
 use http::{TRIES, pause};
 pub(crate) use push::Push;
 
-/// A pull or merge request on a forge.
+/// A client for one pull request or merge request.
 #[derive(Debug)]
 pub enum Forge {
-    /// On GitHub.
+    /// A GitHub pull request.
     GitHub(GitHub),
-    /// On GitLab.
+    /// A GitLab merge request.
     GitLab(GitLab),
 }
 
@@ -41,7 +41,7 @@ impl Forge {
     ///
     /// # Errors
     ///
-    /// When it cannot be asked.
+    /// Fails if the user cannot be looked up.
     pub async fn me(&self) -> Result<String, Error> {
         match self {
             Forge::GitHub(forge) => forge.me().await,
@@ -49,11 +49,11 @@ impl Forge {
         }
     }
 
-    /// Returns those comments of a user that begin with a marker.
+    /// Returns the comments by the user `me` that begin with a marker.
     ///
     /// # Errors
     ///
-    /// When any of them cannot be read.
+    /// Fails if any comment cannot be read.
     pub async fn notes(&self, me: &str) -> Result<Vec<Note>, Error> {
         match self {
             Forge::GitHub(forge) => forge.notes(me).await,
@@ -61,12 +61,11 @@ impl Forge {
         }
     }
 
-    /// Creates a comment. If it is unclear whether that worked, the comment is searched
-    /// for by its full text before the next try.
+    /// Posts a comment. If the outcome is unknown, looks for a comment with the same text before retrying.
     ///
     /// # Errors
     ///
-    /// When it was not created, or that is unknown.
+    /// Fails if the comment was not created, or if the outcome is still unknown.
     pub async fn create(&self, me: &str, body: &str) -> Result<Note, Error> {
         let mut tries = 1;
         loop {
@@ -93,7 +92,7 @@ impl Forge {
     ///
     /// # Errors
     ///
-    /// When it was not replaced, or that is unknown.
+    /// Fails if the comment was not updated, or if the outcome is unknown.
     pub async fn update(&self, id: u64, body: &str) -> Result<Note, Error> {
         match self {
             Forge::GitHub(forge) => forge.update(id, body).await,
@@ -101,11 +100,11 @@ impl Forge {
         }
     }
 
-    /// Hides a comment as outdated.
+    /// Hides a comment as outdated. GitLab cannot hide comments, so there the text is replaced instead.
     ///
     /// # Errors
     ///
-    /// When that is not allowed, or there is no response.
+    /// Fails if the forge rejects the change or does not respond.
     pub async fn hide(&self, note: &Note) -> Result<(), Error> {
         match self {
             Forge::GitHub(forge) => forge.hide(note).await,
@@ -113,11 +112,11 @@ impl Forge {
         }
     }
 
-    /// Returns the request itself.
+    /// Fetches the pull request's author, head commit and state.
     ///
     /// # Errors
     ///
-    /// When it cannot be read.
+    /// Fails if the pull request cannot be read.
     pub async fn request(&self) -> Result<Request, Error> {
         match self {
             Forge::GitHub(forge) => forge.request().await,
@@ -125,12 +124,12 @@ impl Forge {
         }
     }
 
-    /// Returns the reviews by people with write access to the repository, the oldest
-    /// first.
+    /// Returns the reviews by users with write access to the repository. Each user's reviews are sorted
+    /// oldest first.
     ///
     /// # Errors
     ///
-    /// When it cannot be read.
+    /// Fails if the reviews or the reviewers' permissions cannot be read.
     pub async fn reviews(&self) -> Result<Vec<Review>, Error> {
         match self {
             Forge::GitHub(forge) => forge.reviews().await,
@@ -138,11 +137,11 @@ impl Forge {
         }
     }
 
-    /// Returns the number of the merged request that a commit came from.
+    /// Returns the number of the merged pull request that `commit` came from, if there is exactly one.
     ///
     /// # Errors
     ///
-    /// When it cannot be read.
+    /// Fails if the commit's pull requests cannot be read.
     pub async fn merged(&self, commit: &str) -> Result<Option<u64>, Error> {
         match self {
             Forge::GitHub(forge) => forge.merged(commit, None).await,
@@ -150,7 +149,7 @@ impl Forge {
         }
     }
 
-    /// Switches to the request with this number.
+    /// Points the client at another pull request in the same repository.
     pub fn at(&mut self, number: u64) {
         match self {
             Forge::GitHub(forge) => forge.number = number,
@@ -158,7 +157,7 @@ impl Forge {
         }
     }
 
-    /// What would be sent to create a comment, without the token.
+    /// Returns the HTTP request that would create a comment, without sending it. The token is not included.
     pub fn would_create(&self, body: &str) -> Sent {
         match self {
             Forge::GitHub(forge) => forge.creation(body),

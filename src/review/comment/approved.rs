@@ -1,51 +1,50 @@
-//! Whether a plan was approved, and which one: based on the comment and on the
-//! reviews of the request.
+//! Finds the plan that a reviewer approved, using our comment and the pull request's reviews.
 //!
-//! The comment must be from this tool: its author is the user of the token, and
-//! nobody else edited it last, because everyone with push access can edit any
-//! comment. It must be about the commit at the tip, so a push voids the approval.
-//! The review must be about that commit, and later than the last change of the
-//! comment, so that the reviewer saw its current text. The author of a request
-//! cannot approve it.
+//! The token's user must have posted the comment and made the last edit, if any, because anyone with push
+//! access can edit any comment. The editor is only known on GitHub. The comment must also describe the head
+//! commit, so a push invalidates the approval.
 //!
-//! What this cannot detect is who else uses the same token. Every workflow of a
-//! repository on GitHub writes as `github-actions[bot]`, including those on
-//! branches.
+//! The review must be for the head commit too. It must be newer than the comment's last edit, so that the
+//! reviewer saw the current text. Approvals from the pull request's author or the token's user do not count.
+//!
+//! These checks cannot tell apart jobs that post as the same user. On GitHub, every workflow in a repository
+//! posts as `github-actions[bot]`, including workflows on other branches.
 
 use super::{
     Marker, Mentioned,
     request::{Note, Request, Review, Verdict},
 };
 
-/// A stack of a comment that was approved.
+/// A valid approval of one stack's plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Approval {
-    /// The whole digest.
+    /// The full digest of the approved plan.
     pub digest: String,
-    /// Who approved it.
+    /// The approver's username.
     pub by: String,
 }
 
 /// Why there is no approval.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unapproved {
-    /// The reason, for a person.
+    /// The reason to show to the user.
     pub reason: String,
-    /// What to do about it.
+    /// What the user should do next.
     pub help: &'static str,
 }
 
-/// For a comment that cannot be trusted, or is about another commit.
+/// Help text for a comment that is missing, cannot be trusted, or describes another commit.
 const PLAN_AGAIN: &str = "run the plan job again, then have the updated comment approved";
 
-/// For an approval that is missing, or of something else.
+/// Help text for a missing or invalid approval.
 const APPROVE: &str = "have the request approved again; the approver has to read the current comment first";
 
-/// Finds the digest that was approved for a stack file.
+/// Finds the plan digest that was approved for a stack file. `me` is the token's user, and `reviews` must be
+/// sorted oldest first.
 ///
 /// # Errors
 ///
-/// When there is none.
+/// Fails if the file's plan has no valid approval.
 pub fn approved(
     file: &str,
     request: &Request,
@@ -77,7 +76,7 @@ pub fn approved(
     Ok(Approval { digest, by })
 }
 
-/// The comment about a file.
+/// Finds the visible comment by `me` that covers `file`. Fails unless there is exactly one.
 fn comment<'a>(file: &str, notes: &'a [Note], me: &str) -> Result<(&'a Note, Marker, Mentioned), String> {
     let is_mine = |note: &&Note| note.author == me && !note.is_hidden;
     let about = |note: &'a Note| {
@@ -95,17 +94,17 @@ fn comment<'a>(file: &str, notes: &'a [Note], me: &str) -> Result<(&'a Note, Mar
     }
 }
 
-/// The first line of the comment about a file, if there is exactly one.
+/// Returns the marker of our comment about `file`, if there is exactly one such comment.
 pub(crate) fn marker_about(file: &str, notes: &[Note], me: &str) -> Option<Marker> {
     comment(file, notes, me).ok().map(|(_, marker, _)| marker)
 }
 
-/// `./orders.toml` is `orders.toml`.
+/// Compares two paths, ignoring a leading `./`: `./orders.toml` equals `orders.toml`.
 pub(crate) fn is_same_file(one: &str, other: &str) -> bool {
     one.trim_start_matches("./") == other.trim_start_matches("./")
 }
 
-/// Who approved the current state of the request after the comment was written.
+/// Returns the first reviewer with a valid approval. Only each reviewer's latest review counts.
 fn reviewer(request: &Request, note: &Note, me: &str, reviews: &[Review]) -> Result<String, String> {
     let is_last = |index: usize, by: &str| !reviews[index + 1..].iter().any(|later| later.by == by);
     let last = reviews.iter().enumerate().filter(|(index, review)| is_last(*index, &review.by));
@@ -124,7 +123,7 @@ fn reviewer(request: &Request, note: &Note, me: &str, reviews: &[Review]) -> Res
     Err(reasons.join("; "))
 }
 
-/// Why an approval does not count.
+/// Returns the reason why an approval does not count, or `None` if it is valid.
 fn objection(request: &Request, note: &Note, me: &str, review: &Review) -> Option<String> {
     let by = &review.by;
     if by == me {
@@ -139,7 +138,7 @@ fn objection(request: &Request, note: &Note, me: &str, review: &Review) -> Optio
     if *of != request.head {
         return Some(format!("`{by}` approved {}, but the tip is {}", short(of), short(&request.head)));
     }
-    // Times are whole seconds: an approval within the same one was too quick.
+    // Timestamps may be whole seconds, so an approval in the same second as the edit could have come first.
     (at <= note.updated_at).then(|| {
         format!("`{by}` approved at {at}, but the comment was changed at {}: approve again", note.updated_at)
     })

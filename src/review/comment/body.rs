@@ -1,4 +1,4 @@
-//! The text of a comment: the marker, then the plans with what happened to them.
+//! Renders a comment: the marker line, followed by each plan and its progress.
 
 use super::{Marker, Mentioned, Part, Run, State};
 use crate::output::{
@@ -6,24 +6,24 @@ use crate::output::{
     render::{Limit, Links, News, Told, by_danger, count, markdown},
 };
 
-/// A comment that fits.
+/// A rendered comment, shortened if necessary to fit the size limit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Body {
     /// The text, whose first line is the marker.
     pub text: String,
-    /// Whether something was left out; if so, the text says what.
+    /// Whether content was omitted to fit the limit.
     pub truncated: bool,
 }
 
-/// The text of a comment: one stack directly, several after a table.
+/// Renders a comment. If it covers several stacks, it starts with a summary table.
 ///
-/// It is within the limit if that is 4,000 or more and the name is not unusually
-/// long. The same parts always result in the same bytes.
+/// The text fits within `limit`, provided that the limit is at least 4,000 and `name` is not unusually long.
+/// The same arguments always produce the same bytes.
 pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
     body_with(&Vec::from_iter(parts.iter().map(|part| (*part, &[][..]))), run, name, limit)
 }
 
-/// The same for parts whose runs have saved these snapshots.
+/// Like `body`, but also shows where each stack's run saved its snapshots.
 pub(crate) fn body_with(parts: &[(Part<'_>, &[String])], run: &Run, name: &str, limit: Limit) -> Body {
     let tell =
         |(part, snapshots): &(Part<'_>, &[String])| news(part.state).map(|it| with_snapshots(it, snapshots));
@@ -48,14 +48,15 @@ pub(crate) fn body_with(parts: &[(Part<'_>, &[String])], run: &Run, name: &str, 
     let left = by_danger(&told).split_off(marker.stacks.len());
     let left = left.iter().filter(|one| mention_one(one).plan.is_some() && has_changes(one.saved)).count();
     let note = if left > 0 { cannot_be_approved(left) } else { String::new() };
-    // `true` is shorter than the `false` that space was reserved for.
+    // The marker is measured with `truncated: false`. Setting the flag afterwards only makes it shorter.
     let rest = markdown(&told, &links, limit.after(&format!("{}\n {note}", marker.line())));
     marker.truncated = unmentioned || rest.truncated;
     Body { text: format!("{}\n{}{note}", marker.line(), rest.text), truncated: marker.truncated }
 }
 
-/// Makes a marker leave room for the text, and says whether that has cost stacks. A stack that it does
-/// not mention cannot be approved by this comment, so the most dangerous ones stay.
+/// Shrinks the marker to two thirds of `limit`, to leave room for the text. Returns true if stacks were dropped.
+///
+/// A dropped stack cannot be approved through this comment, so the least dangerous stacks are dropped first.
 fn shorten(marker: &mut Marker, limit: Limit) -> bool {
     let share = Limit { most: limit.most / 3 * 2, ..limit };
     let all = marker.stacks.len();
@@ -79,7 +80,7 @@ fn cannot_be_approved(plans: usize) -> String {
     )
 }
 
-/// The stacks by which the comment is found again, the most dangerous first.
+/// Returns a marker entry for each stack, with the most dangerous plan first.
 fn mentioned(told: &[Told<'_>]) -> Vec<Mentioned> {
     by_danger(told).iter().map(mention_one).collect()
 }
@@ -100,7 +101,7 @@ fn mention_one(told: &Told<'_>) -> Mentioned {
     }
 }
 
-/// What happened to a plan, in words.
+/// Describes a plan's progress for the renderer. Returns `None` for `State::Planned`.
 fn news(state: &State) -> Option<News> {
     let one = |symbol, words: String| News {
         symbol,
@@ -131,7 +132,8 @@ fn news(state: &State) -> Option<News> {
     }
 }
 
-/// Adds where the snapshots of a run are. One on a CI runner is gone by the time that anybody reads this.
+/// Adds the locations of a run's snapshots to `news`. Local files get a warning, because a file on a CI
+/// runner is gone by the time anyone reads the comment.
 fn with_snapshots(mut news: News, snapshots: &[String]) -> News {
     let here = Vec::from_iter(snapshots.iter().filter(|path| !path.contains("://")).cloned());
     let all = |paths: &[String]| Vec::from_iter(paths.iter().map(|path| format!("`{path}`"))).join(", ");
@@ -143,7 +145,7 @@ fn with_snapshots(mut news: News, snapshots: &[String]) -> News {
             all(&here)
         ),
     };
-    // In a table, the detail takes the place of the reason for a failure.
+    // A failed run uses `lines`, because in the summary table `detail` would hide the reason for the failure.
     match (&mut news.detail, news.stopped) {
         (_, true) => news.lines.push(sentence),
         (Some(detail), false) => *detail = format!("{detail}. {sentence}"),

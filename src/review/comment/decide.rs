@@ -1,39 +1,38 @@
-//! Which comment is written, and which are hidden.
+//! Decides which comment to write and which duplicates to hide, based on the comments that we already posted.
 //!
 //! ```text
-//! none of ours                    create
-//! one of ours                     update it, or do nothing if it is equal
-//! one that a newer run wrote      leave it alone
-//! more than one (two runs raced)  keep the first, hide the others
+//! no comment                         create one
+//! one comment                        update it, unless it is already up to date
+//! a comment from a newer run         leave it alone
+//! several comments (two runs raced)  keep the oldest, hide the others
 //! ```
 //!
-//! Ours are those with a marker of the same name whose author is the user of the
-//! token: anyone can write a marker. Hidden comments do not count, because nobody
-//! would see an update.
+//! A comment is ours if its marker matches and the token's user posted it. The author matters because anyone
+//! can write a marker. Hidden comments are ignored, because nobody would see an update to them.
 
 use jiff::Timestamp;
 
 use super::{Marker, request::Note};
 
-/// What is done with the text, and which comments are hidden.
+/// The changes to make to a pull request's comments.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decision {
-    /// What is done.
+    /// What to do with the new text.
     pub what: What,
     /// The IDs of the comments to hide.
     pub hide: Vec<u64>,
 }
 
-/// What is done with the text.
+/// What to do with a newly rendered comment. The numbers are comment IDs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum What {
-    /// It becomes a new comment.
+    /// Post a new comment.
     Create,
-    /// It replaces that of a comment.
+    /// Replace the text of this comment.
     Update(u64),
-    /// A comment has it already.
+    /// Write nothing, because this comment is already up to date.
     Nothing(u64),
-    /// A newer run wrote the comment: it is left alone.
+    /// Leave this comment alone, because a newer run has already posted its plan.
     Leave(u64),
     /// There is no comment, and none is needed.
     None,
@@ -42,13 +41,13 @@ pub enum What {
 /// Whether to create a comment if there is none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Missing {
-    /// Create it.
+    /// Create the comment.
     Create,
-    /// Do not: there is nothing to say.
+    /// Do not create a comment, because there is nothing to report.
     Leave,
 }
 
-/// Decides based on the existing comments.
+/// Decides how to publish `body`, given the existing comments in `notes`. `me` is the token's user.
 pub fn decide(notes: &[Note], me: &str, marker: &Marker, body: &str, missing: Missing) -> Decision {
     let ours = ours(notes, me, marker);
     let Some((keep, _)) = ours.first() else {
@@ -63,13 +62,13 @@ pub fn decide(notes: &[Note], me: &str, marker: &Marker, body: &str, missing: Mi
         None if same(&keep.body, body) || says_the_same(&keep.body, body) => What::Nothing(keep.id),
         None => What::Update(keep.id),
     };
-    // The run that wrote the newest one copies it to the first itself.
+    // Do not hide a newer run's duplicate. That run will copy its text into the oldest comment.
     let stays = |id: u64| id == keep.id || newest.is_some_and(|(note, _)| note.id == id);
     let hide = ours.iter().map(|(note, _)| note.id).filter(|id| !stays(*id)).collect();
     Decision { what, hide }
 }
 
-/// The comments of this name that this tool wrote, the oldest first.
+/// Returns the visible comments by `me` that match `marker`, oldest first.
 fn ours<'a>(notes: &'a [Note], me: &str, marker: &Marker) -> Vec<(&'a Note, Marker)> {
     let is_mine = |note: &&Note| note.author == me && !note.is_hidden;
     let marked = notes.iter().filter(is_mine).filter_map(|note| Some((note, Marker::read(&note.body)?)));
@@ -78,22 +77,23 @@ fn ours<'a>(notes: &'a [Note], me: &str, marker: &Marker) -> Vec<(&'a Note, Mark
     ours
 }
 
-/// Whether two markers belong to the same comment: the same name and, if it is the
-/// comment of a single stack, the same target, if both are known.
+/// Returns true if two markers identify the same comment.
+///
+/// The names must match. Single-stack comments whose targets are both known must also have the same target or
+/// the same plan digest.
 fn is_same(one: &Marker, other: &Marker) -> bool {
     let target = |marker: &Marker| match marker.stacks.as_slice() {
         [only] if only.file == marker.name => only.target.clone(),
         _ => None,
     };
     let differ = matches!((target(one), target(other)), (Some(one), Some(other)) if one != other);
-    // Two kubeconfigs may have different names for one cluster; a digest is bound to the cluster itself.
+    // Two kubeconfigs may name one cluster differently. The digest is tied to the cluster itself.
     let digest = |marker: &Marker| marker.stacks.first()?.plan.clone();
     one.name == other.name && (!differ || digest(one).is_some() && digest(one) == digest(other))
 }
 
-/// Whether two comments say the same except for the run that wrote them, the base commit,
-/// the leader and the size of the database. Updating the comment would then void
-/// an approval for nothing.
+/// Returns true if two comments differ only in their CI run, base commit, etcd leader and database size.
+/// Updating a comment for those details would needlessly invalidate its approval.
 fn says_the_same(stored: &str, text: &str) -> bool {
     let said = |text: &str| {
         let marker = Marker { run: Timestamp::UNIX_EPOCH, attempt: 0, base: None, ..Marker::read(text)? };
@@ -105,15 +105,15 @@ fn says_the_same(stored: &str, text: &str) -> bool {
     said(stored).is_some_and(|stored| Some(stored) == said(text))
 }
 
-/// Markdown without the targets of its links: each run has its own pages.
+/// Removes the URLs from Markdown links, because they differ for every CI run.
 fn without_targets(text: &str) -> String {
     let mut parts = text.split("](<");
     let first = parts.next().unwrap_or_default().to_owned();
     parts.fold(first, |before, part| before + "](" + part.split_once(">)").map_or(part, |(_, after)| after))
 }
 
-/// Whether a forge stores this text: it may have changed line endings and trimmed
-/// the end.
+/// Returns true if `stored` equals `text`, ignoring line endings and trailing whitespace. A forge may change
+/// both when it stores a comment.
 pub fn same(stored: &str, text: &str) -> bool {
     let plain = |text: &str| text.replace("\r\n", "\n").trim_end().to_owned();
     plain(stored) == plain(text)
@@ -149,7 +149,7 @@ mod tests {
         format!("{}\nplan of {run}", marker(run).line())
     }
 
-    /// A comment of ours with this id, of this run, made in this second.
+    /// Builds one of our comments. The last two arguments are Unix times in seconds.
     fn note(id: u64, run: i64, made: i64) -> Note {
         let made = Timestamp::from_second(made).unwrap();
         Note {
@@ -221,7 +221,7 @@ mod tests {
 
     #[test]
     fn of_two_that_raced_the_first_stays_with_the_newest_text() {
-        // Listed in any order; the first is the one that was made first.
+        // The creation time decides which comment is kept, regardless of the order in the list.
         let both = [note(2, 5, 9), note(1, 4, 8)];
         assert_eq!(decided(&both, 5), (What::Update(1), vec![2]));
         assert_eq!(decided(&both, 4), (What::Leave(1), vec![]));

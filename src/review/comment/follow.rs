@@ -1,4 +1,4 @@
-//! The events of `apply --json`, line by line, as the state of its plan.
+//! Tracks a plan's state by reading the events of `apply --json` line by line.
 
 use serde_json::Value;
 
@@ -8,20 +8,20 @@ use crate::{
     report::{Event, Outcome, Report},
 };
 
-/// What is known so far.
+/// The progress of a run, according to the events read so far.
 #[derive(Clone, Debug, Default)]
 pub struct Followed {
     state: State,
-    /// Why the plan is not applied, if an event says so.
+    /// The first error diagnostic. It is reported as the cause if the run exits without a summary.
     refused: Option<String>,
     is_over: bool,
-    /// Where the run has saved snapshots.
+    /// The paths or URLs of the snapshots that the run has saved.
     snapshots: Vec<String>,
 }
 
 impl Followed {
-    /// Takes a line of the stream; returns whether the state has changed. Lines that
-    /// are not events are skipped: there may be log output in between.
+    /// Processes one line of output, and returns true if the state changed. Lines that are not events are
+    /// skipped, because log output may be mixed in.
     pub fn line(&mut self, line: &str) -> bool {
         let Ok(value) = serde_json::from_str::<Value>(line) else { return false };
         let before = self.state.clone();
@@ -48,18 +48,17 @@ impl Followed {
         self.state != before
     }
 
-    /// What happened to the plan, as far as is known.
+    /// Returns the plan's latest known state.
     pub fn state(&self) -> &State {
         &self.state
     }
 
-    /// The snapshots that the run has saved so far.
+    /// Returns the paths or URLs of the snapshots saved so far.
     pub(crate) fn snapshots(&self) -> &[String] {
         &self.snapshots
     }
 
-    /// The same once there are no more lines: a run that did not report its end has
-    /// failed.
+    /// Returns the final state after the last line of output. A run that printed no summary counts as failed.
     pub fn end(mut self) -> State {
         if self.is_over {
             return self.state;
@@ -73,7 +72,6 @@ impl Followed {
     }
 }
 
-/// The end of a run.
 fn ended(Report { outcome, done, left }: Report) -> State {
     let left = format!("{} done, {} left", count(done, "step"), left.len());
     match outcome {

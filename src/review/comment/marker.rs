@@ -1,63 +1,64 @@
-//! The invisible first line of a comment. The comment is found again by this line
-//! and its author; the time in it shows which run is older.
+//! The marker is the invisible first line of a comment. Later runs recognize the comment by its marker and
+//! its author, and use the marker's timestamp to avoid overwriting a newer plan.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-/// What comes before and after the JSON of a marker.
+/// A marker is JSON wrapped in an HTML comment with this prefix.
 const BEFORE: &str = "<!-- etcdctl-stack:comment v1 ";
 const AFTER: &str = " -->";
 
-/// Which comment it is, and which run wrote it last.
+/// Identifies a comment and the CI run that last wrote it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marker {
-    /// Distinguishes it from other comments of this tool on the same request.
+    /// Distinguishes our comments on one pull request. This is the stack file's path or the `--combine` name.
     pub name: String,
-    /// The stacks in it.
+    /// The stacks that the comment covers. Some may be omitted if `truncated` is set.
     pub stacks: Vec<Mentioned>,
     /// The commit that was planned.
     pub head: Option<String>,
-    /// The commit that it is to be merged into.
+    /// The commit that `head` will be merged into.
     pub base: Option<String>,
-    /// When its plans were made.
+    /// When the earliest plan in the comment was made.
     pub run: Timestamp,
-    /// The attempt of that run.
+    /// The CI run's attempt number.
     pub attempt: u32,
-    /// Whether something was left out.
+    /// Whether part of the text or of `stacks` was omitted to fit the size limit.
     pub truncated: bool,
 }
 
-/// A stack in a comment.
+/// One stack's entry in a marker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mentioned {
     /// The stack file, as it was named on the command line.
     pub file: String,
-    /// Its name; `None` if there is no plan, or no room among hundreds of stacks.
+    /// The stack's name. `None` if there is no plan, or if the marker had to be shortened.
     pub stack: Option<String>,
-    /// Context and namespace, such as `prod-eu/etcd-orders`; left out like the name.
+    /// The kubeconfig context and namespace, such as `prod-eu/etcd-orders`. `None` if `stack` is `None`, or
+    /// if the plan was not made against a live cluster.
     pub target: Option<String>,
-    /// The full digest; `None` if there is nothing to approve.
+    /// The plan's full digest. `None` if there is nothing to approve.
     pub plan: Option<String>,
 }
 
 impl Marker {
-    /// The first line of a comment, without the line break. Nothing in it can end the
-    /// HTML comment.
+    /// Serializes the marker as one line, without a line break. Values are escaped so that they cannot close
+    /// the HTML comment.
     pub fn line(&self) -> String {
         let json = json!(self).to_string();
-        // In JSON these occur only in strings, where an escape means the same.
+        // These sequences can only occur inside JSON strings, so Unicode escapes preserve their meaning.
         let json = json.replace("--", "-\\u002d").replace('<', "\\u003c").replace('>', "\\u003e");
         format!("{BEFORE}{json}{AFTER}")
     }
 
-    /// Reads the first line of a comment; `None` if it is not a marker.
+    /// Parses the first line of a comment. Returns `None` if that line is not a marker.
     pub fn read(comment: &str) -> Option<Self> {
         let line = comment.lines().next()?.trim_end();
         serde_json::from_str(line.strip_prefix(BEFORE)?.strip_suffix(AFTER)?).ok()
     }
 
-    /// Whether its run is newer than that of another one.
+    /// Returns true if this marker comes from a later run than `other`. The attempt number breaks ties.
     pub fn is_newer_than(&self, other: &Marker) -> bool {
         (self.run, self.attempt) > (other.run, other.attempt)
     }

@@ -1,66 +1,65 @@
-//! A pull or merge request: its commits, its comments and its reviews, in the same
-//! form for all forges.
+//! Types for a pull request, its comments and its reviews, shared by GitHub and GitLab.
 
 use jiff::Timestamp;
 
 /// A pull or merge request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Request {
-    /// Its number.
+    /// The pull request number (`iid` on GitLab).
     pub number: u64,
-    /// Who opened it.
+    /// The user who opened the pull request.
     pub author: String,
-    /// The commit at its tip.
+    /// The SHA of the head commit.
     pub head: String,
-    /// Whether its commits come from another repository.
+    /// Whether the source branch is in another repository.
     pub is_fork: bool,
-    /// Whether it was closed without being merged.
+    /// Whether the pull request was closed without being merged.
     pub is_rejected: bool,
 }
 
-/// A comment on it.
+/// A comment on a pull request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Note {
-    /// Its ID.
+    /// The comment's ID in the REST API.
     pub id: u64,
-    /// Its ID in GraphQL, if the forge uses a different one there.
+    /// The comment's GraphQL node ID. `None` on GitLab.
     pub node: Option<String>,
-    /// Who created it.
+    /// The user who posted the comment.
     pub author: String,
-    /// Whether someone else edited it last.
+    /// Whether the last edit was made by someone other than the author. Always false on GitLab.
     pub is_edited_by_another: bool,
-    /// Its text.
+    /// The comment's Markdown text.
     pub body: String,
-    /// When it was created.
+    /// When the comment was created.
     pub created_at: Timestamp,
-    /// When it was last changed.
+    /// When the comment was last changed.
     pub updated_at: Timestamp,
-    /// Whether it is hidden.
+    /// Whether the comment is minimized. Always false on GitLab.
     pub is_hidden: bool,
-    /// Its page.
+    /// A link to the comment, if known.
     pub url: Option<String>,
 }
 
-/// A review of it.
+/// A review of a pull request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Review {
-    /// Who wrote it.
+    /// The reviewer's username.
     pub by: String,
-    /// The verdict.
+    /// The reviewer's decision.
     pub verdict: Verdict,
     /// The commit that was reviewed; `None` if unknown.
     pub of: Option<String>,
-    /// When it was submitted; `None` if unknown.
+    /// When the review was submitted; `None` if unknown.
     pub at: Option<Timestamp>,
 }
 
-/// What a review says.
+/// The outcome of a review.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// Yes.
+    /// The reviewer approved the pull request.
     Approved,
-    /// No.
+    /// The reviewer requested changes.
     ChangesRequested,
-    /// Neither: it was withdrawn.
+    /// The review was dismissed.
     Withdrawn,
 }

@@ -1,99 +1,98 @@
-//! What can go wrong with a forge, in words for people.
+//! Errors from the GitHub and GitLab APIs, with help texts for the user.
 
 use thiserror::Error;
 
-/// Why a request failed.
+/// Why an API request failed.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum Error {
-    /// There is no connection, or no trusted one: nothing was sent.
+    /// Nothing was sent, because the URL is invalid or the connection or TLS handshake failed.
     #[error("cannot reach {server}: {reason}")]
     Unreachable {
-        /// Its host.
+        /// The server's host name, or the whole URL if no client could be created for it.
         server: String,
-        /// The error of the connection.
+        /// The underlying connection error.
         reason: String,
     },
-    /// The connection broke before the response: whether the request was processed is
-    /// unknown.
+    /// The connection broke or timed out before the response arrived. The server may have processed the request.
     #[error("{server} did not answer: {reason}")]
     Lost {
-        /// Its host.
+        /// The server's host name.
         server: String,
-        /// The error of the connection.
+        /// The underlying connection error.
         reason: String,
     },
-    /// 401.
+    /// The server rejected the token (HTTP 401).
     #[error("{server} does not accept the token: {message}")]
     Unauthorized {
-        /// Its host.
+        /// The server's host name.
         server: String,
-        /// The message of the server.
+        /// The server's error message.
         message: String,
     },
-    /// 403, because of a missing permission.
+    /// The token lacks a permission (HTTP 403).
     #[error("the token is not allowed to {what}: {message}")]
     Forbidden {
-        /// What was attempted.
+        /// The operation that failed, such as "edit the comment".
         what: &'static str,
-        /// The message of the server.
+        /// The server's error message.
         message: String,
         /// The missing permission.
         right: &'static str,
     },
-    /// 404: it does not exist, or the token has no access to it.
+    /// The resource does not exist, or the token has no access to it (HTTP 404).
     #[error("cannot {what}: {url} does not exist, or the token has no access to it")]
     NotFound {
-        /// What was attempted.
+        /// The operation that failed, such as "edit the comment".
         what: &'static str,
-        /// What was requested.
+        /// The requested URL or, for GraphQL, the server's error message.
         url: String,
     },
     /// The comment is too long.
     #[error("the comment is too long: {0}")]
     TooLong(String),
-    /// Too many requests, and the wait is longer than allowed.
+    /// The server asked us to wait, but the retries or the time allowed by `--patience` ran out.
     #[error("{server} accepts no more requests for {seconds} s, but --patience has only {left} s left")]
     Limited {
-        /// Its host.
+        /// The server's host name.
         server: String,
-        /// How long the limit lasts.
+        /// The number of seconds until the rate limit resets.
         seconds: u64,
-        /// How much longer this tool may wait.
+        /// The number of seconds of `--patience` that remain.
         left: u64,
     },
-    /// 5xx, after all retries.
+    /// The server reported an internal error (HTTP 5xx).
     #[error("{server} failed: {message}")]
     Server {
-        /// Its host.
+        /// The server's host name.
         server: String,
-        /// The message of the server.
+        /// The server's error message.
         message: String,
     },
-    /// Any other error.
+    /// The server rejected or redirected the request, and no other variant applies.
     #[error("cannot {what}: {message}")]
     Refused {
-        /// What was attempted.
+        /// The operation that failed, such as "edit the comment".
         what: &'static str,
-        /// The message of the server.
+        /// The server's error message.
         message: String,
     },
-    /// A response that does not have the documented form.
+    /// The response is too large or does not have the documented format.
     #[error("unexpected response from {server}: {reason}")]
     Unexpected {
-        /// Its host.
+        /// The server's host name.
         server: String,
-        /// Where.
+        /// What is wrong with the response.
         reason: String,
     },
 }
 
 impl Error {
-    /// Whether the request may have been processed anyway.
+    /// Returns true if the server may have processed the request despite the error.
     pub fn is_lost(&self) -> bool {
         matches!(self, Error::Lost { .. } | Error::Server { .. })
     }
 
-    /// What a person can do about it.
+    /// Returns advice on fixing the error, if there is any.
     pub fn help(&self) -> Option<String> {
         Some(match self {
             Error::Unreachable { .. } => {

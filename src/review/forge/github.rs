@@ -1,8 +1,8 @@
-//! GitHub: REST for comments, requests and reviews; GraphQL for the user of the
-//! token, and for what is hidden or edited, which REST does not show.
+//! The GitHub client. It uses REST for comments, pull requests and reviews. It uses GraphQL to identify the
+//! token's user, to hide comments, and to see whether a comment is hidden and who edited it.
 //!
-//! `GET /user` rejects the tokens of workflows and apps; `viewer` works for all of
-//! them, and calls an app `name[bot]`, just as REST names the author of a comment.
+//! `GET /user` rejects workflow and app tokens, whereas GraphQL's `viewer` accepts every kind. `viewer` also
+//! reports an app as `name[bot]`, which matches the comment authors returned by REST.
 //! <https://docs.github.com/en/graphql/reference/queries#viewer>
 
 use std::collections::BTreeMap;
@@ -40,7 +40,7 @@ const COMMIT: Purpose = Purpose {
     again: Retry::Safe,
 };
 
-/// A pull request on GitHub.
+/// A client for one GitHub pull request.
 #[derive(Debug)]
 pub struct GitHub {
     http: Http,
@@ -66,6 +66,7 @@ struct Comment {
     html_url: String,
 }
 
+/// The properties of a comment that are only available through GraphQL.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Beyond {
@@ -75,6 +76,7 @@ struct Beyond {
     editor: Option<User>,
 }
 
+/// The head or base of a pull request.
 #[derive(Deserialize)]
 struct Side {
     sha: String,
@@ -99,6 +101,7 @@ struct Pull {
     merge_commit_sha: Option<String>,
 }
 
+/// A review as returned by the REST API.
 #[derive(Deserialize)]
 struct ReviewOf {
     user: Option<User>,
@@ -107,22 +110,24 @@ struct ReviewOf {
     submitted_at: Option<Timestamp>,
 }
 
+/// A file changed by a pull request.
 #[derive(Deserialize)]
 struct Changed {
     filename: String,
 }
 
+/// A user's permission level in the repository.
 #[derive(Deserialize)]
 struct Level {
     permission: String,
 }
 
 impl GitHub {
-    /// A pull request of a repository, `owner/name`.
+    /// Creates a client for pull request `number`. `repository` has the form `owner/name`.
     ///
     /// # Errors
     ///
-    /// When the URL or the token cannot be used.
+    /// Fails if `api` is not a valid URL, or if the HTTP client cannot be created.
     pub fn new(
         (api, graphql): (&str, &str),
         (repository, number): (&str, u64),
@@ -147,7 +152,7 @@ impl GitHub {
         Ok(user.login)
     }
 
-    /// Those of a user that begin with a marker; GraphQL is only asked about them.
+    /// Returns the comments by `me` that begin with a marker. Only those are looked up in GraphQL.
     /// <https://docs.github.com/en/rest/issues/comments#list-issue-comments>
     pub(super) async fn notes(&self, me: &str) -> Result<Vec<Note>, Error> {
         let all: Vec<Comment> = self.http.all(is_last, &format!("{}?", self.comments()), READ).await?;
@@ -161,9 +166,10 @@ impl GitHub {
         Ok(notes)
     }
 
-    /// Whether they are hidden, and who edited them last: everyone with write access
-    /// to a repository can edit any comment there. The editor is compared with the
-    /// author from GraphQL, which names an app without `[bot]`.
+    /// Fills in `is_hidden` and `is_edited_by_another`. Anyone with write access can edit any comment.
+    ///
+    /// We compare the editor with GraphQL's `author` rather than REST's, because GraphQL omits an app's
+    /// `[bot]` suffix here.
     /// <https://docs.github.com/en/graphql/reference/objects#issuecomment>
     async fn look_beyond(&self, notes: &mut [Note]) -> Result<(), Error> {
         let ids: Vec<&str> = notes.iter().filter_map(|note| note.node.as_deref()).collect();
@@ -219,15 +225,16 @@ impl GitHub {
         Ok(Request {
             number: pull.number,
             author: login(pull.user),
-            // A fork that was deleted is null.
+            // The head repository is null if the fork was deleted.
             is_fork: id(&pull.head) != id(&pull.base),
             head: pull.head.sha,
             is_rejected: pull.state == "closed" && pull.merged_at.is_none(),
         })
     }
 
-    /// People with read access can also submit reviews, so permissions are looked up.
-    /// `author_association` is no help: it shows private members of an organization as outsiders.
+    /// Returns the reviews by users with write access. Read access is enough to submit a review, so we look
+    /// up each reviewer's permission. `author_association` would show private organization members as
+    /// outsiders.
     /// <https://docs.github.com/en/rest/pulls/reviews#list-reviews-for-a-pull-request>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
         let url = format!("{}/pulls/{}/reviews", self.repository, self.number);
@@ -262,6 +269,8 @@ impl GitHub {
         }
     }
 
+    /// Returns the pull request whose merge commit is `commit`, if there is exactly one. `into` restricts the
+    /// search to one base branch.
     /// <https://docs.github.com/en/rest/commits/commits#list-pull-requests-associated-with-a-commit>
     pub(super) async fn merged(&self, commit: &str, into: Option<&str>) -> Result<Option<u64>, Error> {
         let url = format!("{}/commits/{}/pulls", self.repository, segment(commit));
@@ -281,7 +290,7 @@ impl GitHub {
         Ok(all.into_iter().map(|one| one.filename).collect())
     }
 
-    /// GraphQL reports an error as a 200 with `errors`.
+    /// Sends a GraphQL query and returns its `data`. GraphQL reports failures as HTTP 200 with an `errors` field.
     async fn query(&self, query: &str, variables: Value, purpose: Purpose) -> Result<Value, Error> {
         let body = Some(json!({ "query": query, "variables": variables }));
         let sent = Sent { method: "POST", url: self.graphql.clone(), body };
@@ -311,7 +320,7 @@ fn note(comment: Comment) -> Note {
     }
 }
 
-/// A deleted user is null; GitHub displays it as `ghost`.
+/// Returns the user's login. The API returns null for a deleted user, whom GitHub displays as `ghost`.
 fn login(user: Option<User>) -> String {
     user.map_or_else(|| "ghost".to_owned(), |user| user.login)
 }

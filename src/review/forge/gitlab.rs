@@ -1,8 +1,7 @@
-//! GitLab: notes, approvals and versions of a merge request.
+//! The GitLab client, which handles a merge request's notes (comments), approvals and diff versions.
 //!
-//! Approvals are not bound to a commit there. GitLab shows who approved and when,
-//! and when each version of the request was pushed. An approval counts for the
-//! version that was the newest at that time.
+//! GitLab does not tie an approval to a commit. It only reports when each approval was given and when each
+//! version was pushed, so we attribute an approval to the version that was newest at the time.
 
 use http::{HeaderMap, HeaderValue};
 use jiff::Timestamp;
@@ -15,7 +14,7 @@ use super::{
 };
 use crate::review::comment::{Marker, Note, Request, Review, Verdict};
 
-/// Developer: who may push. <https://docs.gitlab.com/api/members/#roles>
+/// The access level of Developer, the lowest role that can push. <https://docs.gitlab.com/api/members/#roles>
 const DEVELOPER: u64 = 30;
 
 const SCOPE: &str = "scope `api` and the role Reporter (CI_JOB_TOKEN cannot write comments)";
@@ -25,10 +24,10 @@ const LOOK: Purpose = Purpose { what: "read the merge request", right: SCOPE, ag
 const CREATE: Purpose = Purpose { what: "comment on the merge request", right: SCOPE, again: Retry::Unsafe };
 const UPDATE: Purpose = Purpose { what: "edit the comment", right: SCOPE, again: Retry::Safe };
 
-/// What replaces a comment that is no longer needed.
+/// The text that replaces a duplicate comment.
 const OUTDATED: &str = "*Outdated: another comment on this merge request has the plan.*";
 
-/// A merge request on GitLab.
+/// A client for one GitLab merge request.
 #[derive(Debug)]
 pub struct GitLab {
     http: Http,
@@ -44,6 +43,7 @@ struct User {
     username: String,
 }
 
+/// A note as returned by the REST API. `system` marks notes that GitLab generates for events such as approvals.
 #[derive(Deserialize)]
 struct NoteOf {
     id: u64,
@@ -90,11 +90,11 @@ struct Member {
 }
 
 impl GitLab {
-    /// A merge request of a project: its id, or its path.
+    /// Creates a client for merge request `number`. `project` is the project's ID or path.
     ///
     /// # Errors
     ///
-    /// When the URL cannot be used.
+    /// Fails if `api` is not a valid URL, or if the HTTP client cannot be created.
     pub fn new(
         api: &str,
         (project, number): (&str, u64),
@@ -127,7 +127,7 @@ impl GitLab {
             id: one.id,
             node: None,
             author: one.author.username,
-            // REST does not show this, although owners and maintainers can edit it.
+            // Owners and maintainers can edit other users' notes, but the REST API does not report the editor.
             is_edited_by_another: false,
             body: one.body,
             created_at: one.created_at,
@@ -145,7 +145,7 @@ impl GitLab {
         format!("{}/notes", self.merge_request())
     }
 
-    /// The oldest first, so that a new one does not shift others to another page.
+    /// Returns the URL that lists notes oldest first, so that a new note does not shift others to another page.
     fn in_order(&self) -> String {
         format!("{}?sort=asc&order_by=created_at&", self.notes_url())
     }
@@ -170,7 +170,8 @@ impl GitLab {
         self.http.send(&Sent { method: "PUT", url, body: Some(json!({ "body": body })) }, UPDATE).await
     }
 
-    /// A note that was written, with its URL, which only the request provides.
+    /// Parses a created or updated note and adds a link to it. The link needs the merge request's web URL,
+    /// and is omitted if that cannot be fetched.
     async fn with_url(&self, answer: Answer) -> Result<Note, Error> {
         let mut note = self.note(self.http.shaped(answer.body)?);
         let request = self.http.read::<MergeRequest>(self.merge_request(), LOOK).await;
@@ -179,8 +180,8 @@ impl GitLab {
         Ok(note)
     }
 
-    /// A note cannot be hidden: a single line replaces its text, without a marker, so
-    /// that it is not found again.
+    /// GitLab cannot hide a note, so this replaces its text with one line. That line has no marker, so later
+    /// runs ignore the note.
     pub(super) async fn hide(&self, note: &Note) -> Result<(), Error> {
         self.put(note.id, OUTDATED).await.map(drop)
     }
@@ -192,17 +193,17 @@ impl GitLab {
             number: one.iid,
             author: one.author.username,
             is_fork: one.source_project_id != Some(one.target_project_id),
-            // A merge request without commits has none.
+            // A merge request without commits has no SHA.
             head: one.sha.unwrap_or_default(),
             is_rejected: one.state == "closed",
         })
     }
 
-    /// Who currently approves, and who requested changes later; only people with push
-    /// access.
+    /// Returns the current approvals by users with push access. If an approver later requested changes, that
+    /// review follows their approval.
     ///
-    /// The time is `approved_at`, which newer versions have, or else that of the note
-    /// that GitLab itself writes.
+    /// Only newer GitLab versions report `approved_at`. On older ones, we use the time of the approval's
+    /// system note.
     /// <https://docs.gitlab.com/api/merge_request_approvals/#retrieve-approval-state-for-a-merge-request>
     /// <https://docs.gitlab.com/api/merge_requests/#list-merge-request-diff-versions>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
@@ -248,19 +249,18 @@ impl GitLab {
     }
 }
 
-/// Whether this is the last page: GitLab names no next one.
 fn is_last(headers: &HeaderMap) -> bool {
     let next = headers.get("x-next-page").and_then(|next| next.to_str().ok());
     next.is_none_or(str::is_empty)
 }
 
-/// When GitLab last noted that a user did something.
+/// Returns the time of the latest note by `user` with the text `what`, ignoring case.
 fn last(notes: &[NoteOf], user: &User, what: &str) -> Option<Timestamp> {
     let is_it = |note: &&NoteOf| note.author.id == user.id && note.body.eq_ignore_ascii_case(what);
     notes.iter().filter(is_it).map(|note| note.created_at).max()
 }
 
-/// The commit at the tip at a time.
+/// Returns the commit that was the merge request's head just before `at`.
 fn newest_before(versions: &[Version], at: Timestamp) -> Option<String> {
     let before = versions.iter().filter(|version| version.created_at < at);
     before.max_by_key(|version| version.created_at).map(|version| version.head_commit_sha.clone())

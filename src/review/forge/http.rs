@@ -1,9 +1,10 @@
-//! One request to a forge: retries, waits, and what a response means.
+//! Sends HTTP requests to a forge, retries them, and converts failed responses into errors.
 //!
-//! A request that the server did not accept (429, a rate limit in the form of a 403,
-//! no connection) is always retried after a pause. One that may have been processed
-//! (5xx, a broken connection) is only retried if doing it twice is the same as doing
-//! it once. No other file of `forge` uses `reqwest`.
+//! Any request can be retried after a pause if the server did not accept it: a 429, a 403 that signals a rate
+//! limit, or a failure to connect. After a 5xx or a broken connection the server may have processed the
+//! request, so only idempotent requests are retried. A 503 with `Retry-After` counts as a rate limit.
+//!
+//! No other file in `forge` uses `reqwest`.
 
 use std::{
     fmt,
@@ -29,32 +30,32 @@ use crate::{
     },
 };
 
-/// The largest page size, on GitHub and on GitLab.
+/// The largest page size that GitHub and GitLab allow.
 /// <https://docs.github.com/en/rest/using-the-rest-api/using-pagination-in-the-rest-api>,
 /// <https://docs.gitlab.com/api/rest/#pagination>
 pub(super) const PAGE: usize = 100;
 
-/// How often a request is tried, and how often the creation of a comment.
+/// The maximum number of attempts for one request. `Forge::create` uses the same limit for its own retries.
 pub(super) const TRIES: usize = 5;
 
-/// How long one try may take. GitHub itself gives up after ten seconds.
+/// The timeout for one attempt. GitHub itself gives up after ten seconds.
 /// <https://docs.github.com/en/rest/using-the-rest-api/troubleshooting-the-rest-api#timeouts>
 const DEADLINE: Duration = Duration::from_secs(30);
 
-/// How long to wait at a rate limit that does not say when it ends.
+/// The number of seconds to wait if a rate limit response gives no reset time.
 /// <https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api#exceeding-the-rate-limit>
 const MINUTE: u64 = 60;
 
-/// A secret that is sent in a header and never shown.
+/// An API token. It is sent in a header and hidden from `Debug` output.
 #[derive(Clone)]
 pub struct Token(HeaderValue);
 
 impl Token {
-    /// A token from the environment.
+    /// Creates a token, trimming any surrounding whitespace.
     ///
     /// # Errors
     ///
-    /// When it contains what no header can. The error does not contain the token.
+    /// Fails if `text` is not a valid HTTP header value. The error does not contain the token.
     pub fn new(text: &str) -> Result<Self, String> {
         let value = HeaderValue::from_str(text.trim());
         let mut value = value.map_err(|_| "the token contains a line break or another control character")?;
@@ -62,7 +63,7 @@ impl Token {
         Ok(Token(value))
     }
 
-    /// The token in the form for `Authorization`.
+    /// Returns `Bearer TOKEN`, for the `Authorization` header.
     pub(super) fn bearer(&self) -> HeaderValue {
         let text = [b"Bearer ", self.0.as_bytes()].concat();
         let mut value = HeaderValue::from_bytes(&text).expect("checked by `Token::new`");
@@ -81,27 +82,27 @@ impl fmt::Debug for Token {
     }
 }
 
-/// How long this tool may wait, over all requests.
+/// The time budget for waiting between retries (`--patience`), shared by all requests.
 #[derive(Clone, Debug)]
 pub struct Patience {
-    /// How much is left, in milliseconds.
+    /// The remaining budget in milliseconds.
     left: Arc<AtomicU64>,
-    /// The clock, in seconds since 1970: some limits end at a time.
+    /// Returns the Unix time in seconds. Some rate limits give their reset time as a timestamp.
     now: fn() -> i64,
 }
 
 impl Patience {
-    /// This much, by this clock.
+    /// Creates a budget of `longest`. `now` must return the current Unix time in seconds.
     pub fn new(longest: Duration, now: fn() -> i64) -> Self {
         let milliseconds = u64::try_from(longest.as_millis()).unwrap_or(u64::MAX);
         Patience { left: Arc::new(AtomicU64::new(milliseconds)), now }
     }
 
-    /// Subtracts a wait from what is left.
+    /// Deducts `wait` from the budget.
     ///
     /// # Errors
     ///
-    /// The seconds that are left, if they are not enough.
+    /// If the budget is too small, leaves it unchanged and returns the remaining seconds.
     fn take(&self, wait: Duration) -> Result<(), u64> {
         let wanted = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX);
         let take = |left: u64| left.checked_sub(wanted);
@@ -112,16 +113,16 @@ impl Patience {
     }
 }
 
-/// The pause after this many tries.
+/// Returns the delay after `tries` failed attempts. It starts at 250 ms and doubles up to 8 s.
 pub(super) fn pause(tries: usize) -> Duration {
     let step = u32::try_from(tries.saturating_sub(1)).unwrap_or(u32::MAX).min(5);
     Duration::from_millis(250).saturating_mul(2u32.pow(step))
 }
 
-/// A request as it is sent, without the headers.
+/// An HTTP request, without its headers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sent {
-    /// `POST`.
+    /// The HTTP method, such as `POST`.
     pub method: &'static str,
     /// The URL.
     pub url: String,
@@ -129,16 +130,16 @@ pub struct Sent {
     pub body: Option<Value>,
 }
 
-/// Whether a request may be sent again if it is unknown whether it was processed.
+/// Whether a request can be retried when the server may already have processed it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Retry {
-    /// Doing it twice is the same as doing it once.
+    /// The request is idempotent.
     Safe,
-    /// Doing it twice creates two.
+    /// A retry could create a duplicate.
     Unsafe,
 }
 
-/// What is attempted, and which permission it needs.
+/// An API operation's retry policy, and the description and required permission to show if it fails.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Purpose {
     pub(super) what: &'static str,
@@ -153,7 +154,7 @@ pub(super) struct Answer {
     pub(super) body: Value,
 }
 
-/// A connection to one forge.
+/// An HTTP client for one forge.
 #[derive(Debug)]
 pub(super) struct Http {
     client: Client,
@@ -162,8 +163,7 @@ pub(super) struct Http {
 }
 
 impl Http {
-    /// A client for the server of a URL, with the proxy from the environment and the
-    /// certificate authorities of the system.
+    /// Creates a client for the server at `url`. It uses the environment's proxy settings and the system's CAs.
     pub(super) fn new(
         url: &str,
         headers: &[(&'static str, HeaderValue)],
@@ -177,7 +177,7 @@ impl Http {
         let client = Client::builder()
             .user_agent(concat!("etcdctl-stack/", env!("CARGO_PKG_VERSION")))
             .default_headers(map.collect())
-            // The token must not go to another host, nor a POST become a GET.
+            // A redirect could leak the token to another host, or turn a POST into a GET.
             .redirect(Policy::none())
             .connect_timeout(Duration::from_secs(10))
             .timeout(DEADLINE)
@@ -235,7 +235,7 @@ impl Http {
         Err(self.refused(status, &headers, message, sent, purpose))
     }
 
-    /// The error of the connection, without the URL, which says nothing new.
+    /// Converts a transport error into a retryable failure. The URL is omitted because it adds nothing.
     fn failed(&self, error: &reqwest::Error) -> Failure {
         let (server, reason) = (self.server.clone(), innermost_cause(error));
         let error = if error.is_connect() {
@@ -271,7 +271,7 @@ impl Http {
         })
     }
 
-    /// How many seconds to wait, if this is a rate limit.
+    /// Returns the number of seconds to wait, or `None` if the response is not a rate limit.
     fn limited(&self, status: StatusCode, headers: &HeaderMap, message: &str) -> Option<u64> {
         let number = |name: &str| headers.get(name)?.to_str().ok()?.trim().parse::<i64>().ok();
         let after = number("retry-after").and_then(|seconds| u64::try_from(seconds).ok());
@@ -289,14 +289,14 @@ impl Http {
         Some(after.or_else(|| if is_used_up { until() } else { None }).unwrap_or(MINUTE))
     }
 
-    /// What is at a URL.
+    /// Sends a GET request and deserializes the JSON response.
     pub(super) async fn read<T: DeserializeOwned>(&self, url: String, purpose: Purpose) -> Result<T, Error> {
         self.shaped(self.send(&Sent { method: "GET", url, body: None }, purpose).await?.body)
     }
 
-    /// Every page of a list; the URL ends where a parameter can follow. Pages are
-    /// counted instead of following links: the server decides where a link leads, and
-    /// the token would go there.
+    /// Fetches every page of a list. `url` must end in `?` or `&`.
+    ///
+    /// We build each page's URL ourselves. Following the server's links could send the token to another host.
     pub(super) async fn all<T: DeserializeOwned>(
         &self,
         is_last: fn(&HeaderMap) -> bool,
@@ -325,7 +325,7 @@ impl Http {
     }
 }
 
-/// A text as one segment of a path.
+/// Percent-encodes `text` for use as one segment of a URL path.
 pub(super) fn segment(text: &str) -> String {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~".contains(&byte);
     text.bytes()
@@ -333,7 +333,7 @@ pub(super) fn segment(text: &str) -> String {
         .collect()
 }
 
-/// Why one try failed.
+/// Why one attempt at a request failed.
 enum Failure {
     /// Retrying does not help.
     Final(Error),
@@ -343,8 +343,9 @@ enum Failure {
     Limited(u64),
 }
 
-/// The message of the server: GitHub has `message` and `errors`, GitLab a `message`
-/// that may be a map, or `error`.
+/// Extracts the error message from a response, falling back to the HTTP status.
+///
+/// GitHub uses `message` and `errors`. GitLab uses either `message`, which may be a map, or `error`.
 fn message(status: StatusCode, body: Option<&Value>) -> String {
     let body = body.unwrap_or(&Value::Null);
     let first = if body["message"].is_null() { &body["error"] } else { &body["message"] };
@@ -355,12 +356,11 @@ fn message(status: StatusCode, body: Option<&Value>) -> String {
     if parts.is_empty() { status.to_string() } else { format!("{} ({})", parts.join(": "), status.as_u16()) }
 }
 
-/// A URL without the page parameters.
 fn plain(url: &str) -> &str {
     url.split_once('?').map_or(url, |(plain, _)| plain)
 }
 
-/// The innermost cause of an error: it says the most.
+/// Describes an error by its innermost cause, which is the most specific.
 fn innermost_cause(error: &reqwest::Error) -> String {
     if error.is_timeout() {
         return format!("no answer within {} s", DEADLINE.as_secs());
@@ -369,8 +369,8 @@ fn innermost_cause(error: &reqwest::Error) -> String {
     causes.last().map_or_else(|| "the connection broke".to_owned(), ToString::to_string)
 }
 
-/// `reqwest` is built without a provider: `ring` is used everywhere.
+/// Makes `ring` the default rustls crypto provider, because `reqwest` is built without one.
 fn provider() {
-    // It fails if one is installed already.
+    // This only fails if a provider is already installed.
     let _already = rustls::crypto::ring::default_provider().install_default();
 }

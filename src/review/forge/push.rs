@@ -1,5 +1,5 @@
-//! Which pull request of a push changed a file. GitHub's merge queue merges several with one push,
-//! which starts a single run, for the last commit.
+//! Finds the pull request that changed a file when one push contains several. GitHub's merge queue can merge
+//! several pull requests in one push, which starts a single CI run for the last commit.
 //! <https://docs.github.com/en/webhooks/webhook-events-and-payloads#push>
 
 use std::path::Path;
@@ -8,18 +8,18 @@ use serde_json::Value;
 
 use super::{Error, GitHub};
 
-/// A push to a branch. Its commits are looked up only as far as needed, the newest first.
+/// A push to a branch. The pull requests behind its commits are looked up lazily, newest first.
 #[derive(Debug)]
 pub struct Push {
     branch: String,
-    /// Those that have not been looked up, the oldest first.
+    /// The commits that have not been looked up yet, oldest first.
     commits: Vec<String>,
-    /// The requests found so far with their files, the newest first.
+    /// The number and changed files of each pull request found so far, newest first.
     merged: Vec<(u64, Vec<String>)>,
 }
 
 impl Push {
-    /// Reads the event of a job; `None` unless it is a push of several commits that ends with this one.
+    /// Parses a GitHub Actions event. Returns `None` unless it is a push of several commits ending in `last`.
     pub fn of(event: &Value, last: &str) -> Option<Self> {
         let branch = event["ref"].as_str()?.strip_prefix("refs/heads/")?.to_owned();
         let ids = event["commits"].as_array()?.iter().filter_map(|commit| commit["id"].as_str());
@@ -27,13 +27,13 @@ impl Push {
         (commits.len() > 1 && event["after"] == last).then_some(Push { branch, commits, merged: Vec::new() })
     }
 
-    /// The last request that changed one of these files, if any did.
+    /// Returns the number of the newest pull request in the push that changed any of `files`.
     ///
     /// # Errors
     ///
-    /// When the requests cannot be read.
+    /// Fails if the pull requests cannot be read.
     pub async fn changed(&mut self, forge: &GitHub, files: &[String]) -> Result<Option<u64>, Error> {
-        // A job may run in a folder of the repository.
+        // Match by suffix, because the CI job may run in a subdirectory of the repository.
         let is_it =
             |path: &String| files.iter().any(|file| Path::new(path).ends_with(file.trim_start_matches("./")));
         loop {
