@@ -1,10 +1,10 @@
-//! etcd members, each over a connection of its own.
+//! A client for individual etcd members.
 //!
-//! A [`Client`] talks to exactly one member, over any byte stream that a [`Dial`]
-//! opens: a port-forward, a pipe, a socket. It does not retry or balance, since
-//! most requests are about one member, and returns the types of `member`. Nothing
-//! here knows about Kubernetes or makes decisions. This is the only user of
-//! `tonic`.
+//! A [`Client`] talks to exactly one member, over any byte stream that a [`Dial`] opens, such as a port-forward or
+//! a socket. It does not fail over or load-balance, because most requests concern a specific member. Responses are
+//! converted to the types in `value::member`.
+//!
+//! This module knows nothing about Kubernetes and makes no decisions. It is the only user of `tonic`.
 
 mod answer;
 mod auth;
@@ -49,20 +49,20 @@ pub(crate) use source::{Source, dial_tcp};
 pub use tls::{Hello, hello};
 pub(crate) use watch::{Ended, Watch, Watched, Written};
 
-/// A connection in both directions.
+/// A bidirectional byte stream.
 pub trait Stream: AsyncRead + AsyncWrite + Unpin + Send {}
 
 impl<T: AsyncRead + AsyncWrite + Unpin + Send> Stream for T {}
 
-/// Opens a connection to the client port of one member. It is called for the
-/// first request, and again whenever the connection is lost.
+/// Opens a connection to one port of a member. A client calls it for the first request and after losing the
+/// connection, and also for each snapshot, watch and HTTP request.
 pub type Dial = Arc<dyn Fn() -> BoxFuture<'static, io::Result<Box<dyn Stream>>> + Send + Sync>;
 
-/// A value in the key space.
+/// The value of a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     /// The bytes stored under the key.
     pub value: Vec<u8>,
-    /// The revision of the cluster at which they were written.
+    /// The revision at which the key was last modified.
     pub mod_revision: i64,
 }

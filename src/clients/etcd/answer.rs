@@ -1,4 +1,4 @@
-//! Converts etcd's answers to the types of `member`.
+//! Converts etcd's responses to the types in `value::member`.
 
 use super::{Entry, Error, proto};
 use crate::value::member::{Alarm, Id, Member, Membership, Role, Status};
@@ -17,7 +17,7 @@ pub(super) fn status(answer: proto::StatusResponse) -> Result<Status, Error> {
         db_size_in_use: answer.db_size_in_use,
         db_size_quota: answer.db_size_quota,
         raft_index: answer.raft_index,
-        // Before 3.4, a member does not say.
+        // Members older than 3.4 do not report the applied index.
         raft_applied_index: if answer.raft_applied_index == 0 {
             answer.raft_index
         } else {
@@ -48,7 +48,7 @@ pub(super) fn alarms(answer: proto::AlarmResponse) -> Vec<Alarm> {
     alarms
 }
 
-/// An alarm as a database has it.
+/// Decodes an alarm record from etcd's database file.
 pub(crate) fn stored_alarm(bytes: &[u8]) -> Option<Alarm> {
     <proto::AlarmMember as prost::Message>::decode(bytes).ok().map(alarm)
 }
@@ -62,7 +62,7 @@ fn alarm(alarm: proto::AlarmMember) -> Alarm {
     Alarm { member_id: Id(member_id), name }
 }
 
-/// The number of an alarm by the name that [`alarms`] gave it.
+/// Converts an alarm name produced by [`alarms`] back to its protobuf value.
 pub(super) fn alarm_number(name: &str) -> Result<i32, Error> {
     let known = proto::AlarmType::from_str_name(name).map(i32::from);
     let unknown = || Error::Refused(format!("etcd has no alarm `{name}`"));

@@ -1,5 +1,5 @@
-//! Reads and changes etcd's own users and roles. All of it needs a quorum, and once auth
-//! is enabled, a certificate for the user `root`.
+//! Reads and changes etcd's users and roles. These requests need a quorum and, once auth is enabled, the
+//! credentials of `root`.
 
 use std::collections::BTreeMap;
 
@@ -12,19 +12,22 @@ use super::{
 use crate::value::access::{Access, Auth, Change, Keys, ROOT, User};
 
 impl Client {
-    /// Returns the users and roles, and whether auth is enabled. No member may be older than 3.5: the
-    /// request goes through the log, and they would crash on it, again at every start.
+    /// Returns the users and roles, and whether auth is enabled.
+    ///
+    /// Every member must run 3.5 or later. `AuthStatus` goes through the Raft log, so an older member would crash
+    /// on it, and crash again on every restart.
     pub async fn auth(&self) -> Result<Auth, Error> {
         let call = async |channel, request| AuthClient::new(channel).auth_status(request).await;
         self.users_and_roles(self.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?.enabled).await
     }
 
-    /// The same for a cluster with older members. They only look at a login if auth is enabled.
+    /// Like `auth`, but safe for clusters with members older than 3.5.
     pub async fn auth_before_3_5(&self) -> Result<Auth, Error> {
         self.users_and_roles(self.checks_logins().await?).await
     }
 
-    /// Tries to log in as nobody, because a client with a certificate has no password to try.
+    /// Detects whether auth is enabled by attempting a login, which etcd only checks if it is. The user name is
+    /// empty, because a client that uses a certificate has no password to try.
     async fn checks_logins(&self) -> Result<bool, Error> {
         let call = async |channel, request| AuthClient::new(channel).authenticate(request).await;
         match self.ask(READ_DEADLINE, proto::AuthenticateRequest::default(), call).await {
@@ -44,8 +47,7 @@ impl Client {
         Ok(Auth { enabled, roles: roles.into_iter().collect(), users: users.into_iter().collect() })
     }
 
-    /// A role, with all that it may do with each range of keys: etcd can have several
-    /// entries for the same range.
+    /// Returns a role's name and its effective access to each key range.
     async fn role(&self, role: String) -> Result<(String, BTreeMap<Keys, Access>), Error> {
         let permissions = if role == ROOT { Vec::new() } else { self.allowances(&role).await? };
         Ok((role, merged(permissions)))
@@ -64,7 +66,8 @@ impl Client {
         Ok((user, User { roles, password_secret: None }))
     }
 
-    /// Makes one change. `password` is the content of the Secret that the change names.
+    /// Applies an auth change, and succeeds if it was already applied. `password` is the content of the Secret that
+    /// the change refers to.
     pub async fn change_auth(&self, change: &Change, password: Option<&str>) -> Result<(), Error> {
         match self.auth_changed(change, password.unwrap_or_default()).await {
             Err(error) if is_done(change, &error) => Ok(()),
@@ -127,8 +130,10 @@ impl Client {
 }
 
 impl Client {
-    /// Gives a role exactly this access. etcd replaces the first entry that starts at the same
-    /// key if it is for the same range, and otherwise adds one, which takes nothing away.
+    /// Sets a role's access to `keys` to exactly `wanted`.
+    ///
+    /// etcd only looks at the first permission with the same start key. It overwrites that permission if the range
+    /// matches, and otherwise adds a new one. If that would leave extra access, we revoke the range first.
     async fn grant(&self, role: &str, keys: &Keys, wanted: Access) -> Result<(), Error> {
         let all = self.allowances(role).await?;
         let is_same = |one: &&proto::Permission| one.key == keys.start && one.range_end == keys.end;
@@ -158,6 +163,7 @@ impl Client {
     }
 }
 
+/// Combines permissions by key range, because etcd can store several for the same range.
 fn merged(permissions: Vec<proto::Permission>) -> BTreeMap<Keys, Access> {
     let mut allows = BTreeMap::new();
     for permission in permissions {
@@ -186,13 +192,13 @@ struct StoredRole {
     permissions: Vec<proto::Permission>,
 }
 
-/// A user as a database has it.
+/// Decodes a user record from etcd's database file.
 pub(crate) fn stored_user(bytes: &[u8]) -> Option<(String, User)> {
     let StoredUser { name, roles } = prost::Message::decode(bytes).ok()?;
     Some((name, User { roles: roles.into_iter().collect(), password_secret: None }))
 }
 
-/// A role as a database has it.
+/// Decodes a role record from etcd's database file.
 pub(crate) fn stored_role(bytes: &[u8]) -> Option<(String, BTreeMap<Keys, Access>)> {
     let StoredRole { name, permissions } = prost::Message::decode(bytes).ok()?;
     Some((name, merged(permissions)))
@@ -206,8 +212,8 @@ fn access(permission: &proto::Permission) -> Access {
     }
 }
 
-/// Whether etcd refuses a change because it is already made. The same words can mean that
-/// something else is missing: a role that does not exist cannot be given to a user.
+/// Returns true if `error` means that the change was already applied. This depends on the change: "role name not
+/// found" is a success when deleting a role, but a failure when granting it to a user.
 fn is_done(change: &Change, error: &Error) -> bool {
     let Error::Other { message, .. } = error else { return false };
     let done: &[&str] = match change {

@@ -1,9 +1,9 @@
-//! Everything that this tool changes in etcd, except users and roles, which are in `auth`.
+//! Membership and maintenance operations. Users and roles are changed in `auth`, and keys in `keys`.
 
 use super::{Client, Error};
 use crate::value::member::{Alarm, Id};
 
-/// One change, which any voter can be asked for unless it says otherwise.
+/// A membership or maintenance operation. It can be sent to any voter, unless the variant says otherwise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
     /// Adds a learner that will start at this peer URL.
@@ -12,26 +12,25 @@ pub enum Change {
     Promote(Id),
     /// Removes a member.
     Remove(Id),
-    /// Sets the URLs at which other members reach this one.
+    /// Sets a member's peer URLs.
     SetPeerUrls(Id, Vec<String>),
-    /// Transfers leadership to a voter. Only the leader can do that.
+    /// Transfers leadership to a voter. Must be sent to the leader.
     MoveLeader(Id),
     /// Clears an alarm. Does nothing if it is not raised.
     Disarm(Alarm),
     /// Deletes the old values of all keys; the current values are kept.
     Compact,
-    /// Gives free space in the database of the member that is asked back to its volume. It
-    /// answers nobody meanwhile.
+    /// Defragments the member that receives the request. The member is unavailable until it finishes.
     Defragment,
-    /// Lets the cluster be downgraded to a minor version, such as `3.5`, or no longer. Every
-    /// member then changes the format of its data.
+    /// Enables a downgrade to a minor version such as `3.5`, or cancels the downgrade if `None`. Every member then
+    /// converts its storage format.
     Downgrade(Option<String>),
-    /// Writes one entry to the log. It expires by itself.
+    /// Appends an entry to the Raft log without changing any key, by granting a short lease.
     WriteEntry,
 }
 
 impl Client {
-    /// Makes one change.
+    /// Sends the request for `change` to this member.
     pub async fn change(&self, change: &Change) -> Result<(), Error> {
         match change {
             Change::AddLearner(peer_url) => self.add_learner(peer_url).await.map(drop),

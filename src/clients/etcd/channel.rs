@@ -1,4 +1,4 @@
-//! The connection to one member: TLS and HTTP/2 over the stream that was dialled.
+//! Sets up TLS and HTTP/2 on a stream to one member.
 
 use std::{fmt, io, sync::Arc, time::Duration};
 
@@ -8,19 +8,17 @@ use tonic::transport::{Channel, Endpoint, Uri};
 
 use super::{CONNECT_TIMEOUT, Dial, Error, Stream, error::DialFailed, tls::Tls};
 
-/// How often a connection with a pending request is probed. etcd closes
-/// connections that are probed more often than every 5 s
-/// (`--grpc-keepalive-min-time`) or without a pending request, so idle
-/// connections are not probed.
+/// The interval between HTTP/2 pings while a request is pending. etcd closes connections that ping more often than
+/// every 5 s (`--grpc-keepalive-min-time`), or that ping while idle.
 const KEEP_ALIVE: Duration = Duration::from_secs(10);
 
-/// How long the answer to a probe can take.
+/// How long to wait for a ping to be acknowledged.
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// How many bytes of a snapshot can be on their way: enough for 40 MiB/s with a round trip of 100 ms.
+/// The HTTP/2 flow-control window for snapshots and watches. It allows 40 MiB/s at a round trip of 100 ms.
 const WINDOW: u32 = 4 << 20;
 
-/// How one member is reached: with TLS, or over the plain stream without.
+/// Everything needed to open connections to one member, with or without TLS.
 #[derive(Clone)]
 pub(super) struct Route {
     endpoint: Arc<Endpoint>,
@@ -31,13 +29,13 @@ pub(super) struct Route {
 impl Route {
     pub(super) fn new(server_name: &str, dial: Dial, tls: Option<Tls>) -> Result<Route, Error> {
         let scheme = if tls.is_some() { "https" } else { "http" };
-        // The address gives scheme and authority only; it is never resolved.
+        // The URI only supplies the `:scheme` and `:authority` headers. Its host is never resolved.
         let endpoint = Endpoint::from_shared(format!("{scheme}://{server_name}:2379"))
             .map_err(|error| Error::Unusable(error.to_string()))?;
         Ok(Route { endpoint: Arc::new(endpoint.connect_timeout(CONNECT_TIMEOUT)), dial, tls })
     }
 
-    /// A channel for requests, which finds out soon that the member is gone.
+    /// Creates a channel for ordinary requests, with keep-alive pings to detect a lost member quickly.
     pub(super) fn channel(&self) -> Channel {
         let probed = Endpoint::clone(&self.endpoint)
             .http2_keep_alive_interval(KEEP_ALIVE)
@@ -46,13 +44,14 @@ impl Route {
         self.lazily(&probed)
     }
 
-    /// A channel for a snapshot. It is not probed: on a slow link, the answer would wait behind the data.
+    /// Creates a channel for a snapshot or a watch. It sends no keep-alive pings, because on a slow network their
+    /// acknowledgements would queue behind the data.
     pub(super) fn bulk_channel(&self) -> Channel {
         let endpoint = Endpoint::clone(&self.endpoint);
         self.lazily(&endpoint.initial_stream_window_size(WINDOW).initial_connection_window_size(WINDOW))
     }
 
-    /// A connection for one request of HTTP/1.1.
+    /// Opens a connection for a single HTTP/1.1 request.
     pub(super) async fn for_http(&self) -> io::Result<Box<dyn Stream>> {
         let stream = (self.dial)().await?;
         let Some(tls) = &self.tls else { return Ok(stream) };

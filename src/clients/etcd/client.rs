@@ -1,4 +1,4 @@
-//! The client of one member, with a method for each read and each change.
+//! The `Client` type and its basic gRPC requests.
 
 use std::time::Duration;
 
@@ -23,8 +23,8 @@ use crate::value::{
     version::Version,
 };
 
-/// Talks to one member. It connects for the first request, and again if the
-/// connection is lost. It only repeats a request whose token has expired. Clones share the connection.
+/// A client for one member. It connects on the first request, and reconnects if the connection is lost. A request
+/// is only retried if etcd rejects its auth token. Clones share the connection.
 ///
 /// Deadlines start once the connection is established; see
 /// [`CONNECT_TIMEOUT`].
@@ -36,9 +36,8 @@ pub struct Client {
 }
 
 impl Client {
-    /// Creates a client with a certificate, which is presented if the member asks for it.
-    /// The member's own must be valid for `server_name`, the DNS name of its pod, whatever
-    /// `dial` connects to.
+    /// Creates a TLS client, which presents its certificate if the member asks for one. The member's certificate
+    /// must be valid for `server_name`, the DNS name of its pod, regardless of where `dial` connects.
     ///
     /// Call this within a tokio runtime, like [`plain`](Client::plain).
     pub fn new(server_name: &str, dial: Dial, credentials: &Credentials) -> Result<Client, Error> {
@@ -53,8 +52,7 @@ impl Client {
         Ok(Client::over(Route::new(server_name, dial, Some(tls))?, None))
     }
 
-    /// Creates a client for a member without TLS. With auth enabled, it needs the password of
-    /// `root`.
+    /// Creates a client for a member without TLS. If auth is enabled, pass the password of `root`.
     pub fn plain(server_name: &str, dial: Dial, password: Option<String>) -> Result<Client, Error> {
         Ok(Client::over(Route::new(server_name, dial, None)?, password.map(Login::new)))
     }
@@ -63,7 +61,8 @@ impl Client {
         Client { channel: route.channel(), route, login }
     }
 
-    /// Sets the members to log in through if the member that this client talks to is a learner.
+    /// Sets the other members, by server name. If this member is a learner, the client logs in through one of them.
+    /// Has no effect on a client without a password.
     pub fn among(mut self, others: impl IntoIterator<Item = (String, Dial)>) -> Result<Client, Error> {
         if let Some(login) = &mut self.login {
             let channels =
@@ -73,25 +72,27 @@ impl Client {
         Ok(self)
     }
 
-    /// What the member said in the last TLS handshake.
+    /// Returns the certificate and CA names that the member sent in the last TLS handshake.
     pub fn hello(&self) -> Hello {
         self.route.tls.as_ref().map(Tls::heard).unwrap_or_default()
     }
 
-    /// Returns the member's own status. Learners answer too.
+    /// Returns the member's status. Works on learners too.
     pub async fn status(&self) -> Result<Status, Error> {
         let call = async |channel, request| MaintenanceClient::new(channel).status(request).await;
         answer::status(self.ask(STATUS_DEADLINE, proto::StatusRequest {}, call).await?)
     }
 
-    /// Lists the members. A linearizable list proves that there is a quorum;
-    /// otherwise it is what this member has applied, and may be outdated.
+    /// Lists the members. A linearizable request only succeeds if there is a quorum. Otherwise the member returns
+    /// its local list, which may be stale.
     pub async fn members(&self, linearizable: bool) -> Result<Membership, Error> {
         if linearizable { self.status_and_members().await.1 } else { self.list(false).await }
     }
 
-    /// The status and a linearizable list, which needs it: an old member's list proves nothing
-    /// without a leader, so that is [`Error::NoLeader`].
+    /// Fetches the status and a linearizable member list concurrently.
+    ///
+    /// Before 3.5, etcd returns the list even without a quorum. If such a member reports no leader, the list is
+    /// replaced with [`Error::NoLeader`].
     pub async fn status_and_members(&self) -> (Result<Status, Error>, Result<Membership, Error>) {
         match tokio::join!(self.status(), self.list(true)) {
             (Ok(status), Ok(_)) if lists_without_a_quorum(&status) => (Ok(status), Err(Error::NoLeader)),
@@ -105,8 +106,7 @@ impl Client {
         answer::membership(self.ask(READ_DEADLINE, message, call).await?)
     }
 
-    /// Lists the active alarms of all members. Needs a quorum, because etcd sends
-    /// even this request through its log.
+    /// Lists the active alarms of all members. Needs a quorum, because etcd sends even this read through Raft.
     pub async fn alarms(&self) -> Result<Vec<Alarm>, Error> {
         let message = proto::AlarmRequest {
             action: proto::alarm_request::AlarmAction::Get.into(),
@@ -117,8 +117,7 @@ impl Client {
         Ok(answer::alarms(self.ask(READ_DEADLINE, message, call).await?))
     }
 
-    /// The hash of this member's data up to a revision. The member reads all of
-    /// it.
+    /// Returns the hash of this member's keys up to `revision`. This is slow, as the member reads all its data.
     pub async fn hash(&self, revision: i64) -> Result<DataHash, Error> {
         let message = proto::HashKvRequest { revision };
         let call = async |channel, request| MaintenanceClient::new(channel).hash_kv(request).await;
@@ -160,24 +159,23 @@ impl Client {
         self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
-    /// Sets the URLs at which other members reach this one. They try the next one if the
-    /// first fails.
+    /// Sets the peer URLs of member `id`. If one URL fails, its peers try the next.
     pub async fn set_peer_urls(&self, id: Id, peer_urls: &[String]) -> Result<(), Error> {
         let message = proto::MemberUpdateRequest { id: id.0, peer_urls: peer_urls.to_vec() };
         let call = async |channel, request| ClusterClient::new(channel).member_update(request).await;
         self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
-    /// Transfers leadership to a voter. Only the leader can do this. If the voter
-    /// is dead, it waits until the deadline, and pending proposals are dropped.
+    /// Transfers leadership to a voter. Must be sent to the leader. If the target is down, the call blocks until
+    /// the deadline, and pending Raft proposals are dropped.
     pub async fn move_leader(&self, to: Id) -> Result<(), Error> {
         let message = proto::MoveLeaderRequest { target_id: to.0 };
         let call = async |channel, request| MaintenanceClient::new(channel).move_leader(request).await;
         self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
-    /// Forgets the history of all keys up to now, and returns once it is deleted. Does nothing if
-    /// that is done already.
+    /// Compacts the history up to the current revision, and waits until the old values are physically deleted.
+    /// Succeeds if that revision is already compacted.
     pub async fn compact(&self) -> Result<(), Error> {
         let revision = self.status().await?.revision;
         let message = proto::CompactionRequest { revision, physical: true };
@@ -188,14 +186,14 @@ impl Client {
         }
     }
 
-    /// Writes this member's database again, without the free space in it. That takes as long as
-    /// there is data, and the member answers nobody meanwhile.
+    /// Rewrites this member's database to release free space. The member is unavailable until it finishes, which
+    /// takes longer the more data there is.
     pub async fn defragment(&self) -> Result<(), Error> {
         let call = async |channel, request| MaintenanceClient::new(channel).defragment(request).await;
         self.ask(LONG_DEADLINE, proto::DefragmentRequest {}, call).await.map(drop)
     }
 
-    /// Lets the cluster be downgraded to this version, or ends that.
+    /// Enables a downgrade to version `to`, or cancels the downgrade if `to` is `None`.
     pub async fn downgrade(&self, to: Option<&str>) -> Result<(), Error> {
         let action = if to.is_some() { DowngradeAction::Enable } else { DowngradeAction::Cancel };
         let version = to.unwrap_or_default().to_owned();
@@ -204,11 +202,10 @@ impl Client {
         self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
-    /// Grants a lease that expires after this many seconds; returns its ID.
+    /// Grants a lease and returns its ID.
     ///
-    /// It is the smallest log entry that changes no key. The answer does not say
-    /// where in the log it is: read the same member's [`status`] next, whose
-    /// `raft_index` is at or past it.
+    /// This is the cheapest way to append to the Raft log without changing a key. The response does not include the
+    /// entry's index. For an upper bound, read `raft_index` from the same member's [`status`] afterwards.
     ///
     /// [`status`]: Client::status
     pub async fn grant_lease(&self, ttl_seconds: i64) -> Result<i64, Error> {
@@ -226,9 +223,8 @@ impl Client {
         Ok(answer::header(answer.header)?.revision)
     }
 
-    /// Reads one key. A linearizable read needs a quorum; otherwise it is what
-    /// this member has applied, which is the only kind of read that a learner
-    /// answers.
+    /// Reads one key. A linearizable read needs a quorum. A serializable read returns the member's local value, and
+    /// is the only kind that a learner serves.
     pub async fn get(&self, key: impl Into<Vec<u8>>, linearizable: bool) -> Result<Option<Entry>, Error> {
         let message =
             proto::RangeRequest { key: key.into(), serializable: !linearizable, ..Default::default() };
@@ -236,10 +232,10 @@ impl Client {
         Ok(answer::entry(self.ask(READ_DEADLINE, message, call).await?))
     }
 
-    /// Sends one message with its deadline, which is also sent to etcd.
+    /// Sends a unary request. If etcd rejects the auth token, logs in again and retries once.
     ///
-    /// The deadline in the request covers the wait for the first bytes of an
-    /// answer; the outer one covers everything.
+    /// `deadline` is passed on to etcd, and limits the wait for the start of the response. The whole call,
+    /// including connecting, is limited to `CONNECT_TIMEOUT + deadline`.
     pub(super) async fn ask<M: Clone, A>(
         &self,
         deadline: Duration,
@@ -248,7 +244,7 @@ impl Client {
     ) -> Result<A, Error> {
         let again = self.login.is_some().then(|| (message.clone(), call.clone()));
         match (self.ask_once(deadline, message, call).await, again) {
-            // etcd has done nothing, so any request can be sent again.
+            // etcd did not execute the request, so even a write is safe to retry.
             (Err(error), Some((message, call))) if error.is_about_token() => {
                 self.forget_token().await;
                 Box::pin(self.ask_once(deadline, message, call)).await
@@ -277,7 +273,7 @@ impl Client {
         Ok(in_time(CONNECT_TIMEOUT + deadline, answer).await?.into_inner())
     }
 
-    /// A request, and who sends it.
+    /// Wraps `message` in a request, and attaches an auth token if one is needed.
     pub(super) async fn request<M>(&self, message: M) -> Result<Request<M>, Error> {
         let mut request = Request::new(message);
         if let Some(login) = &self.login
@@ -289,7 +285,8 @@ impl Client {
     }
 }
 
-/// Before 3.5, etcd answers with its own list even if it is asked for one that a quorum confirms.
+/// Returns true if the member has no leader and is older than 3.5. Those versions ignore `linearizable`, and return
+/// their local member list.
 fn lists_without_a_quorum(status: &Status) -> bool {
     status.leader.0 == 0 && status.version.parse().is_ok_and(Version::is_before_3_5)
 }
@@ -314,7 +311,7 @@ mod tests {
         }
     }
 
-    /// Compiling is the test: every future can move to another thread.
+    /// This is a compile-time check. The futures are never polled.
     #[tokio::test]
     async fn each_request_can_be_sent_from_another_thread() {
         fn sendable<T: Send>(_: T) {}

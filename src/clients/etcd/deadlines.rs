@@ -1,25 +1,23 @@
-//! How long a member may take.
+//! Timeouts for requests to etcd.
 
 use std::time::Duration;
 
-/// How long dialling and the TLS handshake can take together.
+/// The timeout for dialling and the TLS handshake combined.
 pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// For `Status`, which a member answers from memory. If it cannot serve requests
-/// because there is no quorum, it accepts the request but never answers.
+/// The deadline for `Status`, which a member serves from memory. A member that is waiting for a quorum before it
+/// can serve clients accepts the request, but never responds.
 pub const STATUS_DEADLINE: Duration = Duration::from_secs(5);
 
-/// For what needs a quorum and changes nothing: etcd itself gives up after 5 s
-/// and two election timeouts of 1 s (`ReqTimeout` in its
+/// The deadline for reads. It matches etcd's own timeout of 5 s plus two election timeouts of 1 s (`ReqTimeout` in
 /// `server/config/config.go`).
 pub const READ_DEADLINE: Duration = Duration::from_secs(7);
 
-/// For changes: longer than etcd's own 7 s, so that its answer arrives and the
-/// outcome is known.
+/// The deadline for writes. It exceeds etcd's own timeout of 7 s, so that we receive etcd's response.
 pub const CHANGE_DEADLINE: Duration = Duration::from_secs(10);
-/// For a page of keys over a slow link.
+/// The deadline for reading a page of keys, allowing for a slow network.
 pub const PAGE_DEADLINE: Duration = Duration::from_secs(60);
-/// For writing 8 GiB to a slow disk.
+/// The deadline for compaction and defragmentation, which may write 8 GiB to a slow disk.
 pub const LONG_DEADLINE: Duration = Duration::from_secs(900);
-/// For reading 8 GiB from a slow disk.
+/// The deadline for hashing, which may read 8 GiB from a slow disk.
 pub const HASH_DEADLINE: Duration = Duration::from_secs(300);

@@ -1,10 +1,9 @@
-//! What a failed request means.
+//! Classifies failed requests.
 //!
-//! etcd uses the same gRPC code for different errors: `Unavailable` can be a
-//! member that is down, a cluster without a leader or a change with an unknown
-//! outcome. Codes also changed between versions, while texts did not. So an
-//! answer is recognized by its text (`api/v3rpc/rpctypes/error.go`), and a
-//! failure without an answer by how far the connection got.
+//! etcd uses the same gRPC code for different errors: `Unavailable` can mean a member that is down, a cluster
+//! without a leader, or a change with an unknown outcome. Codes have also changed between versions, while messages
+//! have not. So we classify an error response by its message (`api/v3rpc/rpctypes/error.go`), and a transport
+//! failure by how far the connection got.
 
 use std::{
     error::{self, Error as _},
@@ -19,13 +18,12 @@ use tonic::{Code, ConnectError, Status, TimeoutExpired};
 use super::CONNECT_TIMEOUT;
 use crate::value::limit::{self, Exceeded};
 
-/// Why a member with auth enabled refuses a client that shows neither certificate nor password.
+/// etcd's error message when auth is enabled and the client has neither a certificate nor a password.
 pub const NO_USER: &str = "user name is empty";
-/// The error for a missed deadline where its length is not known.
+/// The placeholder message for a timeout, used until the length of the deadline is filled in.
 const NO_ANSWER: &str = "no answer within the deadline";
 
-/// Why a request to a member failed. The caller adds which member and which
-/// request.
+/// Why a request failed. The caller is responsible for naming the member and the request.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Error {
     /// Some voters have not been connected for 5 s, or the change would leave too
@@ -42,13 +40,13 @@ pub enum Error {
     /// it.
     #[error("a member with this peer URL already exists")]
     PeerUrlExists,
-    /// The same URL was added within the same second.
+    /// The new member's ID is taken, because the same peer URL was added within the same second.
     #[error("a member with the same ID already exists")]
     MemberExists,
     /// There is already a learner; etcd allows one at a time.
     #[error("another learner exists; promote or remove it first")]
     TooManyLearners,
-    /// It is already a voter.
+    /// The member to promote is already a voter.
     #[error("the member is not a learner")]
     NotLearner,
     /// The learner has less than 90% of the leader's log, or never started.
@@ -60,10 +58,10 @@ pub enum Error {
     /// Only the leader can transfer leadership.
     #[error("the member is not the leader")]
     NotLeader,
-    /// Only voters can lead.
+    /// The target of a leadership transfer is not a voter.
     #[error("leadership can only be transferred to a voter that has started")]
     BadTransferee,
-    /// A learner only answers status and local reads.
+    /// A learner only serves status requests and serializable reads.
     #[error("the member is a learner, which does not support this request")]
     RpcNotSupportedForLearner,
     /// An election is in progress, or the quorum is lost.
@@ -90,7 +88,7 @@ pub enum Error {
     BrokenOff {
         /// How many bytes were received.
         received: u64,
-        /// What interrupted it.
+        /// Why the transfer stopped.
         reason: String,
     },
     /// There was no connection, so nothing was sent.
@@ -99,21 +97,21 @@ pub enum Error {
     /// TLS or authentication failed on either side, so nothing was done.
     #[error("refused: {0}")]
     Refused(String),
-    /// The server name or the credentials cannot be used.
+    /// The server name or the credentials are invalid, or an HTTP request got an unexpected response.
     #[error("cannot use these credentials: {0}")]
     Unusable(String),
-    /// Any other answer, with its gRPC code.
+    /// Any other error response.
     #[error("{message} (gRPC code {code})")]
     Other {
-        /// A number of <https://grpc.io/docs/guides/status-codes/>.
+        /// The gRPC status code; see <https://grpc.io/docs/guides/status-codes/>.
         code: i32,
-        /// etcd's words.
+        /// etcd's error message.
         message: String,
     },
 }
 
 impl Error {
-    /// The same error, with the length of the deadline.
+    /// Adds the length of the deadline to a timeout's message. Other errors are unchanged.
     pub(super) fn within(self, deadline: Duration) -> Error {
         match self {
             Error::Ambiguous(text) if text == NO_ANSWER => {
@@ -123,19 +121,18 @@ impl Error {
         }
     }
 
-    /// Whether etcd has refused a token that has expired, or that is older than a change of its users.
+    /// Returns true if the auth token has expired, or predates a change to users or roles.
     pub(super) fn is_about_token(&self) -> bool {
         let refusals = ["invalid auth token", "revision of auth store is old", "revision in header is old"];
         matches!(self, Error::Refused(text) if refusals.contains(&text.as_str()))
     }
 
-    /// Whether the change may or may not have happened.
+    /// Returns true if it is unknown whether the request took effect.
     pub fn is_ambiguous(&self) -> bool {
         matches!(self, Error::Ambiguous(_))
     }
 
-    /// Whether nothing happened, and the same request may succeed later without
-    /// any intervention.
+    /// Returns true if the request had no effect, and a retry may succeed without any intervention.
     pub fn is_transient(&self) -> bool {
         matches!(
             self,
@@ -159,7 +156,7 @@ impl From<Status> for Error {
     }
 }
 
-/// An error from etcd itself, or from a proxy in between.
+/// Classifies an error response from etcd or from a proxy.
 fn answered(code: Code, message: &str) -> Error {
     let text = message.strip_prefix("etcdserver: ").unwrap_or(message);
     if let Some(known) = known(text) {
@@ -174,7 +171,7 @@ fn answered(code: Code, message: &str) -> Error {
         Code::Cancelled | Code::DeadlineExceeded | Code::Unavailable | Code::Unknown | Code::Internal => {
             Error::Ambiguous(text.to_owned())
         }
-        // From tonic, which has not read the answer.
+        // tonic raises this error locally without reading the response, so the request may have succeeded.
         Code::OutOfRange if text.contains("decoded message length too large") => {
             Error::Ambiguous(format!("cannot read the answer: {}", Exceeded(limit::ETCD_REPLY)))
         }
@@ -203,16 +200,15 @@ fn known(text: &str) -> Option<Error> {
         "authentication failed, invalid user ID or password" | NO_USER | "revision of auth store is old" => {
             Error::Refused(text.to_owned())
         }
-        // In 3.5, some errors come directly from the auth store, and their code
-        // means nothing.
+        // In 3.5, some errors come directly from the auth store, without a meaningful gRPC code.
         _ if let Some(reason) = text.strip_prefix("auth: ") => Error::Refused(reason.to_owned()),
         _ if text.starts_with("Service was not ready") => Error::Unreachable(text.to_owned()),
         _ => return None,
     })
 }
 
-/// There was no answer. Without a connection, nothing was sent. A TLS alert may
-/// arrive later, but the member has not read anything then either.
+/// Classifies a failure without a response. The outcome is ambiguous unless connecting failed or the member sent a
+/// TLS alert. An alert can arrive after we have sent the request, but the member has not read it.
 fn without_answer(cause: &(dyn error::Error + 'static)) -> Error {
     let chain: Vec<_> = std::iter::successors(Some(cause), |&cause| cause.source()).collect();
     let text = chain.last().map(ToString::to_string).unwrap_or_default();
@@ -245,24 +241,24 @@ fn is_broken(cause: &(dyn error::Error + 'static)) -> bool {
     cause.downcast_ref::<io::Error>().is_some_and(|error| error.kind() != io::ErrorKind::InvalidData)
 }
 
-/// Why a connection ended, without the libraries' own wording.
+/// Replaces known library messages about a lost connection with clearer ones.
 fn broken(text: &str) -> String {
     let meaning = [
-        // The TLS library adds a link to its manual.
+        // The rustls message includes a link to its manual.
         ("close_notify", "the connection was closed"),
         ("tls handshake eof", "the connection was closed during the TLS handshake"),
-        // HTTP/2 probes were not answered.
+        // An HTTP/2 keep-alive ping timed out.
         ("operation timed out", "the connection stopped responding"),
     ];
     let found = meaning.iter().find(|(token, _)| text.contains(token));
     found.map_or(text, |(_, meaning)| meaning).to_owned()
 }
 
-/// What a TLS error means, followed by the library's own wording.
+/// Explains a TLS error, keeping the original message in parentheses.
 fn describe(text: &str) -> String {
     let meaning = [
         ("UnknownIssuer", "the member's certificate was signed by another CA"),
-        // Another authority with the same name.
+        // The issuer has the same name as a trusted CA, but a different key.
         ("BadSignature", "the member's certificate was signed by another CA"),
         ("not valid for name", "the member's certificate is for different names"),
         ("invalid peer certificate", "the member's certificate is not valid"),
@@ -276,8 +272,8 @@ fn describe(text: &str) -> String {
     }
 }
 
-/// The caller's `dial` failed: nothing was sent to the member. This is not a
-/// failure of the member's TLS, even though `dial` may use TLS as well.
+/// Marks an error from the caller's `dial`, which means that nothing was sent. `dial` may use TLS itself, and its
+/// errors must not be mistaken for a failed handshake with the member.
 #[derive(Debug, Error)]
 #[error("{0}")]
 pub(super) struct DialFailed(pub io::Error);
@@ -290,7 +286,7 @@ mod tests {
 
     use super::*;
 
-    /// tonic enforces the limit, so this fails if its default ever differs from our table.
+    /// tonic enforces the limit, so this test fails if its default ever differs from `limit::ETCD_REPLY`.
     #[tokio::test]
     async fn a_message_beyond_the_limit_is_refused_by_its_announced_length() {
         use crate::clients::etcd::proto::{StatusRequest, maintenance_client::MaintenanceClient};
@@ -363,7 +359,7 @@ mod tests {
         let login = "authentication failed, invalid user ID or password";
         let failed = answer(Code::InvalidArgument, &format!("etcdserver: {login}"));
         assert_eq!(failed, Error::Refused(login.to_owned()));
-        // How 3.5 refuses a snapshot.
+        // etcd 3.5 rejects snapshot requests with these errors.
         for reason in ["permission denied", "user not found"] {
             let refused = answer(Code::Unknown, &format!("auth: {reason}"));
             assert_eq!(refused, Error::Refused(reason.to_owned()));

@@ -1,4 +1,4 @@
-//! Plain HTTP requests to a member, each over a connection of its own.
+//! Sends HTTP/1.1 requests to a member, using a new connection for each.
 
 use std::{io, time::Duration};
 
@@ -13,13 +13,12 @@ use crate::{clients::input, value::limit};
 
 pub(super) type Body = BoxBody<Bytes, io::Error>;
 
-/// A request for a page.
 pub(super) fn get(host: &str, path: &str) -> http::Result<Request<Body>> {
     let nothing = Full::default().map_err(|never| match never {}).boxed();
     Request::builder().uri(path).header("host", host).body(nothing)
 }
 
-/// Reads a whole page.
+/// Sends a GET request for `path` and returns the response body.
 pub(crate) async fn page(
     stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
     path: &str,
@@ -27,7 +26,7 @@ pub(crate) async fn page(
     page_if_found(stream, path).await?.ok_or_else(|| answered(path, StatusCode::NOT_FOUND))
 }
 
-/// The same, but `None` if the server has no such page.
+/// Like `page`, but returns `None` on a 404.
 pub(super) async fn page_if_found(
     stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
     path: &str,
@@ -49,7 +48,7 @@ fn answered(path: &str, status: StatusCode) -> Error {
     Error::Unusable(format!("`{path}` answered {status}"))
 }
 
-/// Sends the one request of a connection.
+/// Sends a single request over `stream`.
 pub(super) async fn ask(
     stream: io::Result<Box<dyn Stream>>,
     request: http::Result<Request<Body>>,
@@ -58,7 +57,7 @@ pub(super) async fn ask(
     let unreachable = |error: &dyn std::fmt::Display| Error::Unreachable(error.to_string());
     let opened = http1::handshake(TokioIo::new(stream.map_err(|error| unreachable(&error))?)).await;
     let (mut sender, connection) = opened.map_err(|error| unreachable(&error))?;
-    // It ends with the answer's body.
+    // The task exits once the response body has been read or dropped.
     tokio::spawn(connection);
     sender.send_request(request).await.map_err(|error| {
         let cause = std::error::Error::source(&error).map(ToString::to_string);
@@ -66,7 +65,7 @@ pub(super) async fn ask(
     })
 }
 
-/// The answer, unless it takes longer than this.
+/// Awaits a response, and reports a timeout as `Error::Ambiguous`.
 pub(super) async fn in_time<T>(
     time: Duration,
     answer: impl Future<Output = Result<T, Error>>,

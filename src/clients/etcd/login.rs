@@ -1,4 +1,4 @@
-//! Logs in with a password: as `root` at a member without TLS, or at the source of a move.
+//! Password authentication, used for members without TLS (as `root`) and for the source of a move.
 
 use std::{
     fmt,
@@ -20,12 +20,12 @@ use super::{
 };
 use crate::value::access::ROOT;
 
-/// By default, etcd forgets a token after 5 minutes.
+/// How long a token is reused. By default, etcd expires tokens after 5 minutes.
 const KEPT: Duration = Duration::from_secs(60);
 
 type Token = MetadataValue<Ascii>;
 
-/// A password, and the token that it was exchanged for.
+/// A user's credentials and cached auth token.
 #[derive(Clone)]
 pub(super) struct Login {
     user: String,
@@ -50,7 +50,7 @@ impl Login {
         Login { user: user.to_owned(), password, others: Vec::new(), token: Arc::default() }
     }
 
-    /// The token for a request; `None` if auth is disabled.
+    /// Returns the cached token, or logs in to get a new one. Returns `None` if auth is disabled.
     pub async fn token(&self, channel: Channel) -> Result<Option<Token>, Error> {
         let mut known = self.token.lock().await;
         if let Some((token, _)) = known.as_ref().filter(|(_, since)| since.elapsed() < KEPT) {
@@ -68,8 +68,8 @@ impl Login {
         *self.token.lock().await = None;
     }
 
-    /// `others` covers every possible ordinal, and most have no pod, so the only error worth reporting
-    /// is a refusal.
+    /// Tries all other members concurrently. `others` covers every possible ordinal, and most have no pod, so
+    /// errors other than `Refused` are ignored.
     async fn log_in_at_a_voter(&self) -> Result<Option<Token>, Error> {
         let mut answers: FuturesUnordered<_> =
             self.others.iter().map(|other| self.authenticate(other.clone())).collect();

@@ -1,10 +1,10 @@
-//! A member's metrics, from its client port: whoever may ask for its status can reach that one.
+//! Fetches a member's metrics. We use the client port, so this needs no more access than a status request.
 
 use super::{Client, Error, http};
 use crate::value::vitals::Vitals;
 
 impl Client {
-    /// Returns what the member's metrics say about its connections and its log.
+    /// Fetches and parses the member's Prometheus metrics.
     pub async fn vitals(&self) -> Result<Vitals, Error> {
         Ok(Vitals::of_metrics(&self.metrics().await?))
     }

@@ -1,32 +1,34 @@
-//! The requests that read a prefix, page by page.
+//! Builds the range requests that read a prefix page by page.
 //!
-//! etcd counts every key in a range, however few it sends. Asking up to the end of the prefix each time would
-//! cost the square of the number of keys. So a request covers only a window: the keys that share their first
-//! bits with the next one. The window narrows where keys are dense, and widens where they are not.
+//! etcd counts every key in the requested range, however few it returns. Requesting the rest of the prefix each
+//! time would therefore take quadratic time. Instead, each request covers a window: the keys that have the same
+//! leading bits as its start key. The window narrows where keys are dense, and widens where they are sparse.
 
 use super::proto::{RangeRequest, RangeResponse};
 use crate::value::key::Key;
 
-/// How many keys a page has at least and at most, and from which size on the next one has fewer. A member
-/// keeps a whole page in memory, and nothing says how large values are until they are read.
+/// The minimum and maximum number of keys per page. Pages start small, because a member holds a whole page in
+/// memory and we do not know the size of the values in advance.
 const PAGE: (i64, i64) = (8, 2048);
+/// If a page's values exceed this size, the next request asks for half as many keys.
 const LARGE_PAGE: usize = 2 << 20;
-/// How many pages a window may have.
+/// A window is narrowed if it holds more than this many pages.
 const WINDOW: i64 = 8;
-/// Counting this many keys costs less than the requests for empty windows.
+/// With at most this many keys left, we stop using windows. Counting the keys is cheaper than making requests for
+/// empty windows.
 const FEW: i64 = 10_000;
 
 pub struct Pages<'a> {
     prefix: &'a Key,
     revision: i64,
-    /// Where the next page begins; `None` after the last.
+    /// The start key of the next page, or `None` after the last page.
     next: Option<Vec<u8>>,
     limit: i64,
-    /// How many bits the keys of the window share.
+    /// The number of leading bits that all keys in the window share.
     bits: usize,
     /// How many windows in a row have fitted into one page.
     sparse: usize,
-    /// How many keys are still to come, once the first answer has counted them.
+    /// The number of keys left to read, or `None` before the first response.
     left: Option<i64>,
 }
 
@@ -49,7 +51,7 @@ impl<'a> Pages<'a> {
         Some(RangeRequest { range_end: self.end(&key), key, limit, revision, serializable: false })
     }
 
-    /// Takes the answer to that request.
+    /// Moves to the next page, and adjusts the page size and the window based on the last response.
     pub fn advance(&mut self, RangeResponse { kvs, more, count, .. }: &RangeResponse) {
         if let (Some(first), Some(last), true) = (kvs.first(), kvs.last(), more) {
             (self.next, self.sparse) = (Some([&last.key[..], &[0]].concat()), 0);
@@ -68,7 +70,7 @@ impl<'a> Pages<'a> {
         self.left = Some(self.left.unwrap_or(*count) - i64::try_from(kvs.len()).unwrap_or_default());
     }
 
-    /// The first key after the window of this one.
+    /// Returns the exclusive end of the window that contains `key`.
     fn end(&self, key: &[u8]) -> Vec<u8> {
         if self.left <= Some(FEW) || self.bits <= 8 * self.prefix.0.len() {
             return self.prefix.range().1;

@@ -1,6 +1,7 @@
-//! Hands a snapshot to a scratch etcd as a leader hands one to a member that lags behind. It
-//! keeps the database as a file, and refuses the message that comes with it, because that names
-//! another member. So the refusal is the answer of success.
+//! Uploads a snapshot to a scratch etcd, the way a leader sends one to a lagging follower.
+//!
+//! The receiver saves the database to a file, and then rejects the accompanying Raft message because it is
+//! addressed to another member. That rejection tells us that the upload succeeded.
 //!
 //! ```text
 //! GET /members          its cluster ID, in a header
@@ -9,9 +10,8 @@
 //!
 //! An empty file is sent the same way as a [`Mark`], which the pod's probes look for.
 //!
-//! etcd has no public way in for a file. This one is between members, the same since 3.5, and
-//! tested with every version that the tool supports.
-//! (`server/etcdserver/api/rafthttp/http.go`, `snapshotHandler`)
+//! etcd has no public API for uploading a file. This peer API has not changed since 3.5, and is tested with every
+//! version that the tool supports. See `snapshotHandler` in `server/etcdserver/api/rafthttp/http.go`.
 
 use std::{io, sync::Arc, time::Duration};
 
@@ -40,16 +40,16 @@ use crate::{
 };
 
 const CLUSTER: &str = "x-etcd-cluster-id";
-/// What etcd says once it has the whole database.
+/// Part of the error that etcd returns after it has saved the whole database.
 const KEPT: &str = "mismatch member";
-/// How much is read from the file at a time.
+/// The number of bytes to read from the file at a time.
 const PIECE: usize = 1 << 16;
-/// How long the answer to a small request may take.
+/// The timeout for fetching the cluster ID or sending a marker file.
 const HELLO: Duration = Duration::from_secs(30);
-/// How long it may take after the last piece. Megabytes can still be in the buffers of a slow link.
+/// How long to wait for a response after the last chunk. On a slow network, megabytes may still be buffered.
 const DRAINING: Duration = Duration::from_secs(600);
 
-/// `raftpb.Message`, as far as it is needed.
+/// The fields of `raftpb.Message` that we need.
 #[derive(Clone, PartialEq, prost::Message)]
 struct Message {
     #[prost(int32, tag = "1")]
@@ -83,19 +83,19 @@ struct Metadata {
 #[derive(Clone, PartialEq, prost::Message)]
 struct ConfState {}
 
-/// `MsgSnap`, for a member that nobody is. The index gives the file its name.
+/// Encodes a `MsgSnap` addressed to a nonexistent member. etcd names the saved file after `index`.
 fn message(index: u64) -> Vec<u8> {
     let metadata = Metadata { conf_state: Some(ConfState {}), index, term: 1 };
     let snapshot = Some(Snapshot { metadata: Some(metadata) });
     Message { kind: 7, to: 1, from: 2, term: 1, snapshot }.encode_to_vec()
 }
 
-/// Sends a snapshot of this many bytes to the peer port that `dial` connects to, and marks it as
-/// arrived. It takes as long as the link needs.
+/// Uploads a snapshot of size `bytes` to the peer port that `dial` connects to, followed by `Mark::Arrived`. The
+/// upload only times out if it stalls.
 ///
 /// # Errors
 ///
-/// If etcd did not keep all of it. [`Error::Unreachable`] if nothing was sent.
+/// Fails if etcd did not confirm both files. Returns [`Error::Unreachable`] if nothing was sent.
 pub async fn send_snapshot(
     dial: &Dial,
     snapshot: impl AsyncRead + Unpin + Send + Sync + 'static,
@@ -123,12 +123,13 @@ pub async fn send_snapshot(
         .map_err(|error| Error::BrokenOff { received: bytes, reason: error.to_string() })
 }
 
-/// Sets a mark; does nothing if it is set. Without the mark of its arrival a snapshot would have to
-/// be sent again, so that one is tried for as long as a transfer can be silent.
+/// Creates a marker file on the receiver. Sending the same marker twice is harmless.
+///
+/// `Mark::Arrived` is retried for up to `SILENCE`, because giving up would mean uploading the snapshot again.
 ///
 /// # Errors
 ///
-/// If etcd did not confirm it.
+/// Fails if etcd did not confirm that it saved the file.
 pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
     let began = tokio::time::Instant::now();
     loop {
@@ -152,7 +153,7 @@ async fn cluster_id(dial: &Dial) -> Result<HeaderValue, Error> {
     cluster.ok_or_else(|| Error::Unusable("the receiver has no cluster ID".to_owned()))
 }
 
-/// Sends a file of this many bytes, which is named after the index.
+/// Uploads a file of size `bytes`, which etcd names after `index`.
 async fn post(
     dial: &Dial,
     cluster: HeaderValue,
@@ -203,7 +204,7 @@ fn pieces(
 mod tests {
     use super::*;
 
-    /// What a real leader sends, but for the names of the members.
+    /// The expected bytes match what a real leader sends, apart from the member IDs.
     #[test]
     fn the_message_is_one_that_etcd_can_read() {
         let hex: String = message(SNAPSHOT_INDEX).iter().map(|byte| format!("{byte:02x}")).collect();

@@ -1,4 +1,4 @@
-//! The database of one member, as a stream.
+//! Streams a snapshot of one member's database.
 //!
 //! etcd sends the database in chunks of 32 KiB, followed by 32 bytes with the
 //! SHA-256 of all of it (`server/etcdserver/api/v3rpc/maintenance.go`). The
@@ -17,7 +17,7 @@ use crate::clients::progress::Meter;
 
 pub use crate::value::transfer::SILENCE;
 
-/// The length of the SHA-256 at the end.
+/// The length in bytes of the SHA-256 at the end of a snapshot.
 pub const TRAILER: u64 = 32;
 
 /// The bytes of a snapshot in chunks, none of which is empty. An error ends the
@@ -27,16 +27,15 @@ pub type Snapshot = BoxStream<'static, Result<Vec<u8>, Error>>;
 type Answers = BoxStream<'static, Result<proto::SnapshotResponse, Status>>;
 
 impl Client {
-    /// Reads the current database of this member. The request is sent when the
-    /// first chunk is read. Needs no quorum, so it may be behind the other
-    /// members.
+    /// Streams this member's database. The request is sent when the stream is first polled. A snapshot needs no
+    /// quorum, so it may be behind the other members.
     pub fn snapshot(&self) -> Snapshot {
         let member = self.clone();
         let open = async move { open(&member).await.map(|answers| pieces(answers, SILENCE)) };
         stream::once(open).try_flatten().boxed()
     }
 
-    /// The same at once, with the number of its bytes.
+    /// Like `snapshot`, but starts immediately and also returns the total size in bytes.
     pub(crate) async fn sized_snapshot(&self) -> Result<(u64, Snapshot), Error> {
         let mut progress = Progress::of(open(self).await?, SILENCE);
         let first = progress.piece().await?;
@@ -44,10 +43,10 @@ impl Client {
     }
 }
 
-/// etcd does not answer before the first chunk.
+/// Sends the snapshot request. etcd does not respond until the first chunk is ready.
 async fn open(member: &Client) -> Result<Answers, Error> {
     let mut client = proto::maintenance_client::MaintenanceClient::new(member.route.bulk_channel());
-    // A stream is not sent again if its token has expired.
+    // Log in again, because streaming requests are not retried if the token has expired.
     member.forget_token().await;
     let request = member.request(proto::SnapshotRequest {}).await?;
     let whole = CONNECT_TIMEOUT + SILENCE;
@@ -62,13 +61,12 @@ fn pieces(answers: Answers, silence: Duration) -> Snapshot {
     Progress::of(answers, silence).rest()
 }
 
-/// How far a snapshot has got.
+/// A snapshot download in progress.
 struct Progress {
     answers: Answers,
     silence: Duration,
     meter: Arc<Meter>,
-    /// How many bytes the first answer announced, plus the trailer, which it does
-    /// not count.
+    /// The database size announced by the first response, plus the trailer.
     whole: Option<u64>,
 }
 
@@ -93,8 +91,8 @@ impl Progress {
         }
     }
 
-    /// The next answer that is not empty. A member that cannot read its database
-    /// sends empty answers forever.
+    /// Returns the next non-empty chunk. A member that cannot read its database sends empty responses forever, so
+    /// those must not reset the caller's timeout.
     async fn bytes(&mut self) -> Result<Option<Vec<u8>>, Status> {
         while let Some(answer) = self.answers.try_next().await? {
             let proto::SnapshotResponse { header: _, remaining_bytes, blob, version: _ } = answer;
@@ -108,7 +106,7 @@ impl Progress {
         Ok(None)
     }
 
-    /// A lost connection can look like the end of the stream.
+    /// Checks the byte count, because a lost connection can look like the normal end of the stream.
     fn must_be_whole(&self) -> Result<(), Error> {
         match (self.meter.bytes(), self.whole) {
             (received, Some(whole)) if received == whole => Ok(()),
@@ -124,7 +122,7 @@ fn silent(received: u64, silence: Duration) -> Error {
     Error::BrokenOff { received, reason: format!("no data for {} s", silence.as_secs()) }
 }
 
-/// Moving a snapshot changes nothing in the cluster, so its outcome cannot be unknown.
+/// Converts `Ambiguous` to `BrokenOff`. A snapshot transfer does not change the cluster, so it is safe to retry.
 pub(super) fn interrupted(received: u64, error: Error) -> Error {
     match error {
         Error::Ambiguous(reason) => Error::BrokenOff { received, reason },

@@ -1,4 +1,7 @@
-//! The source of a move, as etcdctl's variables name it. Nothing of them is stored or shown but the endpoints.
+//! Connects to the source of a move: an external etcd cluster whose data is migrated into a stack.
+//!
+//! The source is configured through etcdctl's environment variables. Of their values, only the endpoints are ever
+//! stored or displayed.
 
 use std::{collections::BTreeSet, io, sync::Arc};
 
@@ -24,13 +27,13 @@ mod trust;
 
 use endpoint::{Endpoint, Variables, variable};
 
-/// Its endpoints, each with a client.
+/// The source cluster, with a client for each endpoint.
 pub struct Source {
     endpoints: Vec<Endpoint>,
     ca_pem: Option<String>,
 }
 
-/// Connects to `HOST:PORT`.
+/// Returns a `Dial` that opens TCP connections to `HOST:PORT`.
 pub fn dial_tcp(address: String) -> Dial {
     Arc::new(move || {
         let address = address.clone();
@@ -44,7 +47,8 @@ pub fn dial_tcp(address: String) -> Dial {
 }
 
 impl Source {
-    /// Without ETCDCTL_ENDPOINTS it has none: etcdctl's default could be any etcd on this machine.
+    /// Reads the `ETCDCTL_*` variables. If `ETCDCTL_ENDPOINTS` is unset, the source has no endpoints. We do not
+    /// fall back on etcdctl's default, which could be an unrelated etcd on this machine.
     pub fn from_environment() -> Result<Self, String> {
         let Some(all) = variable("ETCDCTL_ENDPOINTS") else {
             return Ok(Source { endpoints: Vec::new(), ca_pem: None });
@@ -55,12 +59,16 @@ impl Source {
         Ok(Source { endpoints, ca_pem: variables.ca_pem })
     }
 
+    /// Returns true if any endpoint is configured.
     pub fn is_named(&self) -> bool {
         !self.endpoints.is_empty()
     }
 
-    /// All that a plan needs. `journal` and `uid` are what the stack's own Kubernetes would have stored. With the
-    /// stack's `limits`, it also finds out what clients are used to.
+    /// Collects the information needed to plan a move.
+    ///
+    /// `journal` and `uid`, the UID of the `kube-system` namespace, are used to detect whether the source backs the
+    /// Kubernetes cluster that the stack runs in. If the stack's `limits` are given and the source has no alarms,
+    /// this also probes for settings that the source's clients may depend on.
     pub async fn read(
         &self,
         journal: &ObjectKey,
@@ -121,7 +129,8 @@ impl Source {
         })
     }
 
-    /// The endpoints that share a member ID and not their data. Servers with default names and URLs get the same IDs.
+    /// Returns the endpoints that report the same member ID but hold different data. Unrelated servers get the same
+    /// ID if they use the default name and URLs.
     async fn split(&self, statuses: &[(String, Result<Status, String>)]) -> BTreeSet<String> {
         let id = |index: usize| statuses[index].1.as_ref().ok().map(|status| status.member_id);
         let mut split = BTreeSet::new();
@@ -138,7 +147,8 @@ impl Source {
         split
     }
 
-    /// A member of this cluster that has caught up with a quorum, and the revision.
+    /// Finds the first member of `cluster_id` that serves a linearizable read. Returns its client and the current
+    /// revision.
     pub async fn member(&self, cluster_id: Id) -> Result<(&Client, i64), Error> {
         let mut why = Error::Unusable(UNNAMED.to_owned());
         for Endpoint { client, .. } in &self.endpoints {
@@ -150,13 +160,14 @@ impl Source {
         Err(why)
     }
 
-    /// The endpoints at which a member still runs.
+    /// Returns the URLs of the endpoints that still respond.
     pub async fn running(&self) -> Vec<String> {
         let ask = async |endpoint: &Endpoint| answer(endpoint).await.map(|_| endpoint.url.clone());
         join_all(self.endpoints.iter().map(ask)).await.into_iter().flatten().collect()
     }
 
-    /// The same, and who they are. With auth and without a quorum, only the metrics say that.
+    /// Returns the endpoints that still respond, with their member and cluster IDs where known. If auth is enabled
+    /// and there is no quorum, the member ID is only available from the metrics.
     pub async fn answerers(&self) -> Vec<Answerer> {
         let ask = async |endpoint: &Endpoint| {
             let status = match answer(endpoint).await? {
@@ -176,10 +187,11 @@ impl Source {
         join_all(self.endpoints.iter().map(ask)).await.into_iter().flatten().collect()
     }
 
-    /// Raises the fence, or lifts it.
+    /// Raises or clears the fence, a CORRUPT alarm that blocks writes to the source.
     pub async fn fence(&self, fence: Fence, is_raised: bool) -> Result<(), Error> {
         let (client, _) = self.member(fence.cluster_id).await?;
-        // etcd ignores an alarm that it lists already, even if that has lost its effect.
+        // Raising an alarm that is already listed does nothing, even if it no longer blocks writes. Such an alarm
+        // has to be cleared first.
         if !is_raised || !refuses_writes(client).await? {
             client.disarm(&fence.alarm()).await?;
         }
@@ -192,11 +204,13 @@ impl Source {
         if is_raised { client.ask(CHANGE_DEADLINE, message, call).await.map(drop) } else { Ok(()) }
     }
 
-    /// The fence is tried first, so that the revision is the last one if it holds.
+    /// Returns the source's revision, a fingerprint of its auth state, and whether the fence blocks writes. The
+    /// fence is tested first, so that the revision is final if `is_fenced` is true.
     pub async fn position(&self, cluster_id: Id) -> Result<Position, Error> {
         let (client, _) = self.member(cluster_id).await?;
         let is_fenced = refuses_writes(client).await?;
-        // A member before 3.5 crashes on the request for the auth revision. All have the same minor version.
+        // `AuthStatus` crashes members older than 3.5. All members have the same minor version, so checking one is
+        // enough.
         let auth = if client.status().await?.version.parse().is_ok_and(|it: Version| !it.is_before_3_5()) {
             let call = async |channel, request| AuthClient::new(channel).auth_status(request).await;
             let status = client.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?;
@@ -207,12 +221,12 @@ impl Source {
         Ok(Position { revision: client.revision().await?.1, auth, is_fenced })
     }
 
-    /// The hash of all data, from all members at once. No member applies a write meanwhile.
+    /// Hashes all data on every member concurrently. No member applies writes while it is hashing.
     pub async fn hashes(&self) -> Result<Vec<DataHash>, Error> {
         join_all(self.endpoints.iter().map(|endpoint| hash(endpoint, 0))).await.into_iter().collect()
     }
 
-    /// The hash up to a revision, from one member after the other, so that the others keep serving.
+    /// Hashes the data up to `revision` on one member at a time, so that the others keep serving.
     pub async fn hashes_in_turn(&self, revision: i64) -> Result<Vec<DataHash>, Error> {
         let mut all = Vec::new();
         for endpoint in &self.endpoints {
@@ -222,19 +236,20 @@ impl Source {
     }
 }
 
-/// Asks once the member has caught up with a quorum. Revision 0 stands for all data.
+/// Hashes a member's data, after a linearizable read to make sure it has caught up. Revision 0 means all data.
 async fn hash(Endpoint { client, .. }: &Endpoint, revision: i64) -> Result<DataHash, Error> {
     client.revision().await?;
     client.hash(revision).await
 }
 
-/// What an endpoint says to a request for its status; `None` if nothing answers.
+/// Requests the status without logging in. Returns `None` if the endpoint does not respond.
 async fn answer(endpoint: &Endpoint) -> Option<Result<Status, Error>> {
     let status = endpoint.anonymous().status().await;
     (!matches!(status, Err(Error::Unreachable(_) | Error::Ambiguous(_)))).then_some(status)
 }
 
-/// Whether two endpoints are proven to be different servers, although clients may be writing.
+/// Returns true if two endpoints are definitely different servers. Concurrent writes cannot cause a false positive:
+/// a single server's revision never decreases, and both hashes are taken at the same revision.
 async fn differ(one: &Client, other: &Client) -> Result<bool, Error> {
     let revisions =
         [one.status().await?.revision, other.status().await?.revision, one.status().await?.revision];
@@ -245,7 +260,8 @@ async fn differ(one: &Client, other: &Client) -> Result<bool, Error> {
     Ok(ours.contradicts(theirs))
 }
 
-/// The list of alarms does not say: before 3.6, `NOSPACE` lifts `CORRUPT`, and leaves it listed.
+/// Attempts a write to test whether a `CORRUPT` alarm is in effect. The alarm list is unreliable, because before
+/// 3.6 a `NOSPACE` alarm overrides `CORRUPT` but leaves it listed.
 async fn refuses_writes(client: &Client) -> Result<bool, Error> {
     match client.grant_lease(5).await {
         Err(Error::Corrupt) => Ok(true),

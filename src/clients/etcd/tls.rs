@@ -1,8 +1,8 @@
-//! TLS with one port of a member, and what the member says about itself meanwhile.
+//! Opens TLS connections to a member, and records what the member sends in the handshake.
 //!
-//! etcd reads its certificate at every handshake, but its authorities only when it starts.
-//! So no Secret tells which ones a running member has loaded. The member itself does: it
-//! names them when it asks for a client certificate, before it has seen one.
+//! etcd reloads its certificate for every handshake, but only loads its CAs at startup. A Secret therefore cannot
+//! tell us which CAs a running member trusts. The handshake can, because the member lists them when it requests a
+//! client certificate.
 
 use std::{
     fmt, io,
@@ -34,28 +34,27 @@ mod anyone;
 
 pub(super) use anyone::Anyone;
 
-/// How long a member may take to refuse a certificate. One that accepts it may wait for a
-/// request instead of answering.
+/// How long to wait for a member to reject our certificate. A member that accepts it may send nothing until it
+/// receives a request.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// The server name of a handshake in which nothing else is said. It appears in the log of a
-/// member, which reports a rejected connection.
+/// The server name (SNI) for probe handshakes. It identifies us when the member logs the rejected connection.
 const CHECK: &str = "check-by-etcdctl-stack.invalid";
 
-/// What a port of a member says in a TLS handshake. All of it is public.
+/// The information that a member sends in a TLS handshake. None of it is secret.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hello {
-    /// The certificate that it presents, DER; `None` if it does not use TLS.
+    /// The member's DER-encoded certificate, or `None` if the port does not use TLS.
     pub presents: Option<Vec<u8>>,
-    /// The names of the authorities that it has loaded, DER, one for each certificate;
-    /// `None` if it does not ask for a client certificate.
+    /// The DER-encoded subject of each CA certificate that the member has loaded, or `None` if it does not request
+    /// a client certificate.
     pub accepts: Option<Vec<Vec<u8>>>,
-    /// Why it refused the certificate that was presented to it, if it did.
+    /// Why the member rejected our client certificate, if it did.
     pub refused: Option<Refused>,
 }
 
-/// Asks a member what it thinks of this certificate, if there is one. Any certificate of
-/// the member is accepted, because nothing is said to it but hello.
+/// Probes a port with a TLS handshake, and tests whether the member accepts `credentials`, if given. The member's
+/// own certificate is not verified, because no request is sent.
 ///
 /// # Errors
 ///
@@ -64,7 +63,7 @@ pub struct Hello {
 pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hello, Error> {
     let Some(own) = credentials.map(certified).transpose()? else { return handshake(dial, None).await };
     match handshake(dial, Some(CertifiedKey::new(own.cert.clone(), Arc::new(Unsigned)))).await? {
-        // Releases that were built with an old Go say this about a bad signature, too.
+        // etcd releases built with an old Go send this alert for a bad signature too, so retry with the real key.
         Hello { refused: Some(Refused::Other), .. } => handshake(dial, Some(own)).await,
         heard => Ok(heard),
     }
@@ -74,7 +73,7 @@ async fn handshake(dial: &Dial, own: Option<CertifiedKey>) -> Result<Hello, Erro
     let presents = own.is_some();
     let tls = Tls::with(CHECK, None, own)?;
     let stream = dial().await.map_err(|error| Error::Unreachable(error.to_string()))?;
-    // A refusal comes after the handshake, in place of the first answer.
+    // In TLS 1.3, a rejected client certificate only shows up on the first read after the handshake.
     let answer = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
         Ok(Ok(mut stream)) => tokio::time::timeout(PATIENCE, stream.read(&mut [0])).await,
         failed => failed.map(|failed| failed.map(|_| 0)),
@@ -92,9 +91,11 @@ async fn handshake(dial: &Dial, own: Option<CertifiedKey>) -> Result<Hello, Erro
     }
 }
 
-/// Stands in for a private key. A member checks the certificate before the signature, so it
-/// objects to the signature only if the certificate is good. After a handshake that succeeds, a
-/// peer would look up every name in the certificate: hundreds of DNS queries for each plan.
+/// A fake private key that lets us test a certificate without completing the handshake.
+///
+/// A member checks the certificate first, so a complaint about the signature means that the certificate is good.
+/// After a successful handshake on the peer port, the member would resolve every name in the certificate, causing
+/// hundreds of DNS queries per plan.
 #[derive(Debug)]
 struct Unsigned;
 
@@ -118,13 +119,13 @@ impl Signer for Unsigned {
     }
 }
 
-/// The error, if it is one of TLS and not of the connection.
+/// Returns the underlying TLS error, or `None` if the connection itself failed.
 fn in_tls(error: &io::Error) -> Option<&rustls::Error> {
     error.get_ref()?.downcast_ref()
 }
 
-/// Why the certificate was refused. Any other end of a handshake is about the signature, or about
-/// an address that is not in the certificate.
+/// Returns why the member rejected our certificate. Returns `None` for other failures, such as a bad signature or a
+/// client address that the certificate does not list.
 fn refusal(error: &io::Error) -> Option<Refused> {
     match in_tls(error)? {
         rustls::Error::AlertReceived(alert) => match alert {
@@ -137,7 +138,7 @@ fn refusal(error: &io::Error) -> Option<Refused> {
     }
 }
 
-/// Connects to one port of a member. Clones hear the same.
+/// A TLS connector for one port of a member. Clones share the record of the last handshake.
 #[derive(Clone)]
 pub(super) struct Tls {
     connector: TlsConnector,
@@ -152,13 +153,13 @@ impl fmt::Debug for Tls {
 }
 
 impl Tls {
-    /// The member must present a certificate for `server_name` by one of the authorities in the
-    /// credentials.
+    /// Creates a mutual TLS connector. The member's certificate must be valid for `server_name`, and signed by a CA
+    /// in `credentials`.
     pub fn new(server_name: &str, credentials: &Credentials) -> Result<Tls, Error> {
         Tls::with(server_name, Some(&credentials.ca_pem), Some(certified(credentials)?))
     }
 
-    /// Without authorities, any certificate of the member is accepted.
+    /// Creates a connector that trusts `ca_pem`. If that is `None`, any server certificate is accepted.
     pub(super) fn with(
         server_name: &str,
         ca_pem: Option<&str>,
@@ -185,18 +186,18 @@ impl Tls {
         Ok(Tls { connector: TlsConnector::from(Arc::new(config)), name, ear })
     }
 
-    /// Makes the handshake.
+    /// Clears the record of the last handshake, and performs a new one that offers HTTP/2.
     pub async fn connect(&self, stream: Box<dyn Stream>) -> io::Result<TlsStream<Box<dyn Stream>>> {
         self.ear.record(|hello| *hello = Hello::default());
         self.connector.connect(self.name.clone(), stream).await
     }
 
-    /// The same without asking for HTTP/2, so that the member speaks HTTP/1.1.
+    /// Performs a handshake that offers only HTTP/1.1.
     pub async fn connect_for_http(&self, stream: Box<dyn Stream>) -> io::Result<TlsStream<Box<dyn Stream>>> {
         self.connector.with_alpn(vec![b"http/1.1".to_vec()]).connect(self.name.clone(), stream).await
     }
 
-    /// What the member said in the last handshake.
+    /// Returns what the member sent in the last handshake.
     pub fn heard(&self) -> Hello {
         self.ear.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -206,7 +207,7 @@ fn certified(credentials: &Credentials) -> Result<CertifiedKey, Error> {
     pki::identity(credentials.certificate_pem.as_bytes(), credentials.key_pem.as_bytes()).map_err(unusable)
 }
 
-/// Accepts what one of these CAs has signed.
+/// Builds a verifier that accepts certificates signed by any CA in `roots`.
 pub(super) fn signed_by(roots: RootCertStore) -> Result<Arc<dyn ServerCertVerifier>, Error> {
     let provider = Arc::new(ring::default_provider());
     Ok(WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build().map_err(unusable)?)
@@ -228,7 +229,7 @@ fn unusable(error: impl fmt::Display) -> Error {
     Error::Unusable(error.to_string())
 }
 
-/// Listens to a handshake.
+/// Hooks into rustls to record the server's certificate and the CAs that it accepts.
 #[derive(Debug)]
 struct HandshakeRecorder {
     own: Option<Arc<CertifiedKey>>,

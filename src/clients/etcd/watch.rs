@@ -1,7 +1,7 @@
-//! The changes to the keys of one member, revision by revision.
+//! Watches key changes on one member.
 //!
-//! A watch never asks for fragments: they cost a member 300 times the time for a large delete. So no
-//! revision is ever split between two messages.
+//! We never enable watch fragmentation, because it makes a member take 300 times as long to report a large delete.
+//! As a result, a revision is never split across messages.
 
 use std::time::Duration;
 
@@ -25,7 +25,7 @@ use crate::value::{
     limit::{self, Exceeded, Limit},
 };
 
-/// How often a quiet watch is asked how far it has got. etcd ignores that while the watch is behind.
+/// How often to send a progress request on an idle watch. etcd ignores these while the watch is catching up.
 const ASK_AGAIN: Duration = Duration::from_millis(100);
 
 /// A put or a delete.
@@ -33,17 +33,17 @@ const ASK_AGAIN: Duration = Duration::from_millis(100);
 pub struct Written {
     pub is_delete: bool,
     pub record: Record,
-    /// The same record, byte for byte as etcd has encoded it.
+    /// The original protobuf encoding of `record`, exactly as etcd produced it.
     pub encoded: Bytes,
 }
 
 impl Written {
-    /// `None` if the bytes are no record.
+    /// Returns `None` if `encoded` is not a valid `KeyValue`.
     pub fn decode(is_delete: bool, encoded: Bytes) -> Option<Self> {
         Some(Written { is_delete, record: Record::decode(encoded.clone()).ok()?, encoded })
     }
 
-    /// As etcd keeps it in its database, where a delete has only its key.
+    /// Returns the record as etcd stores it in its database, where a tombstone contains only the key.
     pub fn stored(&self) -> Bytes {
         match self.is_delete {
             true => Record { key: self.record.key.clone(), ..Record::default() }.encode_to_vec().into(),
@@ -52,12 +52,12 @@ impl Written {
     }
 }
 
-/// What a watch has to say.
+/// A notification from a watch.
 #[derive(Debug)]
 pub enum Watched {
-    /// The changes of whole revisions, in order.
+    /// All changes of one or more revisions, in order.
     Changes(Vec<Written>),
-    /// There are no others up to this revision.
+    /// Every change up to this revision has been delivered.
     Reached(i64),
 }
 
@@ -72,7 +72,7 @@ pub enum Ended {
     Failed(#[from] Error),
 }
 
-/// One watch, on a connection of its own.
+/// An open watch, with a dedicated connection.
 pub struct Watch {
     requests: mpsc::Sender<proto::WatchRequest>,
     answers: Streaming<proto::WatchResponse>,
@@ -80,7 +80,7 @@ pub struct Watch {
 }
 
 impl Client {
-    /// Watches a prefix, beginning with the changes of this revision. One in the future only stays silent.
+    /// Watches a prefix from `start_revision`, inclusive. A future revision is not an error: the watch waits.
     pub(crate) async fn watch(
         &self,
         prefix: &Key,
@@ -101,7 +101,8 @@ impl Client {
         })
     }
 
-    /// Shows the changes to a prefix from one revision to another, which this member has reached.
+    /// Calls `each` for every change under `prefix` in the revisions `from..=to`. The member must already have
+    /// reached revision `to`.
     pub(crate) async fn changes(
         &self,
         prefix: &Key,
@@ -129,7 +130,7 @@ impl Client {
 }
 
 impl Watch {
-    /// Waits for what comes next. Nothing is lost if the future is dropped.
+    /// Waits for the next notification. This method is cancel-safe.
     pub async fn next(&mut self) -> Result<Watched, Ended> {
         let ended = |why: String| Ended::Failed(Error::Unreachable(why));
         loop {
@@ -152,7 +153,8 @@ impl Watch {
         }
     }
 
-    /// The same, but a watch that has caught up says so instead of staying silent.
+    /// Like `next`, but sends progress requests, so that a watch that has caught up returns `Reached`. Fails if
+    /// nothing arrives within `SILENCE`.
     pub async fn soon(&mut self) -> Result<Watched, Ended> {
         let began = Instant::now();
         while began.elapsed() < SILENCE {

@@ -1,5 +1,5 @@
-//! One endpoint of a source, connected as `etcdctl` would with the same variables.
-//! (`client/v3/config.go`, `newTLSConfig`)
+//! Connects to one endpoint of a move's source, interpreting the environment variables as `etcdctl` does. See
+//! `newTLSConfig` in etcd's `client/v3/config.go`.
 
 use std::{env, sync::Arc};
 
@@ -20,14 +20,14 @@ use crate::{
 };
 
 pub struct Endpoint {
-    /// As it was named.
+    /// The URL as written in `ETCDCTL_ENDPOINTS`.
     pub url: String,
     pub client: Client,
     /// `None` without TLS, or if any certificate is accepted.
     trust: Option<Arc<Trust>>,
 }
 
-/// What the variables say about all endpoints.
+/// The TLS settings from the environment, shared by all endpoints.
 pub struct Variables {
     pub ca_pem: Option<String>,
     certificate_and_key: Option<(String, String)>,
@@ -45,7 +45,7 @@ fn file(name: &str) -> Result<Option<String>, String> {
     read.map_err(|error| format!("the file in {name} cannot be read: {error}"))
 }
 
-/// In the spellings of Go's `strconv.ParseBool`.
+/// Reads a boolean variable, accepting the same spellings as Go's `strconv.ParseBool`.
 fn switch(name: &str) -> Result<Option<bool>, String> {
     match variable(name).as_deref() {
         None => Ok(None),
@@ -110,12 +110,13 @@ impl Endpoint {
         Ok(Endpoint { url: named.to_owned(), client: Client::over(route, login()?), trust: trust.flatten() })
     }
 
-    /// The same without a login, which needs a quorum.
+    /// Returns a client that does not log in, because logging in needs a quorum.
     pub fn anonymous(&self) -> Client {
         Client::over(self.client.route.clone(), None)
     }
 
-    /// What a client has to show here. Only the first handshake tells, because later ones resume its session.
+    /// Returns whether the endpoint uses TLS, and whether it asks for a client certificate. Call this after the
+    /// first handshake: later ones resume the TLS session, and do not ask for a certificate again.
     pub fn shows(&self) -> Shows {
         match (&self.client.route.tls, self.client.hello().accepts) {
             (None, _) => Shows::Plain,
@@ -128,10 +129,10 @@ impl Endpoint {
         self.client.route.tls.is_some() && self.trust.is_none()
     }
 
-    /// The error in words, with the real cause if that is in the handshake.
+    /// Describes `error` for the user, with a more specific cause if the TLS handshake failed.
     pub fn explain(&self, error: &Error) -> String {
         let Error::Refused(text) = error else { return error.to_string() };
-        // The server's alert, before it has shown a certificate.
+        // If this alert arrives before the server's certificate, no cipher or key type could be agreed on.
         let has_nothing_in_common =
             text.contains("HandshakeFailure") && self.client.hello().presents.is_none();
         match self.trust.as_ref().and_then(|trust| trust.objection()) {

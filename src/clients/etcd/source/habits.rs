@@ -1,5 +1,5 @@
-//! Finds out what a source lets its clients do. etcd does not tell its options, so each limit is tried with a
-//! request that changes nothing.
+//! Probes a move's source for settings that its clients may depend on. etcd does not expose its configuration, so
+//! each of the stack's limits is tested with a read-only request that just exceeds it.
 
 use serde_json::Value;
 
@@ -18,9 +18,9 @@ use crate::{
     },
 };
 
-/// What etcd adds to `--max-request-bytes` for gRPC's own limit, which also applies to reads.
+/// etcd adds this to `--max-request-bytes` to get the gRPC message size limit, which also applies to reads.
 const OVERHEAD: u64 = 512 << 10;
-/// A larger request is not worth sending. etcd itself warns above 10 MiB.
+/// Size limits above this are not worth probing. etcd itself warns about limits above 10 MiB.
 const LARGEST: u64 = 16 << 20;
 
 pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: RequestLimits) -> Habits {
@@ -46,7 +46,7 @@ async fn takes_more_bytes(client: &Client, limit: u64) -> Option<bool> {
     accepted(client.get(vec![0; bytes], false).await, "larger than max")
 }
 
-/// A transaction that only compares is a read.
+/// Probes `--max-txn-ops`. The transaction contains only comparisons, so it writes nothing.
 async fn takes_more_operations(client: &Client, limit: usize) -> Option<bool> {
     let compare = proto::Compare { key: vec![0], ..proto::Compare::default() };
     let count = Some(limit).filter(|limit| *limit < 100_000)? + 1;
@@ -55,7 +55,8 @@ async fn takes_more_operations(client: &Client, limit: usize) -> Option<bool> {
     accepted(client.ask(READ_DEADLINE, message, call).await, "too many operations")
 }
 
-/// `refusal` is part of what etcd says if the request is above its limit.
+/// Returns whether etcd accepted a probe, or `None` if the probe failed for an unrelated reason. `refusal` is a
+/// substring of etcd's error for exceeding the limit.
 fn accepted<T>(answer: Result<T, Error>, refusal: &str) -> Option<bool> {
     match answer {
         Ok(_) => Some(true),

@@ -1,4 +1,4 @@
-//! Checks the certificate of a source as `etcdctl` does, and says in plain words why it does not accept one.
+//! Verifies the certificate of a move's source as `etcdctl` does, and explains why one is rejected.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -25,18 +25,18 @@ const WITHOUT_THE_CHECK: &str =
 const KEY_TYPE: &str = "its certificate has a type of key that this tool cannot verify, such as the ECDSA P-521 of \
                         `etcd --auto-tls`, or RSA below 2048 bits";
 
-/// The CAs that one endpoint is checked against.
+/// The certificate verifier for one endpoint.
 #[derive(Debug)]
 pub struct Trust {
-    /// As in Go, each of them is also accepted as the server's own certificate.
+    /// The trusted CA certificates. As in Go, a server may also present one of these as its own certificate.
     listed: Vec<CertificateDer<'static>>,
     chains: Arc<dyn ServerCertVerifier>,
-    /// Why the last handshake was refused.
+    /// Why verification failed in the last handshake, if the cause is known.
     objection: Mutex<Option<&'static str>>,
 }
 
 impl Trust {
-    /// Without a PEM text, it has the CAs of this machine.
+    /// Trusts the CAs in `ca_pem`, or the system's CAs if it is `None`.
     pub fn of(ca_pem: Option<&str>) -> Result<Self, Error> {
         let (listed, roots) = match ca_pem {
             Some(pem) => (CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect(), roots(pem)?),
@@ -53,7 +53,7 @@ impl Trust {
         Ok(Trust { listed, chains: signed_by(roots)?, objection: Mutex::default() })
     }
 
-    /// Why the last handshake was refused, with a way out.
+    /// Explains why verification failed in the last handshake, and suggests a fix.
     pub fn objection(&self) -> Option<String> {
         let why = (*self.objection.lock().unwrap_or_else(PoisonError::into_inner))?;
         Some(format!("{why}. {WITHOUT_THE_CHECK}"))
@@ -69,7 +69,7 @@ impl Trust {
     }
 }
 
-/// Checks a certificate that needs no CA, because it is trusted itself.
+/// Checks the name and validity period of a certificate that is itself in the trust store.
 fn verify_listed(
     certificate: &CertificateDer<'_>,
     name: &ServerName<'_>,
@@ -86,7 +86,7 @@ fn verify_listed(
 fn in_plain_words(error: &rustls::Error) -> Option<&'static str> {
     use CertificateError as Is;
     let rustls::Error::InvalidCertificate(error) = error else { return None };
-    // The library has no variants of its own for these.
+    // Some causes have no rustls variant of their own, so we match on the debug output.
     let is = |name: &str| format!("{error:?}").contains(name);
     Some(match error {
         Is::UnknownIssuer | Is::BadSignature => {
@@ -147,7 +147,8 @@ impl ServerCertVerifier for Trust {
         self.noting(self.chains.verify_tls13_signature(message, certificate, signed), |_| Some(KEY_TYPE))
     }
 
-    /// More than can be verified, so that the server shows its certificate, and the refusal has a reason.
+    /// Advertises more schemes than we can verify, so that the server sends its certificate and we can explain what
+    /// is wrong with it.
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         Anyone.supported_verify_schemes()
     }

@@ -1,4 +1,4 @@
-//! Accepts any server.
+//! A certificate verifier that accepts any server.
 
 use rustls::{
     DigitallySignedStruct, Error, SignatureScheme,
@@ -7,8 +7,8 @@ use rustls::{
 };
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 
-/// It checks no signature either. A certificate that nobody vouches for proves nothing, and so it may have a version
-/// or a key that the TLS library cannot read.
+/// Skips verification of both the certificate and the handshake signature. A signature from an unverified
+/// certificate proves nothing, and skipping it allows X.509 versions and key types that rustls cannot read.
 #[derive(Debug)]
 pub struct Anyone;
 
@@ -42,7 +42,7 @@ impl ServerCertVerifier for Anyone {
         Ok(HandshakeSignatureValid::assertion())
     }
 
-    /// With P-521, the key type of `etcd --auto-tls`.
+    /// Returns the default schemes plus ECDSA P-521, which `etcd --auto-tls` uses.
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         let mut all = default_provider().signature_verification_algorithms.supported_schemes();
         all.push(SignatureScheme::ECDSA_NISTP521_SHA512);
