@@ -1,4 +1,4 @@
-//! What an approval is bound to, and how an interrupted run is recognized.
+//! Binds an approval to a plan, and recognizes the plan that resumes an interrupted run.
 
 pub mod approved;
 pub mod basis;

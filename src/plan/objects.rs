@@ -1,4 +1,4 @@
-//! What is sent for an object, and what the API server would make of it.
+//! Works out which body to apply for each Kubernetes object, and predicts what the API server will store.
 
 pub mod as_applied;
 pub mod between_moves;

@@ -1,14 +1,19 @@
-//! Turns changes and membership moves into steps, in the one order that is safe.
+//! Arranges object changes and membership steps ("moves") in a safe order:
 //!
-//! First the namespace, and the protection of claims; then the cluster of another tool, if it is adopted; adoptions; removing foreign fields; certificates; peer URLs
-//! that members need while they restart; what members need before they start, and the
-//! template, which takes effect only at a restart; the bootstrap; the client Service once
-//! the cluster is sealed, so that no client writes to a cluster whose founder could still
-//! be replaced by an empty one; then one member after another. Access to etcd is granted
-//! before clients can connect, or else first, and revoked once the members are as wanted,
-//! or before auth is enabled.
-//! `budget` says when the disruption budget changes.
-//! What the stack file no longer names is deleted last.
+//! 1. Create the namespace and protect the PVCs.
+//! 2. Adopt another tool's cluster, then individual objects.
+//! 3. Label the PVCs, remove foreign fields and issue certificates.
+//! 4. Set the peer URLs that members need while they restart.
+//! 5. Apply the objects that members need to start, and the pod template, which only takes effect on a restart.
+//! 6. Bootstrap the cluster.
+//! 7. Create the client Service once the cluster is sealed (no member can start without data). Any earlier, a
+//!    client could write to a first member that might still be replaced by an empty one.
+//! 8. Change the members, one at a time.
+//! 9. Delete the objects that are no longer in the stack file.
+//!
+//! Access to etcd is granted just before the client Service is created or, if it exists, before the membership
+//! steps. Access is revoked after those steps, or before auth is enabled. `members::budget` decides when the
+//! PodDisruptionBudget changes.
 
 use std::collections::BTreeMap;
 
@@ -43,24 +48,25 @@ mod pruning;
 mod recreating;
 mod removing_fields;
 
-/// What must be done before members change, and after.
+/// The steps that run before and after the membership steps.
 #[derive(Debug)]
 pub struct StepsAround {
-    /// About their addresses.
+    /// Updates to the members' peer URLs.
     pub peer_urls: PeerUrls,
-    /// About their version.
+    /// The steps that prepare and complete a change of etcd version.
     pub upgrade: Upgrade,
-    /// About how many of them a drain may evict.
+    /// Updates to the PodDisruptionBudget.
     pub budget: Schedule,
 }
 
-/// Every step, in order.
+/// Returns all the steps of a plan, in execution order.
 pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: &[Moved]) -> Vec<Step> {
     let StepsAround { peer_urls, upgrade, budget } = around;
     let mut steps = Vec::new();
     steps.extend(namespace(inputs));
     steps.extend(protect::claims(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
+    // When migrating from another cluster, Secrets that applications already use must wait until it has stopped.
     let waiting = match applications::after_the_stop(moves.iter().map(|one| &one.step)) {
         Some(_) => applications::secrets_in_use(inputs.desired, inputs.live),
         None => Vec::new(),
@@ -74,7 +80,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(peer_urls.first);
     steps.extend(objects(inputs, &budget, now));
     steps.extend(upgrade.second.clone());
-    // The Service for clients is recreated where it is always created.
+    // Only the peer Service is recreated here. The client Service is handled with the membership steps.
     steps.extend(recreating::service(inputs, &inputs.desired.peer_service));
     steps.extend(membership(inputs, &access.gives, &budget, moves));
     if let Some(at) = applications::after_the_stop(&steps) {
@@ -92,15 +98,14 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps
 }
 
-/// The steps of a repair, which creates, adopts and prunes nothing.
+/// Returns the steps of a repair. Unlike `steps`, this never creates the namespace, or adopts or prunes objects.
 pub fn of_a_repair(inputs: &Inputs<'_>, budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
     let moved =
         (0..).zip(moves).flat_map(|(index, one)| budget.with_budget_steps(inputs, index, one.step.clone()));
     certificates(inputs, |_| true).into_iter().chain(objects(inputs, budget, |_| true)).chain(moved).collect()
 }
 
-/// The first action on an absent object creates it; later ones expect what that one
-/// created. A deleted object is absent from then on.
+/// Updates each action's `expects` to account for the objects that earlier actions create or delete.
 fn expect_what_earlier_steps_made(steps: &mut [Step]) {
     let mut made: BTreeMap<ObjectKey, bool> = BTreeMap::new();
     for action in steps.iter_mut().flat_map(|step| &mut step.actions) {
@@ -137,7 +142,7 @@ fn namespace(inputs: &Inputs<'_>) -> Option<Step> {
     })
 }
 
-/// Issues the certificates that are due in these Secrets.
+/// Builds the step that issues the certificates that are due, limited to the Secrets that the predicate selects.
 fn certificates(inputs: &Inputs<'_>, is_among: impl Fn(&ObjectKey) -> bool) -> Option<Step> {
     let mut issues = inputs.issues.clone();
     issues.retain(|key, _| is_among(key));
@@ -160,8 +165,8 @@ fn certificates(inputs: &Inputs<'_>, is_among: impl Fn(&ObjectKey) -> bool) -> O
         .then(|| Step::new(title_of_certificates(inputs.desired, &issues), actions).requires(unchanged))
 }
 
-/// What is written into a Secret. Until the next authority adopts, a certificate that is
-/// due is signed by the one that signed it before.
+/// Decides what to write into a certificate's Secret. During a CA rotation, a renewed certificate is signed by
+/// the same CA as before.
 fn writes(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &IssueReason) -> Writes {
     let key = &secret.object.key;
     let is_new = inputs.live.object(key).is_none() || inputs.recreated.contains_key(key);
@@ -192,9 +197,10 @@ fn title_of_certificates(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueRe
     format!("{verb} {}{tail}", count(issues.len(), "certificate"))
 }
 
-/// Objects that members need before they start, and changes to existing ones. The
-/// StatefulSet, the bootstrap ConfigMap and the client Service are *created* among the
-/// membership moves.
+/// Builds the step that creates the objects that members need to start, and updates existing objects.
+///
+/// The StatefulSet, the bootstrap ConfigMap and normally the client Service are only updated here. They are
+/// created with the membership steps.
 fn objects(inputs: &Inputs<'_>, budget: &Schedule, is_among: impl Fn(&ObjectKey) -> bool) -> Option<Step> {
     let Desired { names, .. } = inputs.desired;
     let by_moves = |key: &ObjectKey| {
@@ -222,7 +228,10 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule, is_among: impl Fn(&ObjectKey)
     (!actions.is_empty()).then(|| Step::new(format!("apply {}", keys.join(", ")), actions))
 }
 
-/// The streamer starts once there are members, and stops once they have. Clients of a new cluster wait for it.
+/// Adds the step that applies the streamer's Deployment.
+///
+/// The step normally follows the membership steps, so that the streamer starts and stops after the members do.
+/// In a new cluster it precedes the client Service, whose creation waits for the streamer to start.
 fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
     let Some(object) = &inputs.desired.streamer else { return };
     let service = inputs.desired.names.client_service();
@@ -237,7 +246,8 @@ fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
     }
 }
 
-/// Whether a new client Service waits for the cluster. In a move, clients are pointed at it before any member starts.
+/// Returns true if a new client Service must wait until the cluster is sealed. The exception is a migration from
+/// another cluster, where clients are pointed at the Service before any member starts.
 fn opens_late(inputs: &Inputs<'_>) -> bool {
     inputs.intended.moves_in().is_none()
 }
@@ -249,6 +259,7 @@ fn applied(action: &Action) -> Option<&ObjectKey> {
     }
 }
 
+/// Returns the membership steps, interleaved with access grants, budget updates and the client Service's creation.
 fn membership(inputs: &Inputs<'_>, gives: &[Step], budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
     let client = inputs.desired.names.client_service();
     let absent = inputs.live.objects.get(&client).is_none_or(Lookup::is_absent) && opens_late(inputs);
@@ -280,7 +291,7 @@ fn membership(inputs: &Inputs<'_>, gives: &[Step], budget: &Schedule, moves: &[M
         steps.extend(budget.with_budget_steps(inputs, index, one.step.clone()));
         serve(&mut steps, &one.after);
     }
-    // There are no moves, because nothing is left or nothing is known about members.
+    // A plan has no membership steps if the members need no changes or if their state is unknown.
     if moves.is_empty() && client_missing && sealed(inputs) {
         steps.extend(gives.iter().cloned());
         steps.push(client_service(inputs, &format!("create {client}")));
@@ -288,14 +299,14 @@ fn membership(inputs: &Inputs<'_>, gives: &[Step], budget: &Schedule, moves: &[M
     steps
 }
 
-/// Creates the client Service, with this title.
+/// Builds the step that applies or recreates the client Service. `title` is ignored if the Service is recreated.
 fn client_service(inputs: &Inputs<'_>, title: &str) -> Step {
     let service = &inputs.desired.client_service;
     let made = || Step::new(title, vec![apply(inputs, service, Vec::new())]);
     recreating::service(inputs, service).unwrap_or_else(made)
 }
 
-/// Whether the cluster is sealed: no member starts without its data.
+/// Returns true if the live bootstrap ConfigMap lets no member start without data.
 fn sealed(inputs: &Inputs<'_>) -> bool {
     let names = &inputs.desired.names;
     let live = inputs.live.object(&names.bootstrap());

@@ -1,5 +1,4 @@
-//! Whether an approval covers a plan: it is the approved one, or the rest of the run that the
-//! approved one began.
+//! Checks that a plan is either the approved plan, or what remains of it after an interrupted run.
 
 use jiff::Timestamp;
 
@@ -12,51 +11,52 @@ use crate::{
     },
 };
 
-/// Someone has approved a plan that was made earlier.
+/// The user's approval of an earlier plan.
 #[derive(Clone, Debug)]
 pub struct Approval {
-    /// The first digits of its digest, or all, in lower case and without dashes.
+    /// The approved plan's digest, or a prefix of it, in lower case and without dashes.
     pub digest: String,
-    /// What else is known of it, if it is a saved plan.
+    /// Extra restrictions that apply if the approval comes from a saved plan.
     pub saved: Option<SavedApproval>,
 }
 
-/// A saved plan is for one Kubernetes cluster, and can be applied once.
+/// Restricts a saved plan to one Kubernetes cluster and a single use.
 #[derive(Clone, Debug)]
 pub struct SavedApproval {
-    /// The cluster that it was made for.
+    /// The Kubernetes cluster that the plan was made for.
     pub target: Target,
-    /// When the last run before it began.
+    /// The start time of the last run before the plan was made.
     pub last_run: Option<Timestamp>,
 }
 
 /// Why an approval does not cover a plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotApproved {
-    /// It is for another Kubernetes cluster.
+    /// The saved plan was made for a different Kubernetes cluster.
     OtherCluster {
-        /// The UID of that cluster.
+        /// The UID of the cluster that the plan was made for.
         approved: String,
-        /// The UID of this one.
+        /// The UID of the cluster that we are connected to.
         found: String,
     },
-    /// It was used before.
+    /// The saved plan has already been applied.
     CarriedOut {
-        /// By which run.
+        /// Who applied the plan.
         who: String,
-        /// When that began.
+        /// When that run started.
         at: Timestamp,
     },
-    /// The plan is another one now.
+    /// The current plan differs from the approved plan.
     Changed,
-    /// Others have set these fields since the approved run began.
+    /// Other field managers or admission have set these fields since the approved run started.
     Added(Vec<String>),
 }
 
 impl Approval {
-    /// The intent that resumes an interrupted run of this very approval. The journal
-    /// holds its operations by the identity that each member had then; by name they
-    /// would now mean other members.
+    /// If the approved run was interrupted, returns the intent that resumes it.
+    ///
+    /// Operations on members are left out, because the journal already records them by each member's identity.
+    /// Resolving the names again could select a member that the run has already replaced.
     pub(crate) fn resumed(&self, live: &Live, intent: &Intent) -> Option<Intent> {
         let run = live.journal.found()?.unfinished()?;
         if !run.digest.starts_with(&self.digest) || !self.repeats(intent, run) {
@@ -67,7 +67,8 @@ impl Approval {
         Some(Intent { end, delete, skip_snapshot, stop_first, verify, restore, ..Intent::default() })
     }
 
-    /// The whole approved digest: that of this plan, or of the run that this plan resumes.
+    /// Checks that this approval covers `plan`. Returns the full digest of `plan`, or of the approved run if
+    /// that has already started.
     pub(crate) fn covers(&self, plan: &Plan, live: &Live, intent: &Intent) -> Result<String, NotApproved> {
         let journal = live.journal.found();
         if let Some(SavedApproval { target, last_run }) = &self.saved {
@@ -87,14 +88,14 @@ impl Approval {
         if let Some(digest) = plan.digest.as_ref().filter(|digest| digest.0.starts_with(&self.digest)) {
             return Ok(digest.0.clone());
         }
-        // The approved plan was carried out, and the guard has only repaired since.
+        // The approved run finished, and the only runs since then were repairs by the guard.
         let before = journal.and_then(Journal::before_repairs).filter(|run| run.finished_at.is_some());
         if let Some(run) = before.filter(|run| plan.is_empty() && run.digest.starts_with(&self.digest)) {
             return Ok(run.digest.clone());
         }
         let is_this = |run: &&Run| {
             let unfinished = run.finished_at.is_none() || plan.is_empty();
-            // No operation may be added or given up after the approval.
+            // No operation may be added or dropped after the approval.
             let asked =
                 plan.intended.is_same(&run.intended) || (plan.is_empty() && self.repeats(intent, run));
             unfinished
@@ -109,13 +110,13 @@ impl Approval {
         if plan.is_empty() || new.is_empty() { Ok(run.digest.clone()) } else { Err(NotApproved::Added(new)) }
     }
 
-    /// Whether the flags still match this run. A saved plan always does.
+    /// Returns true if the command-line flags request the same operations as `run`. Always true for a saved plan.
     fn repeats(&self, typed: &Intent, run: &Run) -> bool {
         self.saved.is_some() || typed.repeats(&run.intended)
     }
 }
 
-/// Who has finished a run with this digest that began after another one, and when it began.
+/// Looks for a finished run with this digest that started later than `after`. Returns who ran it and when it started.
 pub fn carried_out<'a>(
     digest: &str,
     after: Option<Timestamp>,
@@ -129,7 +130,7 @@ pub fn carried_out<'a>(
     last.chain(before).find(is_this).map(|(_, who, started, _)| (who.as_str(), started))
 }
 
-/// Whether this is a snapshot in another place than the one that the run would read.
+/// Returns true if the user gave a different snapshot path from the one that `run` recorded.
 fn is_elsewhere(typed: &Restore, run: &Run) -> bool {
     match (typed, run.intended.restore.as_ref().map(|restored| &restored.source)) {
         (Restore::Snapshot { path, .. }, Some(Source::Snapshot { path: recorded, .. })) => path != recorded,

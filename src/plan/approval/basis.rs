@@ -1,10 +1,8 @@
-//! What a plan is made of, as one hash per part. Compared with another plan's hashes,
-//! they show where the two differ.
+//! Hashes each part of a plan separately, so that comparing two plans shows which parts differ.
 //!
-//! They cover what a reviewer saw and what it was made from: the checked stack, the
-//! objects as they are and as they would be, the members. They leave out what changes by
-//! itself (resource versions, status, the leader) and what depends on the reader (context
-//! names, permissions, the time).
+//! The hashes cover what the reviewer saw and its inputs: the validated stack, the live and proposed objects,
+//! and the members. They leave out values that change on their own (resource versions, status, the leader) and
+//! values that depend on who runs the command and when (context names, permissions, the time).
 
 use std::collections::BTreeMap;
 
@@ -78,7 +76,7 @@ fn claim(Claim { name, uid, terminating, .. }: &Claim) -> (String, String) {
     (name.clone(), format!("uid {uid}{goes}"))
 }
 
-/// An object as it is and as it would be.
+/// Returns an object's live state together with its dry-run result.
 fn object(observed: &Observed, key: &ObjectKey) -> Value {
     let object = observed.live.object(key);
     json!({
@@ -89,30 +87,32 @@ fn object(observed: &Observed, key: &ObjectKey) -> Value {
     })
 }
 
-/// The requested operations, without the UIDs of pods to restart: pods get recreated, and
-/// the new one is restarted all the same. The last finished run stands in for them, so
-/// that one approval covers one restart.
+/// Returns the requested operations in the form in which they are hashed.
+///
+/// The UIDs of the pods to restart are left out, because a pod that is recreated in the meantime should still be
+/// restarted. The start time of the latest run, if it finished, takes their place, so that one approval covers
+/// only one restart.
 fn asked_for(intended: &Intended, live: &Live) -> Value {
     let mut value = json!(intended);
     let runs = live.journal.found().into_iter().flat_map(|journal| &journal.run);
     let last = runs.filter(|run| run.finished_at.is_some()).map(|run| run.started_at).next();
     let since = if intended.restart.is_empty() { None } else { last };
     value["restart"] = json!([intended.restart.keys().collect::<Vec<_>>(), since]);
-    // The file may be elsewhere on another machine.
+    // The snapshot may have a different path on another machine.
     for place in ["/restore/source/snapshot", "/put_back/origin/snapshot"] {
         value.pointer_mut(place).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
     }
     value
 }
 
-/// What others set, and who set it. When they did does not matter.
+/// Identifies a foreign field, its value and its manager. The time of the write is left out.
 fn set_by_others(foreign: &Foreign) -> Value {
     let Foreign { uid, field, manager, fingerprint, .. } = foreign;
     json!([uid, field, manager, fingerprint])
 }
 
-/// The identity of what an action deletes or adopts: another object with the same name
-/// was not approved.
+/// Identifies what an action deletes or adopts, so that the approval does not cover a different object or member
+/// with the same name.
 fn identity(action: &Action) -> Option<Value> {
     match action {
         Action::RemoveMember { id, peer_url, .. } => Some(json!([peer_url, id])),
@@ -126,7 +126,7 @@ fn identity(action: &Action) -> Option<Value> {
     }
 }
 
-/// The namespace's identity; the cluster's while the namespace does not exist.
+/// Returns the namespace's UID or, if the namespace does not exist yet, the Kubernetes cluster's UID.
 fn cluster(observed: &Observed) -> Value {
     let namespaces = observed.live.objects.iter().filter(|(key, _)| key.namespace.is_none());
     let uid = namespaces.filter_map(|(_, lookup)| lookup.found()?.uid()).next();
@@ -137,8 +137,8 @@ fn cluster(observed: &Observed) -> Value {
     }
 }
 
-/// What admission says about the first pod and claim, as shown. The bodies are left out:
-/// no one sees them, and webhooks write into pods as they please.
+/// Returns the results of the pod and PVC dry runs, as the plan shows them. The response bodies are left out,
+/// because the reviewer never sees them and webhooks can make arbitrary changes to pods.
 fn dry_runs(plan: &Plan) -> Vec<Value> {
     let shown = plan.checks.iter().filter(|check| Check::DRY_RUNS.contains(&check.name.as_str()));
     shown.map(|check| json!([check.name, check.outcome, check.detail])).collect()

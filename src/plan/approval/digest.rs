@@ -1,4 +1,4 @@
-//! What an approval is bound to.
+//! The digest that ties an approval to a plan.
 
 use std::fmt;
 
@@ -7,39 +7,38 @@ use serde_json::{Value, json};
 
 use crate::{plan::Basis, value::canonical::sha256};
 
-/// What a plan is made of, in 64 hexadecimal digits.
+/// A plan's fingerprint, as 64 hexadecimal digits.
 ///
-/// The first 32 are from the SHA-256 of its [`Basis`] as canonical JSON: 128 bits that
-/// bind an approval. The rest are four digits for each of the eight [`Part`]s in order,
-/// from its SHA-256. Compared with another digest, they show what differs, even if no one
-/// has the approved plan.
+/// The first 32 digits (128 bits) bind the approval. They come from the SHA-256 of the plan's [`Basis`] as
+/// canonical JSON. They are followed by four digits from the SHA-256 of each of the eight [`Part`]s, so that two
+/// digests are enough to tell which parts of their plans differ.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Digest(pub String);
 
-/// A part of what a plan is made of.
+/// A part of a plan that has its own digits in the digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Part {
-    /// What the tool means by a plan.
+    /// The version of the plan format.
     Semantics,
-    /// The checked stack.
+    /// The validated stack file.
     Stack,
     /// The requested one-time operations.
     AskedFor,
-    /// Which cluster, or which namespace.
+    /// The identity of the namespace or, if it does not exist yet, of the Kubernetes cluster.
     Cluster,
-    /// The objects as they are and as they would be, and the members' claims.
+    /// The live and proposed objects, and the members' PVCs.
     Objects,
-    /// What others set.
+    /// The fields set by other field managers.
     Foreign,
-    /// The members.
+    /// The etcd members.
     Members,
-    /// What is done.
+    /// The plan's steps.
     Steps,
 }
 
 impl Part {
-    /// All parts, in the order of a digest.
+    /// All parts, in the order in which they appear in a digest.
     pub const ALL: [Part; 8] = [
         Part::Semantics,
         Part::Stack,
@@ -80,21 +79,20 @@ impl fmt::Display for Part {
     }
 }
 
-/// How many digits bind an approval.
+/// The number of leading digits that bind an approval.
 const BINDING: usize = 32;
 
-/// How many digits each part has after those.
 const OF_A_PART: usize = 4;
 
 impl Digest {
-    /// The digest of a plan with this basis.
+    /// Computes the digest of a plan from its basis.
     pub fn of(basis: &Basis) -> Self {
         let parts = Part::ALL.iter().map(|part| sha256(&part.of(basis))[..OF_A_PART].to_owned());
         Digest(sha256(&json!(basis))[..BINDING].to_owned() + &parts.collect::<String>())
     }
 
-    /// The short form for people: the first eight digits as `7f3a-91c2`. Too short to
-    /// bind an approval in automation.
+    /// Formats the first eight digits for display, as in `7f3a-91c2`. This is too short to bind an approval in
+    /// automation.
     pub fn short(&self) -> String {
         let hex = &self.0;
         match (hex.get(..4), hex.get(4..8)) {
@@ -103,7 +101,8 @@ impl Digest {
         }
     }
 
-    /// The parts in which another digest differs, as far as its digits go.
+    /// Returns the parts in which `other` differs from this digest. If `other` is only a prefix, the parts that
+    /// it lacks are not compared.
     pub fn differs(&self, other: &str) -> Vec<Part> {
         let part = |digest: &str, index: usize| {
             let from = BINDING + index * OF_A_PART;

@@ -1,5 +1,4 @@
-//! How an action is recognized: in the plan that was approved, and in the plan that
-//! resumes it after an interruption.
+//! Matches the actions of a resumed plan against those that were approved before the interruption.
 
 use std::collections::BTreeMap;
 
@@ -18,33 +17,36 @@ use crate::{
     world::observed::{Intended, journal::Run},
 };
 
-/// The content hash of every action in these steps, in order: this is how an approval is
-/// recognized. Restarts have no fixed order, because it depends on who leads; they are
-/// marked and sorted here, and so is what else is done to one member after the other.
+/// Returns the content hash of every action in `steps`, in order.
+///
+/// Consecutive restarts and defragmentations are sorted by hash, because their order depends on which member is
+/// the leader.
 pub fn action_hashes(steps: &[Step]) -> Vec<String> {
     let mut hashes: Vec<String> = steps.iter().flat_map(|step| &step.actions).map(action_hash).collect();
     hashes.chunk_by_mut(|a, b| is_restart(a) && is_restart(b)).for_each(<[String]>::sort);
     hashes
 }
 
-/// Whether these actions are among the approved ones, in the same order: the rest of an
-/// interrupted run, and nothing more. Some in between may already be done. Restarts may
-/// come in any order, and so may the budget, which follows the voters that are left.
+/// Returns true if the remaining action hashes, `left`, are a subsequence of `approved`.
+///
+/// Restarts and defragmentations may come in any order. So may updates to the PodDisruptionBudget, which depend
+/// on how many voters remain.
 pub fn resumes(approved: &[String], left: &[String]) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     let mut ahead = approved.iter().filter(|hash| !is_restart(hash));
     left.iter().all(|hash| match hash {
-        // A resumed run may always save another snapshot, as long as the cluster has a quorum, and
-        // a recovery may look at volumes again.
+        // A resumed run needs no approval to save another snapshot or to read the volumes again.
         _ if *hash == snapshot || hash == READ => true,
         _ if is_restart(hash) || hash.starts_with(BUDGET) => approved.contains(hash),
         _ => ahead.any(|approved| approved == hash),
     })
 }
 
-/// Whether a plan is the rest of an approved run: every action was approved, every member it
-/// removes was shown, and no approved snapshot is dropped, by `--skip-snapshot` or because a
-/// restore has no member left to save.
+/// Returns true if `plan` contains only the remaining work of the approved `run`.
+///
+/// Every action and every removed member must have been approved. The plan must also not drop a snapshot that
+/// the run has yet to save, whether through `--skip-snapshot` or because a restore has no member left to save it
+/// from.
 pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
     let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))
@@ -54,7 +56,8 @@ pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
         && removed(&plan.steps).all(|id| run.removed.contains(&id))
 }
 
-/// The steps as they were planned before this run saved the snapshot that their keys come from.
+/// Clears the checksum from each `PutKeysBack` action that reads the snapshot saved by `run`. The checksum was
+/// not yet known when the plan was approved.
 fn before_saving(run: &Run, steps: &[Step]) -> Vec<Step> {
     let mut steps = steps.to_vec();
     for action in steps.iter_mut().flat_map(|step| &mut step.actions) {
@@ -68,8 +71,8 @@ fn before_saving(run: &Run, steps: &[Step]) -> Vec<Step> {
     steps
 }
 
-/// Whether a plan destroys what an earlier plan for the same request did not: another member under the
-/// same name, or other data. That is so if another run has carried out the request in between.
+/// Returns true if the current plan removes a member or replaces a data directory that the earlier plan did not.
+/// This happens when another run has completed the same request in the meantime.
 pub(crate) fn destroys_other(earlier: (&[Step], &Intended), now: (&[Step], &Intended)) -> bool {
     let replaced = |intended: &Intended| Some(intended.restore.as_ref()?.instead_of.clone());
     removed(now.0).any(|id| !removed(earlier.0).any(|shown| shown == id))
@@ -80,9 +83,10 @@ fn named(key: &ObjectKey) -> String {
     format!("{}/{}", key.kind, key.name)
 }
 
-/// Every foreign field and every field that admission changes, in words, by its hash: a
-/// resumed run must meet none that its approval did not show. Missing ones do not matter:
-/// a step may have taken them.
+/// Returns a description of every foreign field and every field that admission changes, keyed by hash.
+///
+/// An approval only covers a resumed run if no new entries have appeared. Entries may disappear, because a
+/// completed step may have taken those fields.
 pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
     let set = plan.foreign.iter().map(|foreign| {
         let Foreign { key, field, manager, fingerprint, .. } = foreign;
@@ -101,13 +105,13 @@ pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
     set.chain(admitted).map(|(field, message)| (sha256(&field), message)).collect()
 }
 
-/// Whether a run was to save a snapshot but has not.
+/// Returns true if `run` was approved with a snapshot that it has not saved yet.
 pub fn owes_snapshot(run: &Run) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     run.snapshot.is_none() && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE))
 }
 
-/// The members that these steps remove.
+/// Returns the IDs of the members that `steps` remove.
 pub fn removed(steps: &[Step]) -> impl Iterator<Item = Id> {
     steps.iter().flat_map(|step| &step.actions).filter_map(|action| match action {
         Action::RemoveMember { id, .. } => *id,
@@ -115,24 +119,23 @@ pub fn removed(steps: &[Step]) -> impl Iterator<Item = Id> {
     })
 }
 
-/// Marks the hash of a restart.
+/// Prefixes the hash of a restart or a defragmentation.
 const RESTART: &str = "restart:";
 
-/// Marks the hash of applying the disruption budget.
+/// Prefixes the hash of an action that applies the PodDisruptionBudget.
 const BUDGET: &str = "budget:";
 
-/// Marks the hash of saving members that have no quorum.
+/// Prefixes the hash of an action that saves the data of members that have lost quorum.
 const RESCUE: &str = "rescue:";
 
-/// Stands for reading volumes. Which those are depends on who answers by then.
+/// Replaces the hash of every `ReadVolumes` action, because the volumes to read depend on which members respond.
 const READ: &str = "rescue:volumes";
 
 fn is_restart(hash: &str) -> bool {
     hash.starts_with(RESTART)
 }
 
-/// The hash of an action's content, without what the server assigns: the same in the
-/// approved plan and in the plan that resumes it.
+/// Hashes an action, leaving out the values that may change between the approved plan and a resumed plan.
 fn action_hash(action: &Action) -> String {
     let mut value = json!(action);
     if let Some(fields) = value.as_object_mut() {
@@ -140,11 +143,11 @@ fn action_hash(action: &Action) -> String {
             fields.remove(*field);
         }
     }
-    // The file may be elsewhere on another machine.
+    // The snapshot may have a different path on another machine.
     for place in ["/snapshot", "/keys/origin/snapshot"] {
         value.pointer_mut(place).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
     }
-    // How far a restore jumps depends on the backups that the machine can read.
+    // The revision bump depends on which backups this machine can read, so hash a fixed value instead.
     if let Some(Value::Array(arguments)) = value.pointer_mut("/pod/body/spec/containers/0/args") {
         let jumps = arguments
             .iter_mut()
@@ -171,25 +174,24 @@ fn action_hash(action: &Action) -> String {
     }
 }
 
-/// Fields that may differ between the approved plan and the one that resumes it. All
-/// others count.
+/// Returns the fields of `action` that may differ between the approved plan and a resumed plan.
 fn may_differ(action: &Action) -> &'static [&'static str] {
     match action {
-        // A Secret that was empty when the run was interrupted holds a certificate later.
+        // `writes` depends on whether the Secret holds a certificate, which can change during the run.
         Action::Issue { writes: Writes::First | Writes::Another, .. } => {
             &["expects", "reason", "take", "writes"]
         }
         Action::Issue { .. } => &["expects", "reason", "take"],
-        // `fill` names holes in the body; the values that fill them are removed as well.
+        // `fill` lists values that are only known at run time. `action_hash` also strips such values from the body.
         Action::Apply { .. } => &["expects", "fill", "take"],
         Action::Adopt { .. } => &["from"],
         Action::StopMembers { .. } => &["expects", "take"],
         Action::RemoveMember { .. } => &["id", "hand_over"],
         Action::Defragment { .. } => &["hand_over"],
         Action::Restart { .. } => &["pod_uid", "why", "hand_over"],
-        // It follows the first member's pod and volume. What it restores is in the action that follows.
+        // The pod depends on the first member's pod and volume. A later action identifies the snapshot to restore.
         Action::StageSnapshot { .. } => &["pod"],
-        // Revisions that are done no longer list them.
+        // Helm revisions that the run has already edited no longer list the objects.
         Action::TakeOutOfRelease { .. } => &["objects"],
         Action::EndPods { .. } | Action::RestartTogether { .. } => &["ordinals"],
         Action::CreateNamespace { .. }
@@ -234,6 +236,7 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
     }
 }
 
+/// Removes `key` from the map at the JSON pointer `parent`, and removes the map too if it is then empty.
 fn forget(body: &mut Value, parent: &str, key: &str) {
     let Some(fields) = body.pointer_mut(parent).and_then(Value::as_object_mut) else { return };
     fields.remove(key);

@@ -1,10 +1,9 @@
-//! Objects that are exactly as the last apply left them: another apply would
-//! change nothing, so the API server need not be asked.
+//! Skips the dry runs when every object is exactly as the last apply left it.
 //!
-//! The server records which fields an apply set. If these are the fields that would be
-//! sent now, with the same values, it would store the same object. Only policies and
-//! webhooks newer than the last apply could change that. They matter once something is
-//! applied, and then everything is asked about; `--verify` always asks.
+//! The API server records in `managedFields` which fields an apply set. If we would send the same fields with
+//! the same values, it would store the same object. Only a policy or webhook added since the last apply could
+//! change the result. That matters only when there is something to apply, and then every object is dry-run.
+//! `--verify` always performs the dry runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,18 +20,18 @@ use crate::{
     world::observed::{Live, Proposal},
 };
 
-/// What the API server would say about every object, if that is known for all of them.
+/// Predicts the dry-run result for every object. Returns `None` if any object needs a real dry run.
 pub fn as_applied(desired: &Desired, live: &Live) -> Option<BTreeMap<ObjectKey, Proposal>> {
     let answer = |sent: Object| Some((sent.key.clone(), answer(&sent, live)?));
-    // A cluster that sleeps has fewer pods than members, but is not about to get one.
+    // A hibernating cluster has fewer pods than members, but no pod or PVC is about to be created.
     let is_next = |sent: &Object| matches!(sent.key.kind, Kind::Pod | Kind::PersistentVolumeClaim);
     let asked =
         questions(desired, live).into_iter().filter(|sent| !(desired.stack.hibernate && is_next(sent)));
     asked.map(answer).collect()
 }
 
-/// Whether the members' own Secret was last written before any of their pods was created. They have
-/// then loaded the authorities that it holds now, and need not be asked which.
+/// Returns true if the peer Secret was last written before any member pod was created. The members must then
+/// have loaded its current CAs, so there is no need to probe them.
 pub fn peers_are_as_mounted(desired: &Desired, live: &Live) -> bool {
     let (Some(secret), Some(pods)) = (live.object(&desired.names.peer_secret()), live.pods.found()) else {
         return false;
@@ -40,8 +39,10 @@ pub fn peers_are_as_mounted(desired: &Desired, live: &Live) -> bool {
     pods.iter().all(|pod| pod.created.is_some_and(|created| is_older(&secret.body, created)))
 }
 
-/// Times are whole seconds. Within the same one, only the write that created the Secret is known to
-/// come first: no pod starts without it.
+/// Returns true if every write to the Secret happened before the pod was created.
+///
+/// Timestamps have a resolution of one second. In a tie, only the write that created the Secret counts as
+/// earlier, because the pod cannot start without it.
 fn is_older(secret: &Value, pod_created: Timestamp) -> bool {
     let time = |text: Option<&str>| text?.parse::<Timestamp>().ok();
     let created = time(secret["metadata"]["creationTimestamp"].as_str());
@@ -60,9 +61,9 @@ fn answer(wanted: &Object, live: &Live) -> Option<Proposal> {
         .then(|| Proposal::Accepted { object: found.clone(), warnings: Vec::new() })
 }
 
-/// Whether we own exactly what we would send, and the live values match.
+/// Returns true if we own exactly the fields that we would send, and their live values match.
 fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
-    // The values of a Secret are sent back unchanged, whatever they are.
+    // A Secret's data is always sent back unchanged, so it needs no comparison.
     let data = Path::of(&["data"]);
     let is_sent = |path: &&Path| wanted.key.kind != Kind::Secret || !path.is_within(&data);
     let owned = applied.leaves().filter(is_sent);
@@ -75,10 +76,9 @@ fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
         .all(|leaf| NAMES.contains(&leaf.as_str()) || prefixes(leaf).any(|part| owned.contains(part)))
 }
 
-/// What identifies an object is sent, but has no owner.
+/// The fields that identify an object. Every apply sends them, but no field manager owns them.
 const NAMES: [&str; 4] = ["/apiVersion", "/kind", "/metadata/name", "/metadata/namespace"];
 
-/// Collects the JSON pointers of all leaf values.
 fn collect(value: &Value, at: String, leaves: &mut Vec<String>) {
     match value {
         Value::Object(fields) if !fields.is_empty() => {
@@ -94,7 +94,7 @@ fn collect(value: &Value, at: String, leaves: &mut Vec<String>) {
     }
 }
 
-/// A pointer, and those of everything that contains it.
+/// Yields a JSON pointer and all of its ancestors.
 fn prefixes(pointer: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(Some(pointer), |part| part.rsplit_once('/').map(|(around, _)| around))
 }
@@ -117,7 +117,7 @@ mod tests {
         })
     }
 
-    /// The same object once applied, with what the server filled in.
+    /// Returns `wanted()` as the API server stores it, with defaults and `managedFields`.
     fn applied() -> Value {
         let mut body = wanted();
         body["spec"]["type"] = json!("ClusterIP");
@@ -153,7 +153,7 @@ mod tests {
         };
         assert!(is_older(1, &[1, 4]) && is_older(5, &[5]));
         assert!(!is_older(1, &[1, 5]) && !is_older(1, &[6, 1]));
-        // It was restored from a backup, with the times of the original's writes.
+        // A Secret restored from a backup keeps the write times of the original.
         assert!(!is_older(6, &[1]));
     }
 
@@ -163,7 +163,7 @@ mod tests {
             *body.pointer_mut(pointer).expect("a place") = value;
             body
         };
-        // The file sets one label more, or leaves one out.
+        // The stack file adds or removes a label.
         assert!(!holds(with(wanted(), "/metadata/labels", json!({ "a": "b", "c": "d" })), applied()));
         assert!(!holds(with(wanted(), "/metadata/labels", json!({})), applied()));
         // The value differs in the file, or in the cluster.

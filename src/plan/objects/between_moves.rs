@@ -1,5 +1,7 @@
-//! The body of an object between moves: what a live cluster depends on, and everything
-//! else as wanted.
+//! Builds object bodies that apply the stack file's changes without affecting the cluster's membership.
+//!
+//! Some fields, such as the replica count, may only be changed by the steps that change membership ("moves").
+//! Every other apply has to preserve their live values.
 
 use serde_json::{Value, json};
 
@@ -11,8 +13,11 @@ use crate::{
     world::observed::Live,
 };
 
-/// The body of an object between moves: replicas, window, token and cluster ID as they
-/// are live, everything else as wanted.
+/// Returns the desired `object`, with live values for the fields that only membership steps may change.
+///
+/// For the StatefulSet, these are the replica count, the cluster ID and the immutable fields. For the bootstrap
+/// ConfigMap, they are the `Window` (which members may start without data), the data directory and the cluster
+/// token.
 pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
     let Desired { names, stack, .. } = desired;
     let found = live.object(&object.key);
@@ -33,14 +38,14 @@ pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
     object.clone()
 }
 
-/// The ID of a dormant cluster, which a StatefulSet has until members start with
-/// other data.
+/// Returns the StatefulSet's cluster ID if it belongs to a cluster whose data has been set aside. The
+/// StatefulSet keeps that ID until the members start with different data.
 fn dormant_cluster_id(live: &Live, stateful_set: &Object) -> Option<Id> {
     let id = stateful_set.annotation(CLUSTER_ID)?.parse().ok()?;
     live.journal.found()?.is_dormant(id).then_some(id)
 }
 
-/// The StatefulSet with the ID of the cluster that runs in it.
+/// Annotates a StatefulSet with the etcd cluster ID, if it is known.
 pub fn with_cluster_id(mut object: Object, cluster_id: Option<Id>) -> Object {
     if let Some(id) = cluster_id {
         let metadata = &mut object.body["metadata"];
@@ -52,7 +57,7 @@ pub fn with_cluster_id(mut object: Object, cluster_id: Option<Id>) -> Object {
     object
 }
 
-/// The bootstrap list for members that have their data in this folder, if it is known.
+/// Sets the data directory in the bootstrap ConfigMap. If `folder` is `None`, removes the data and log directories.
 pub fn in_folder(mut object: Object, names: &Names, folder: Option<&str>) -> Object {
     match (folder, &mut object.body["data"]) {
         (Some(folder), data) => desired::set_folder(data, names, folder),
@@ -64,7 +69,7 @@ pub fn in_folder(mut object: Object, names: &Names, folder: Option<&str>) -> Obj
     object
 }
 
-/// The bootstrap list with the token that the cluster was bootstrapped with.
+/// Copies the initial cluster token from the live bootstrap ConfigMap, if there is one.
 pub fn with_token(mut object: Object, live: Option<&Object>) -> Object {
     if let Some(token) = live.and_then(desired::token) {
         object.body["data"]["initial-cluster-token"] = json!(token);

@@ -1,10 +1,10 @@
-//! What membership moves do to objects, as changes like any other.
+//! Adds the effects of membership steps ("moves") to the plan's list of object changes.
 //!
-//! The API server is asked about an object as it is between two moves, so its answer
-//! lacks what the moves send later. That is merged into it:
+//! Objects are dry-run with the live membership, so the results lack what those steps apply later. This module
+//! merges the two:
 //!
 //! ```text
-//! live 3 replicas   answer 3 replicas   last sent 5   ~ spec.replicas: 3 -> 5
+//! live 3 replicas   dry run 3 replicas   last applied 5   ~ spec.replicas: 3 -> 5
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +30,7 @@ use crate::{
     world::observed::Live,
 };
 
-/// Adds what the steps change, and removes it from what stays unchanged.
+/// Adds the changes that `steps` make to `changes`, and removes the affected objects from `unchanged`.
 pub fn add_to_plan(
     desired: &Desired,
     live: &Live,
@@ -63,7 +63,7 @@ pub fn add_to_plan(
     changes.sort_by_key(|change| order.iter().position(|key| **key == change.key).unwrap_or(order.len()));
 }
 
-/// What the moves issue into a Secret.
+/// If a step issues a certificate into the Secret `key`, returns a note that describes it.
 fn issued_by_moves(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Option<String> {
     let secret = desired.secrets.iter().find(|secret| secret.object.key == *key)?;
     steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
@@ -81,13 +81,13 @@ fn without_changes(found: &Object) -> Change {
     Change { confidence: Confidence::Verified, before, after, ..Change::new(&found.key, Verb::Update) }
 }
 
-/// What the moves send for an object that the API server was not asked about.
+/// How the bodies that the steps apply to an object differ from the body that was dry-run.
 struct Sent<'a> {
-    /// Fields that differ from what was asked, in any of the steps.
+    /// The paths of the fields that differ in at least one step.
     paths: BTreeSet<String>,
-    /// Where they are in the end, and their values.
+    /// The values that still differ in the last apply, keyed by JSON pointer.
     last: BTreeMap<String, Value>,
-    /// The whole body in the end.
+    /// The full body of the last apply.
     body: &'a Value,
 }
 
@@ -113,10 +113,10 @@ impl<'a> Sent<'a> {
         (!paths.is_empty()).then_some(Sent { paths, last, body })
     }
 
-    /// The change, with what the moves add to it.
+    /// Merges these differences into the change that the dry run predicted.
     fn added_to(self, one: Change, found: &Object, defaults: Defaults) -> Change {
         let Sent { paths, last, body } = self;
-        // The budget is only raised in between, and ends up as the API server was asked.
+        // If the PodDisruptionBudget is only raised temporarily, the dry run still describes its final state.
         let is_budget = one.key.kind == Kind::PodDisruptionBudget;
         let confidence = if is_budget && last.is_empty() { one.confidence } else { Confidence::Predicted };
         let mut after = one.after;
@@ -136,7 +136,7 @@ impl<'a> Sent<'a> {
     }
 }
 
-/// What to say about changes that the fields do not show.
+/// Describes a temporary change that the field diff does not show.
 fn hidden_change_note(kind: Kind) -> &'static str {
     match kind {
         Kind::ConfigMap => "lets one member join at a time, and is sealed again after each",

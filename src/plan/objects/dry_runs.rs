@@ -1,7 +1,7 @@
-//! Which dry-runs to ask the API server for, and with what.
+//! Chooses which objects to dry-run, and builds their bodies.
 //!
-//! An object is asked about as it would be between membership moves: with the live
-//! replicas, window, token and cluster ID, so that only the stack file's changes differ.
+//! Each body keeps the live replica count, bootstrap settings and cluster ID, so that the result shows only the
+//! changes from the stack file.
 
 use std::ops::Range;
 
@@ -16,8 +16,8 @@ use crate::{
     world::observed::{Live, Lookup, Observed, Proposal},
 };
 
-/// What to ask about, each as it would be applied: nothing if the namespace does not exist
-/// yet, and no object that could not be read.
+/// Returns the objects to dry-run, skipping any that could not be read. The list is empty if the namespace does
+/// not exist yet.
 pub fn questions(desired: &Desired, live: &Live) -> Vec<Object> {
     if live.object(&desired.namespace.key).is_none() {
         return Vec::new();
@@ -28,7 +28,7 @@ pub fn questions(desired: &Desired, live: &Live) -> Vec<Object> {
         .into_iter()
         .filter(|object| object.key != desired.namespace.key)
         .filter(readable)
-        // The live object says nothing about the one that replaces it.
+        // A dry run against the live object says nothing about the object that will replace it.
         .filter(|object| !is_recreated(live, object))
         .map(|object| settled(desired, live, object))
         .collect();
@@ -44,9 +44,10 @@ fn is_recreated(live: &Live, object: &Object) -> bool {
         || found.is_some_and(|found| immutable::is_replaced(object, found))
 }
 
-/// The next pod that the StatefulSet would create, if it creates more pods or different
-/// ones: its own dry-run checks nothing about its pods. What admission says about one
-/// more pod also holds for the existing ones.
+/// Returns the next pod that the StatefulSet would create, if the plan adds pods or changes the pod template.
+///
+/// A dry run of the StatefulSet does not run admission for its pods. All members share a template, so this pod
+/// stands in for all of them.
 pub fn next_pod(desired: &Desired, live: &Live) -> Option<Object> {
     match live.objects.get(&desired.names.stateful_set())? {
         Lookup::Absent => {
@@ -60,12 +61,12 @@ pub fn next_pod(desired: &Desired, live: &Live) -> Option<Object> {
     }
 }
 
-/// That pod as admission would let it in, if the API server has accepted it.
+/// Returns the result of dry-running `next_pod`, if the API server accepted the pod.
 pub fn admitted_pod<'a>(desired: &Desired, observed: &'a Observed) -> Option<&'a Object> {
     admitted(observed, &next_pod(desired, &observed.live)?.key)
 }
 
-/// An object as admission would let it in, if the API server has accepted it.
+/// Returns an object with any changes made by admission, if the API server accepted its dry run.
 pub fn admitted<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Object> {
     match observed.proposals.get(key)? {
         Proposal::Accepted { object, .. } => Some(object),
@@ -73,7 +74,7 @@ pub fn admitted<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Objec
     }
 }
 
-/// The next claim, if more are needed than exist.
+/// Returns the next PVC that the StatefulSet would create, if it needs more.
 pub fn next_claim(desired: &Desired, live: &Live) -> Option<Object> {
     match live.objects.get(&desired.names.stateful_set())? {
         Lookup::Absent => {
@@ -85,7 +86,7 @@ pub fn next_claim(desired: &Desired, live: &Live) -> Option<Object> {
     }
 }
 
-/// A pod of the CronJob for backups, if the disk that those request is new.
+/// Returns a backup pod to dry-run, if the backup CronJob is new or its disk request or limit changes.
 pub fn next_backup_pod(desired: &Desired, live: &Live) -> Option<Object> {
     live.object(&desired.namespace.key)?;
     let key = desired.names.backup();
@@ -106,7 +107,7 @@ fn has_another_template(desired: &Desired, set: &Object) -> bool {
     let (wanted, within) = (&desired.stateful_set, Path::of(&["spec", "template"]));
     let owners = field::owners(&set.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
-    // Something is added or changed, or something is removed.
+    // The first condition finds added and changed fields. The second also finds removed fields.
     !change::is_kept(&wanted.body["spec"]["template"], &set.body["spec"]["template"])
         || ours.any(|path| path.is_within(&within) && !is_still_wanted(path, wanted, set))
 }

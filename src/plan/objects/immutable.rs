@@ -1,12 +1,11 @@
-//! Fields that the API server never changes once an object exists, and what to do
-//! instead.
+//! Detects changes to immutable fields, and decides how to handle them.
 //!
-//! The server does not say which field it refuses: it names all of `spec`, and a Service
-//! that was made headless silently stays so. So each field is compared here, before the
-//! server is asked.
+//! We compare these fields ourselves before the dry run, because the API server's response is not enough. For a
+//! StatefulSet, its error names all of `spec`. A Service that was made headless stays headless without any
+//! error.
 //!
 //! ```text
-//! StatefulSet  spec.volumeClaimTemplates, spec.podManagementPolicy   recreated around its pods
+//! StatefulSet  spec.volumeClaimTemplates, spec.podManagementPolicy   recreated, keeping its pods
 //!              spec.serviceName, spec.selector                       refused
 //! Service      spec.clusterIP, between `None` and an address         deleted and created
 //! Secret       type                                                  deleted and issued again
@@ -30,31 +29,30 @@ use crate::{
     },
 };
 
-/// What to do instead of a change in place.
+/// How to handle a field that cannot be updated in place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WayOut {
     /// Delete the StatefulSet but not its pods; the new one adopts them.
     AroundPods,
     /// Delete the object and create it again.
     Recreate,
-    /// Nothing can be done; this is why.
+    /// Block the plan, for the given reason.
     Refuse(&'static str),
 }
 
-/// An immutable field that differs.
+/// An immutable field whose live value differs from the desired value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Unchangeable {
-    /// Where it is.
+    /// The field's path, such as `spec.clusterIP`.
     pub path: String,
-    /// The value now.
+    /// The live value.
     pub before: Option<Value>,
-    /// The wanted one.
+    /// The desired value.
     pub after: Option<Value>,
-    /// What to do instead.
+    /// How to handle the difference.
     pub way: WayOut,
 }
 
-/// The immutable fields of a StatefulSet.
 const OF_A_STATEFUL_SET: [(&str, WayOut); 4] = [
     ("volumeClaimTemplates", WayOut::AroundPods),
     ("podManagementPolicy", WayOut::AroundPods),
@@ -68,7 +66,7 @@ const OF_A_STATEFUL_SET: [(&str, WayOut); 4] = [
     ("selector", WayOut::Refuse("its pods do not match the new one, and would be orphaned")),
 ];
 
-/// Every immutable field that differs from the wanted object.
+/// Returns every immutable field that differs between `wanted` and `live`.
 pub fn unchangeable(wanted: &Object, live: &Object) -> Vec<Unchangeable> {
     match wanted.key.kind {
         Kind::StatefulSet => {
@@ -80,7 +78,7 @@ pub fn unchangeable(wanted: &Object, live: &Object) -> Vec<Unchangeable> {
     }
 }
 
-/// Whether a field can never change, so that the object must be recreated.
+/// Returns true if `path` is an immutable field or lies inside one.
 pub fn never_changes(kind: Kind, path: &str) -> bool {
     match kind {
         Kind::StatefulSet => OF_A_STATEFUL_SET.iter().any(|(field, _)| is_in(path, &format!("spec.{field}"))),
@@ -90,20 +88,21 @@ pub fn never_changes(kind: Kind, path: &str) -> bool {
     }
 }
 
-/// Whether another object takes this one's place without its pods restarting, so that the
-/// API server cannot be asked about a change: another tool made it.
+/// Returns true if `live` is another tool's StatefulSet and differs in an immutable field. Adopting it means
+/// recreating it while its pods keep running, so the change cannot be dry-run.
 pub fn is_replaced(wanted: &Object, live: &Object) -> bool {
     let is_theirs = wanted.key.kind == Kind::StatefulSet && live.label(STACK_LABEL).is_none();
     is_theirs && !unchangeable(wanted, live).is_empty()
 }
 
 fn stateful_set_fields(wanted: &Object, live: &Object, (field, way): (&str, WayOut)) -> Vec<Unchangeable> {
-    // The pods of another tool are read by the new selector.
+    // When we adopt another tool's StatefulSet, we find its pods with the new selector, so the selector may change.
     let way = if field == "selector" && live.label(STACK_LABEL).is_none() { WayOut::AroundPods } else { way };
     let part =
         |object: &Object| plain(object.body.pointer(&format!("/spec/{field}")).cloned().unwrap_or_default());
     let (mut before, mut after) = (part(live), part(wanted));
-    // Unlike what admission adds, these also differ if the stack file no longer has them.
+    // Compare the PVC template's labels and annotations separately. Removing one from the stack file is a
+    // change, whereas the comparison below assumes that extra live fields come from admission.
     let [had, has] = [&mut before, &mut after].map(|claims| {
         let claim = claims.get_mut(0)?;
         let metadata = ClaimMetadata::of(claim);
@@ -128,8 +127,8 @@ fn stateful_set_fields(wanted: &Object, live: &Object, (field, way): (&str, WayO
     change::differences(&place(before), &place(after))
         .into_iter()
         .filter(|one| one.after.is_some() || !same_claims || one.path.ends_with(CLASS))
-        // Earlier releases set no annotations there. That is no reason to recreate the StatefulSet:
-        // each of its claims is annotated instead.
+        // Earlier releases did not annotate the PVC template. We annotate each PVC rather than recreate the
+        // StatefulSet for that.
         .filter(|one| !same_claims || !one.path.contains("].metadata.annotations"))
         .map(|Difference { path, before, after }| {
             let value = |part: Option<Part>| part.map(|part| part.value);
@@ -139,15 +138,15 @@ fn stateful_set_fields(wanted: &Object, live: &Object, (field, way): (&str, WayO
         .collect()
 }
 
-/// The one field of a claim template that a stack file may leave out. Anything else next
-/// to the wanted fields was added by admission, which would add it again.
+/// The only field in a PVC template's spec that the stack file may omit. Any other field that only the live
+/// template has was added by admission, which would add it again.
 const CLASS: &str = ".spec.storageClassName";
 
-/// Pods find their claims by the name of the template.
+/// A PVC template cannot be renamed, because its name determines the names of the PVCs.
 const OTHER_CLAIMS: WayOut =
     WayOut::Refuse("its pods use the PVCs with these names, and could not be adopted with other names");
 
-/// Volumes on one side, and pods that hold their data themselves on the other.
+/// A cluster cannot switch between storing its data on PVCs and storing it in the pods.
 const OTHER_STORAGE: WayOut = WayOut::Refuse("the members would start without their data");
 
 fn same_names(field: &str, before: &Value, after: &Value) -> bool {
@@ -157,8 +156,7 @@ fn same_names(field: &str, before: &Value, after: &Value) -> bool {
     field != "volumeClaimTemplates" || names(before) == names(after)
 }
 
-/// Claim templates without what the server fills in, and with each size in its canonical
-/// spelling.
+/// Strips server-populated fields from PVC templates, and puts their storage sizes in canonical form.
 fn plain(value: Value) -> Value {
     let mut value = bare(value);
     for claim in value.as_array_mut().into_iter().flatten() {
@@ -171,7 +169,7 @@ fn plain(value: Value) -> Value {
     value
 }
 
-/// Claim templates without what the server fills in.
+/// Strips server-populated fields from PVC templates.
 fn bare(mut value: Value) -> Value {
     for claim in value.as_array_mut().into_iter().flatten() {
         if let Some(fields) = claim.as_object_mut() {
@@ -184,8 +182,8 @@ fn bare(mut value: Value) -> Value {
     value
 }
 
-/// Leaving `clusterIP` out of an apply changes nothing, so to the server a Service that
-/// was made headless by hand looks as wanted.
+/// Detects a Service that is headless but should not be, or the reverse. A dry run misses the first case,
+/// because omitting `clusterIP` from an apply leaves it unchanged.
 fn headless(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     let address = |object: &Object| object.body.pointer("/spec/clusterIP").cloned();
     let is_headless = |object: &Object| address(object) == Some(json!("None"));
@@ -203,7 +201,7 @@ fn other_type(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     (before != after).then(|| Unchangeable { path: "type".to_owned(), before, after, way: WayOut::Recreate })
 }
 
-/// A Secret whose values can never change, nor can `immutable` itself.
+/// Reports a Secret with `immutable: true`. Changing its data or that flag requires recreating the Secret.
 /// <https://kubernetes.io/docs/concepts/configuration/secret/#secret-immutable>
 pub fn frozen(live: &Object) -> Option<Unchangeable> {
     let frozen = live.body.get("immutable").filter(|frozen| **frozen == json!(true))?;
@@ -211,8 +209,8 @@ pub fn frozen(live: &Object) -> Option<Unchangeable> {
     Some(Unchangeable { path: "immutable".to_owned(), before, after: None, way: WayOut::Recreate })
 }
 
-/// The object with its immutable fields as they are live: what the API server can be
-/// asked about. To the server, even another spelling is a change.
+/// Copies the live values of a StatefulSet's immutable fields into `object`, so that the API server accepts it.
+/// Even an equivalent value, such as `8Gi` for `8192Mi`, is replaced. Other kinds are returned unchanged.
 pub fn with_kept(object: &Object, live: &Object) -> Object {
     let mut asked = object.clone();
     if object.key.kind != Kind::StatefulSet {
@@ -220,7 +218,8 @@ pub fn with_kept(object: &Object, live: &Object) -> Object {
     }
     for (field, _) in OF_A_STATEFUL_SET {
         let part = |object: &Object| object.body.pointer(&format!("/spec/{field}")).cloned();
-        // The list is atomic, so even what the server adds to it would conflict with another owner.
+        // `volumeClaimTemplates` is an atomic list. If another manager owns it, even omitting a server-populated
+        // field would cause a conflict.
         let path = Path::of(&["spec", field]);
         let is_shared = || {
             owners_where(&live.body, |owner| !owner.is_us()).iter().any(|owner| owner.fields.contains(&path))
@@ -233,8 +232,8 @@ pub fn with_kept(object: &Object, live: &Object) -> Object {
     asked
 }
 
-/// The object that would be stored, with the immutable fields as wanted, plus what
-/// admission adds to them.
+/// Undoes `with_kept` on the dry-run result `stored`. The immutable fields get their desired values, and the PVC
+/// templates keep whatever admission added.
 pub fn without_kept(stored: &Value, wanted: &Object) -> Value {
     let mut after = stored.clone();
     for (field, _) in OF_A_STATEFUL_SET {
@@ -270,7 +269,7 @@ fn overlay(stored: &mut Value, wanted: &Value) {
     }
 }
 
-/// Why an object cannot be as wanted, for the first field that forbids it.
+/// Returns a reason to block the plan for the first field whose change is refused, if any.
 pub fn refused(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked> {
     let (one, why) = unchangeable.iter().find_map(|one| match one.way {
         WayOut::Refuse(why) => Some((one, why)),
@@ -283,7 +282,7 @@ pub fn refused(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked
     Some(Blocked::because(Code::Immutable, reason, help).with_facts(facts))
 }
 
-/// What changes, for the title of a step: `storage size 8Gi -> 16Gi`.
+/// Summarizes the changes for a step title, as in `storage size 8Gi -> 16Gi`.
 pub fn summary(unchangeable: &[Unchangeable]) -> String {
     let one = |one: &Unchangeable| {
         let name = named(&one.path);
@@ -336,7 +335,7 @@ mod tests {
         let live = stateful_set("8192Mi", json!({ "status": { "phase": "Pending" } }));
         let same = stateful_set("8Gi", json!({}));
         assert_eq!(unchangeable(&same, &live), Vec::new());
-        // To the server, another spelling is a change.
+        // The API server would treat `8Gi` instead of `8192Mi` as a change.
         let sent = &with_kept(&same, &live).body["spec"]["volumeClaimTemplates"];
         assert_eq!(*sent, live.body["spec"]["volumeClaimTemplates"]);
         assert_eq!(with_kept(&same, &stateful_set("8Gi", json!({ "status": { "phase": "Pending" } }))), same);

@@ -1,14 +1,13 @@
-//! Spells quantities as the server does.
+//! Rewrites resource quantities in the notation that the live object uses.
 //!
-//! The server compares what another manager set as text: `2Gi` conflicts with its
-//! `2147483648`, although nothing would change. So equal quantities are sent in their
-//! live spelling.
+//! Server-side apply compares values as text. Our `2Gi` would conflict with another manager's `2147483648`, even
+//! though the two are equal.
 
 use serde_json::Value;
 
 use crate::value::quantity::Quantity;
 
-/// Spells each quantity in a body as it is live, if both are equal.
+/// Replaces each quantity in `wanted` with the corresponding quantity in `live`, if the two are equal.
 pub fn respell(wanted: &mut Value, live: &Value) {
     match (wanted, live) {
         (Value::Object(wanted), Value::Object(live)) => {
@@ -35,13 +34,11 @@ pub fn respell(wanted: &mut Value, live: &Value) {
     }
 }
 
-/// What identifies an item in the lists that hold quantities: containers, volumes and
-/// claim templates.
+/// Returns the name of a container, volume or PVC template.
 fn name(item: &Value) -> Option<&Value> {
     item.get("name").or_else(|| item.pointer("/metadata/name"))
 }
 
-/// Requests and limits.
 fn amounts(wanted: &mut Value, live: &Value) {
     for kind in ["requests", "limits"] {
         let tables = (wanted.get_mut(kind).and_then(Value::as_object_mut), live.get(kind));

@@ -1,10 +1,10 @@
-//! Whether a field that we own would keep its value in another apply.
+//! Checks whether applying an object again would change a field that we own.
 
 use serde_json::{Value, json};
 
 use crate::value::{field::Path, object::Object};
 
-/// Whether the field is still wanted, with the value that it has.
+/// Returns true if `wanted` still sets the field at `path` to its live value.
 pub fn is_still_wanted(path: &Path, wanted: &Object, live: &Object) -> bool {
     let name = path.last_word().unwrap_or_default();
     path.get(&wanted.body)
@@ -12,8 +12,10 @@ pub fn is_still_wanted(path: &Path, wanted: &Object, live: &Object) -> bool {
         .is_some_and(|(sent, stored)| is_same(&name, sent, stored))
 }
 
-/// Whether `stored` is what the server would store if field `name` were set to `sent`. Many lists
-/// and maps are owned as a whole, so any extra entry is either a default or from an earlier apply.
+/// Returns true if setting the field `name` to `sent` would make the API server store `stored`.
+///
+/// Many lists and maps are atomic, so an extra entry in `stored` is either a default or left over from an
+/// earlier apply.
 fn is_same(name: &str, sent: &Value, stored: &Value) -> bool {
     match (sent, stored) {
         (Value::Object(sent), Value::Object(stored)) => {
@@ -30,7 +32,8 @@ fn is_same(name: &str, sent: &Value, stored: &Value) -> bool {
     }
 }
 
-/// What the server fills in within such lists and maps. One that is missing here only costs time.
+/// Recognizes the defaults that the API server adds inside atomic lists and maps. A default that is missing from
+/// this list only causes unnecessary dry runs.
 fn is_default(parent: &str, key: &str, value: &Value) -> bool {
     match (parent, key) {
         ("volumeClaimTemplates", "apiVersion" | "kind" | "status") | ("fieldRef", "apiVersion") => true,

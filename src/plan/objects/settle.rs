@@ -1,4 +1,4 @@
-//! The desired state, adjusted to what a live cluster keeps.
+//! Adjusts the desired state to preserve the settings that a running cluster should keep.
 
 use std::{cell::LazyCell, collections::BTreeSet};
 
@@ -16,10 +16,13 @@ use crate::{
     world::observed::Live,
 };
 
-/// The desired state, adjusted to the live cluster. A changed default must never restart a
-/// running cluster, so the defaults of its pod template stay what they are, and so does an etcd
-/// version or a size that the file does not name. Fields that are left to other managers are not ours to set;
-/// quantities are spelled as on the server; and objects that the server does not know are left out.
+/// Returns the desired state, adjusted to the live cluster:
+///
+/// - The pod template keeps its current defaults, because a changed default must never restart a running cluster.
+/// - The etcd version and the member count follow the live cluster, unless the stack file pins them.
+/// - Fields that are left to other managers are removed.
+/// - Quantities use the same notation as in the live objects.
+/// - Monitoring objects are dropped if the API server does not know their kind.
 pub fn settle(desired: &Desired, live: &Live) -> Desired {
     let wanted = with_running_version(with_live_size(desired, live), live);
     let onward = wanted.onward.clone();
@@ -30,18 +33,20 @@ pub fn settle(desired: &Desired, live: &Live) -> Desired {
     with_live_fields(Desired { onward, ..kept }, live)
 }
 
-/// What [`settle`] will give for a later version, once the members have this template.
+/// Predicts what [`settle`] will return for a later version in an upgrade, once the members run the pod template
+/// in `settled`.
 pub fn settled_later(settled: &Desired, version: Version, live: &Live) -> Desired {
     let template = &settled.stateful_set.body["spec"]["template"];
     with_live_fields(with_defaults_of(with_version(settled, version), template), live)
 }
 
-/// The same with the defaults of this release, for members that all restart anyway.
+/// Like `settle`, but uses this release's defaults. This is for plans that restart every member anyway.
 pub fn settle_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
     with_live_fields(with_running_version(with_live_size(desired, live), live), live)
 }
 
-/// The pod template that this tool gave the members. If the StatefulSet is gone, its pods tell.
+/// Returns the members' pod template, or `None` if this tool did not create it. If the StatefulSet has been
+/// deleted, uses the newest ControllerRevision that still has a pod.
 fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> {
     let of_pods = || {
         let (pods, revisions) = (live.pods.found()?, live.revisions.found()?);
@@ -72,7 +77,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
             quantities::respell(&mut object.body, &found.body);
         }
     }
-    // If another manager sets the memory limit, a value that is derived from ours would be wrong.
+    // If another manager sets the memory limit, a `GOMEMLIMIT` derived from our limit would be wrong.
     let etcd = settled.stateful_set.body.pointer_mut("/spec/template/spec/containers/0");
     if let Some(etcd) = etcd.filter(|etcd| etcd.pointer("/resources/limits/memory").is_none()) {
         without_go_memory_limit(&settled.stack, etcd);
@@ -80,8 +85,8 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     settled
 }
 
-/// Someone may have protected the stack's objects before this tool did, with other options. These
-/// are left to them, unless the stack file names the annotation.
+/// Leaves an Argo CD protection annotation alone if another manager has already set it to different options,
+/// unless the stack file overrides our default value.
 fn leave_protection(object: &mut Object, live: &Object) {
     if live.label(STACK_LABEL).is_none() {
         return;
@@ -96,7 +101,7 @@ fn leave_protection(object: &mut Object, live: &Object) {
     }
 }
 
-/// Removes from an object what is left to other managers.
+/// Removes the fields that `ownership.tolerate` leaves to other managers, if those managers currently own them.
 fn leave(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
     let owners = LazyCell::new(|| field::owners(&live.body));
     for one in tolerate.iter().filter(|one| one.is_of(&object.key)) {
@@ -108,8 +113,8 @@ fn leave(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
     }
 }
 
-/// The fields that are left to other managers but that the stack would otherwise set: a
-/// recreated object would not have them.
+/// Returns the fields that the stack would set if they were not left to other managers. Recreating the object
+/// would lose them.
 pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
     let whole = desired::desired(&desired.stack);
     let Some(wanted) = whole.objects().into_iter().find(|object| object.key == live.key) else {

@@ -1,4 +1,5 @@
-//! The size of a stack with `guard.sizes`, which is live state like an unset version.
+//! Chooses the member count of a stack that sets `guard.sizes`. Like an unpinned version, it comes from the live
+//! cluster.
 
 use crate::{
     desired::{self, Desired},
@@ -7,13 +8,16 @@ use crate::{
     world::observed::Live,
 };
 
-/// The desired state with the size that someone has scaled it to, or else with the one that it has.
+/// Returns the desired state with a member count from `guard.sizes`.
+///
+/// If someone has scaled the StatefulSet to a listed size that is safe, we use that size. Otherwise we round the
+/// current size up to a listed size, or fall back to the largest.
 pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let Some(sizes) = desired.stack.sizes() else { return desired.clone() };
     let (journal, set) = (live.journal.found(), live.object(&desired.names.stateful_set()));
     let members = journal.map_or(0, |journal| journal.members.len());
     let chosen = journal.and_then(|journal| journal.guard.size);
-    // The pods of a decrease stop before their members can be removed, so the rest must be a quorum.
+    // Scaling down stops pods before their members can be removed, so the remaining pods must form a quorum.
     let asked = set.filter(|set| chosen.is_some() && !scalers(set).is_empty()).map(replicas);
     let is_ready = |ordinal: &usize| {
         let name = desired.names.member(*ordinal);
@@ -22,7 +26,7 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let asked =
         asked.filter(|asked| *asked >= members || (0..*asked).filter(is_ready).count() >= quorum(members));
     let has = match chosen {
-        // Someone has scaled again during a shrink. Members that are left may run, and so they stay.
+        // If someone scales again during a scale-down, the members not yet removed may be running, so keep them.
         Some(size) if set.is_some_and(|set| !scalers(set).is_empty()) => members.max(size.into()),
         Some(size) => size.into(),
         None if members == 0 => set.map_or(0, replicas),

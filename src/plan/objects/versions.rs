@@ -1,4 +1,4 @@
-//! The releases that etcd has to run on its way to one that it cannot change to at once.
+//! Finds the intermediate etcd releases for an upgrade that cannot go directly to the target version.
 
 use crate::{
     desired::{Desired, STACK_LABEL},
@@ -10,14 +10,18 @@ use crate::{
 /// The oldest patch releases from which etcd can be upgraded to the next minor version.
 pub const FROM: [Version; 2] = [Version::new(3, 5, 32), Version::new(3, 6, 11)];
 
+/// Returns the release to upgrade to next, or `None` if that would already be in the target's minor version.
 fn next(runs: Version, wanted: Version) -> Option<Version> {
     let is_too_old = FROM.iter().any(|floor| floor.minor == runs.minor && runs < *floor);
     let minor = runs.minor + u16::from(!is_too_old);
     Version::newest(&format!("3.{minor}")).filter(|_| minor < wanted.minor)
 }
 
-/// Those that come before the wanted version, beginning with one that is under way. `None` unless a running
-/// cluster can go through them by restarts alone, with images whose names are known.
+/// Returns the versions to run before the target version, starting with any that is already being rolled out.
+///
+/// Returns `None` if no intermediate version is needed, or if we cannot roll them out. The cluster must be
+/// running and able to upgrade by restarts alone, the image tags must follow from the versions, and every
+/// version must support the flags in `extra_args`.
 pub fn between(desired: &Desired, live: &Live) -> Option<Vec<Version>> {
     let (stack, pods) = (&desired.stack, live.pods.found()?);
     let is_plain = stack.image.digest.is_none() && stack.image.tag == format!("v{}", stack.version);

@@ -1,4 +1,4 @@
-//! Adopts objects that others made, each in a step before the one that applies it.
+//! Builds the steps that adopt existing objects. Each object is adopted in its own step, before it is applied.
 
 use super::{Inputs, as_between_moves, sealed};
 use crate::{
@@ -15,8 +15,8 @@ pub fn adoptions(inputs: &Inputs<'_>, is_among: impl Fn(&ObjectKey) -> bool) -> 
     objects.filter_map(|object| adoption(inputs, object)).collect()
 }
 
-/// Whether an object of others stays as it is for now: the client Service, until no
-/// client can write to a cluster that could be bootstrapped again.
+/// Returns true if adopting `key` must wait until the bootstrap has finished. This only applies to the client
+/// Service, so that clients cannot write to a cluster that might be bootstrapped again.
 pub fn waits(inputs: &Inputs<'_>, key: &ObjectKey) -> bool {
     let bootstrapped = inputs.cluster_id.is_some() && sealed(inputs);
     *key == inputs.desired.names.client_service() && inputs.adopting.contains_key(key) && !bootstrapped

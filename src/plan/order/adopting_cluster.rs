@@ -1,4 +1,4 @@
-//! Adopts a cluster that another tool runs, before anything about it changes.
+//! Builds the steps that adopt another tool's etcd cluster. They run before the stack's objects are applied.
 
 use super::Inputs;
 use crate::{
@@ -25,7 +25,7 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     steps
 }
 
-/// The pods of another tool that still run.
+/// Builds the step that disarms the other tool's stop hooks, which would remove a member when its pod stops.
 fn disarm(inputs: &Inputs<'_>) -> Option<Step> {
     let armed = inputs.roster.members().filter(|known| known.pod.and_then(stop_hooks::armed).is_some());
     let armed: Vec<(usize, String)> = armed.map(|known| (known.ordinal, known.name.clone())).collect();

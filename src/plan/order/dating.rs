@@ -1,4 +1,4 @@
-//! Applies the alerts that have the date of a certificate in them, once no step changes that date any more.
+//! Applies the alerting rule that contains a certificate expiry date, after all steps that could change that date.
 
 use super::Inputs;
 use crate::{
@@ -7,10 +7,12 @@ use crate::{
     value::object::Object,
 };
 
+/// Returns the alerting rule that contains a certificate expiry date, if the stack has one.
 pub fn dated_rule<'a>(inputs: &Inputs<'a>) -> Option<&'a Object> {
     inputs.desired.monitoring.iter().find(|object| !expiry::secrets(object).is_empty())
 }
 
+/// Builds the step that applies the alerting rule, if the rule has changed or `steps` issue a certificate.
 pub fn after(inputs: &Inputs<'_>, steps: &[Step]) -> Option<Step> {
     let issues =
         || steps.iter().flat_map(|step| &step.actions).any(|action| matches!(action, Action::Issue { .. }));

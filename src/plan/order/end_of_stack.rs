@@ -1,8 +1,7 @@
-//! Deletes or releases a stack, as steps.
+//! Builds the steps that destroy or release a stack.
 //!
-//! Clients are disconnected before the data is saved, and the members have stopped before
-//! anything they use is deleted. What holds data is deleted after that; the journal lists
-//! it for as long as it exists.
+//! Clients are disconnected before the final snapshot, and the members stop before anything they use is deleted.
+//! The journal is deleted after the PVCs, so that it records the data for as long as the data exists.
 
 use super::pruning::permanent_cost;
 use crate::{
@@ -11,12 +10,12 @@ use crate::{
     value::object::{Kind, Object, ObjectKey},
 };
 
-/// An object to delete or release: the one that exists now.
+/// A live object to delete or release.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Target {
-    /// Which object.
+    /// The object's kind, namespace and name.
     pub key: ObjectKey,
-    /// Its UID.
+    /// The UID, which distinguishes the object from a later one with the same name.
     pub uid: String,
 }
 
@@ -34,23 +33,23 @@ impl Target {
 /// What is deleted with a stack, and what stays.
 #[derive(Clone, Debug, Default)]
 pub struct Deletions {
-    /// Objects that runs applied, and that a run can apply again.
+    /// Objects that this tool applied and could create again.
     pub objects: Vec<Target>,
-    /// Secrets that cannot be created again as they are, and why.
+    /// Secrets whose contents cannot be recreated, each with an explanation for the step title.
     pub unique: Vec<(Target, String)>,
     /// Members whose pods exist, by ordinal.
     pub pods: Vec<usize>,
-    /// Claims to delete with their data, and why.
+    /// PVCs to delete, each with an explanation for the step title.
     pub claims: Vec<(Target, &'static str)>,
-    /// Whether members lose their data with their pods.
+    /// Whether deleting the pods also deletes the members' data.
     pub data_in_pods: bool,
-    /// The ordinals whose claims stay.
+    /// The ordinals whose PVCs are kept.
     pub stay: Vec<usize>,
-    /// The namespace, with everything left in it.
+    /// The namespace, if it is deleted along with everything left in it.
     pub namespace: Option<Target>,
     /// Whether a snapshot is saved first.
     pub snapshot: bool,
-    /// How clients are disconnected before that.
+    /// How to disconnect the clients before the snapshot.
     pub disconnect: Option<Disconnect>,
     /// Whether the journal and the lock are deleted.
     pub records: bool,
@@ -59,34 +58,34 @@ pub struct Deletions {
 /// How clients are disconnected while members still run.
 #[derive(Clone, Debug)]
 pub struct Disconnect {
-    /// The StatefulSet as it is, except that its members listen only inside their pods.
+    /// The live StatefulSet, changed so that members only accept clients from inside their own pods.
     pub stateful_set: Object,
-    /// Its UID.
+    /// The StatefulSet's UID.
     pub uid: String,
-    /// Every ordinal that may have a pod by then.
+    /// Every ordinal that may have a pod when the step runs.
     pub all: Vec<usize>,
-    /// The members that answered, and will again.
+    /// The ordinals to wait for: members that respond now and are expected to survive the restart.
     pub back: Vec<usize>,
 }
 
 impl Deletions {
-    /// All the objects to delete that runs applied.
+    /// Returns the objects to delete that this tool applied: both `objects` and `unique`.
     pub fn applied(&self) -> impl Iterator<Item = &Target> {
         self.objects.iter().chain(self.unique.iter().map(|(target, _)| target))
     }
 
-    /// Whether data of members is deleted.
+    /// Returns true if any member's data is deleted.
     pub fn deletes_data(&self) -> bool {
         self.data_in_pods || !self.claims.is_empty()
     }
 
-    /// Whether this is one of them.
+    /// Returns true if `key` is among the objects that `applied` returns.
     pub fn has(&self, key: &ObjectKey) -> bool {
         self.applied().any(|target| target.key == *key)
     }
 }
 
-/// The steps that delete a stack.
+/// Returns the steps that destroy a stack.
 pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
     let names = &desired.names;
     let one = |key: &ObjectKey| goes.objects.iter().find(|target| target.key == *key);
@@ -125,12 +124,13 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
     steps
 }
 
-/// Deletes objects of the guard, before anything that it would try to repair.
+/// Builds the step that deletes the guard's objects. It must come first, or the guard would try to repair what
+/// later steps delete.
 pub fn stop_guard(targets: &[&Target]) -> Option<Step> {
     delete(targets, ": the guard stops")
 }
 
-/// Members restart together, because there is no one left to serve.
+/// Builds the step that disconnects the clients. All members restart at once, since availability no longer matters.
 fn disconnect(desired: &Desired, goes: &Deletions, how: &Disconnect) -> Step {
     let Disconnect { stateful_set, uid, all, back } = how;
     let together = if goes.pods.len() > 1 { " together" } else { "" };
@@ -152,7 +152,7 @@ fn members(desired: &Desired, ordinals: &[usize]) -> String {
     ordinals.iter().map(|ordinal| desired.names.member(*ordinal)).collect::<Vec<_>>().join(", ")
 }
 
-/// Stops all members at once: members that are being deleted need no quorum.
+/// Builds the step that stops all members at once. A cluster that is being destroyed does not need a quorum.
 fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> Option<Step> {
     if stateful_set.is_none() && goes.pods.is_empty() {
         return None;
@@ -181,7 +181,7 @@ fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> O
     Some(Step::new(title, actions).requires(stay).waits_for(gone).costing(costs))
 }
 
-/// Deletes these objects, if there are any. `why` ends the title.
+/// Builds a step that deletes `targets`, unless there are none. `why` is appended to the title.
 fn delete(targets: &[&Target], why: &str) -> Option<Step> {
     let keys: Vec<String> = targets.iter().map(|target| target.key.to_string()).collect();
     let actions = targets.iter().map(|target| target.delete()).collect();
@@ -209,7 +209,7 @@ fn records() -> Step {
     Step::new("delete the journal and the lock", vec![Action::DeleteRecords])
 }
 
-/// The steps that release objects.
+/// Returns the steps that release `targets` and then delete the journal and the lock.
 pub fn release(targets: &[Target]) -> Vec<Step> {
     let one = |target: &Target| Action::Release { key: target.key.clone(), uid: target.uid.clone() };
     let actions: Vec<Action> = targets.iter().map(one).collect();

@@ -1,4 +1,4 @@
-//! Gives existing claims the labels and annotations of the stack file. New ones get them from the template.
+//! Applies the stack file's labels and annotations to existing PVCs. New PVCs get them from the template.
 
 use super::Inputs;
 use crate::{
@@ -13,7 +13,8 @@ pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
     let label = |known: &Known<'_>| {
         let claim = known.claim.filter(|claim| claim.metadata != wanted && !claim.terminating)?;
         let mut patch = wanted.patch(&claim.metadata);
-        // The protection from Argo CD stays, if the file only had further options for it.
+        // Take the values from the template, so that removing extra Argo CD options from the stack file does not
+        // remove our protection annotation too.
         for (name, value) in patch["annotations"].as_object_mut().into_iter().flatten() {
             value.clone_from(&template["metadata"]["annotations"][name]);
         }

@@ -1,5 +1,6 @@
-//! Deletes objects that the stack file no longer names: after everything that may take
-//! their place, and the budget after everything it protects.
+//! Builds the steps that delete objects that are no longer in the stack file.
+//!
+//! They come last in the plan, so that any replacements already exist. The PodDisruptionBudget is deleted last of all.
 
 use super::Inputs;
 use crate::{
@@ -20,7 +21,7 @@ fn delete_step(key: &ObjectKey, uid: &str) -> Step {
         .costing(permanent_cost(key))
 }
 
-/// What no later run can create again as it was.
+/// Returns a deletion cost if the object is a Secret, because no later run can recreate its contents.
 pub fn permanent_cost(key: &ObjectKey) -> Option<Cost> {
     (key.kind == Kind::Secret).then(|| Cost::Deletion { object: Named::from(key) })
 }

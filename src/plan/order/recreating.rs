@@ -1,5 +1,4 @@
-//! Objects that must be recreated because an immutable field differs. The StatefulSet is
-//! recreated among the membership moves.
+//! Recreates Services and Secrets whose immutable fields differ. The membership steps recreate the StatefulSet.
 
 use super::Inputs;
 use crate::{
@@ -17,7 +16,7 @@ pub fn service(inputs: &Inputs<'_>, service: &Object) -> Option<Step> {
     Some(step.requires([same_managers(inputs, &service.key)]))
 }
 
-/// Deletes an object that is recreated.
+/// Returns the action that deletes the object, or `None` if the object is not being recreated.
 pub fn delete_action(inputs: &Inputs<'_>, key: &ObjectKey) -> Option<Action> {
     inputs.recreated.get(key)?;
     Some(Action::Delete { key: key.clone(), uid: uid(inputs, key) })

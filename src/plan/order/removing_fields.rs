@@ -1,9 +1,9 @@
-//! Removes foreign fields, as steps.
+//! Builds the steps that remove foreign fields.
 
 use super::Inputs;
 use crate::plan::{Action, Step, model::removal::Removal};
 
-/// One step per field, so that it is known which ones were removed.
+/// Returns one step per field, so that an interrupted run shows which fields it removed.
 pub fn remove_fields(inputs: &Inputs<'_>) -> impl Iterator<Item = Step> {
     inputs.removals.iter().map(|removal| {
         let Removal { key, uid, field, managers, .. } = removal.clone();
