@@ -23,8 +23,8 @@ mod push;
 pub use error::Error;
 pub use github::GitHub;
 pub use gitlab::GitLab;
+use http::{MAX_ATTEMPTS, backoff};
 pub use http::{Patience, Sent, Token};
-use http::{TRIES, pause};
 pub(crate) use push::Push;
 
 /// A client for one pull request or merge request.
@@ -74,8 +74,8 @@ impl Forge {
                 Forge::GitLab(forge) => forge.create(body).await,
             };
             match made {
-                Err(error) if error.is_lost() && tries < TRIES => {
-                    tokio::time::sleep(pause(tries)).await;
+                Err(error) if error.is_lost() && tries < MAX_ATTEMPTS => {
+                    tokio::time::sleep(backoff(tries)).await;
                     let notes = self.notes(me).await?;
                     let made = notes.into_iter().find(|note| same(&note.body, body));
                     if let Some(note) = made {
@@ -160,8 +160,8 @@ impl Forge {
     /// Returns the HTTP request that would create a comment, without sending it. The token is not included.
     pub fn would_create(&self, body: &str) -> Sent {
         match self {
-            Forge::GitHub(forge) => forge.creation(body),
-            Forge::GitLab(forge) => forge.creation(body),
+            Forge::GitHub(forge) => forge.new_comment_request(body),
+            Forge::GitLab(forge) => forge.new_comment_request(body),
         }
     }
 }

@@ -34,10 +34,11 @@ pub struct Unapproved {
 }
 
 /// Help text for a comment that is missing, cannot be trusted, or describes another commit.
-const PLAN_AGAIN: &str = "run the plan job again, then have the updated comment approved";
+const PLAN_AGAIN_HELP: &str = "run the plan job again, then have the updated comment approved";
 
 /// Help text for a missing or invalid approval.
-const APPROVE: &str = "have the request approved again; the approver has to read the current comment first";
+const APPROVE_AGAIN_HELP: &str =
+    "have the request approved again; the approver has to read the current comment first";
 
 /// Finds the plan digest that was approved for a stack file. `me` is the token's user, and `reviews` must be
 /// sorted oldest first.
@@ -52,67 +53,76 @@ pub fn approved(
     me: &str,
     reviews: &[Review],
 ) -> Result<Approval, Unapproved> {
-    let no = |reason: String, help: &'static str| Unapproved { reason, help };
-    let (note, marker, mentioned) = comment(file, notes, me).map_err(|reason| no(reason, PLAN_AGAIN))?;
+    let unapproved = |reason: String, help: &'static str| Unapproved { reason, help };
+    let (note, marker, mentioned) =
+        find_comment_about(file, notes, me).map_err(|reason| unapproved(reason, PLAN_AGAIN_HELP))?;
     if request.is_rejected {
         let reason = format!("request {} was closed without being merged", request.number);
-        return Err(no(reason, "do not apply its changes"));
+        return Err(unapproved(reason, "do not apply its changes"));
     }
     if note.is_edited_by_another {
-        return Err(no(format!("the comment was edited by someone other than `{me}`"), PLAN_AGAIN));
+        return Err(unapproved(
+            format!("the comment was edited by someone other than `{me}`"),
+            PLAN_AGAIN_HELP,
+        ));
     }
     let head = marker.head.as_deref().unwrap_or("no commit");
     if head != request.head {
-        let (head, tip) = (short(head), short(&request.head));
+        let (head, tip) = (short_sha(head), short_sha(&request.head));
         let reason =
             format!("the comment is about {head}, but the tip of request {} is {tip}", request.number);
-        return Err(no(reason, PLAN_AGAIN));
+        return Err(unapproved(reason, PLAN_AGAIN_HELP));
     }
     let Some(digest) = mentioned.plan else {
         let reason = format!("the plan of `{file}` has no digest to approve");
-        return Err(no(reason, "the comment says why"));
+        return Err(unapproved(reason, "the comment says why"));
     };
-    let by = reviewer(request, note, me, reviews).map_err(|reason| no(reason, APPROVE))?;
+    let by =
+        find_approver(request, note, me, reviews).map_err(|reason| unapproved(reason, APPROVE_AGAIN_HELP))?;
     Ok(Approval { digest, by })
 }
 
 /// Finds the visible comment by `me` that covers `file`. Fails unless there is exactly one.
-fn comment<'a>(file: &str, notes: &'a [Note], me: &str) -> Result<(&'a Note, Marker, Mentioned), String> {
+fn find_comment_about<'a>(
+    file: &str,
+    notes: &'a [Note],
+    me: &str,
+) -> Result<(&'a Note, Marker, Mentioned), String> {
     let is_mine = |note: &&Note| note.author == me && !note.is_hidden;
-    let about = |note: &'a Note| {
+    let match_note = |note: &'a Note| {
         let marker = Marker::read(&note.body)?;
-        let its = marker.stacks.iter().filter(|one| is_same_file(&one.file, file));
-        let [mentioned] = its.collect::<Vec<_>>()[..] else { return None };
+        let entries = marker.stacks.iter().filter(|entry| is_same_file(&entry.file, file));
+        let [mentioned] = entries.collect::<Vec<_>>()[..] else { return None };
         let mentioned = mentioned.clone();
         Some((note, marker, mentioned))
     };
-    let mut found: Vec<_> = notes.iter().filter(is_mine).filter_map(about).collect();
+    let mut found: Vec<_> = notes.iter().filter(is_mine).filter_map(match_note).collect();
     match (found.pop(), found.is_empty()) {
         (None, _) => Err(format!("`{me}` wrote no comment about `{file}`")),
-        (Some(one), true) => Ok(one),
+        (Some(entry), true) => Ok(entry),
         (Some(_), false) => Err(format!("`{me}` wrote {} comments about `{file}`", found.len() + 1)),
     }
 }
 
 /// Returns the marker of our comment about `file`, if there is exactly one such comment.
 pub(crate) fn marker_about(file: &str, notes: &[Note], me: &str) -> Option<Marker> {
-    comment(file, notes, me).ok().map(|(_, marker, _)| marker)
+    find_comment_about(file, notes, me).ok().map(|(_, marker, _)| marker)
 }
 
 /// Compares two paths, ignoring a leading `./`: `./orders.toml` equals `orders.toml`.
-pub(crate) fn is_same_file(one: &str, other: &str) -> bool {
-    one.trim_start_matches("./") == other.trim_start_matches("./")
+pub(crate) fn is_same_file(left: &str, right: &str) -> bool {
+    left.trim_start_matches("./") == right.trim_start_matches("./")
 }
 
 /// Returns the first reviewer with a valid approval. Only each reviewer's latest review counts.
-fn reviewer(request: &Request, note: &Note, me: &str, reviews: &[Review]) -> Result<String, String> {
+fn find_approver(request: &Request, note: &Note, me: &str, reviews: &[Review]) -> Result<String, String> {
     let is_last = |index: usize, by: &str| !reviews[index + 1..].iter().any(|later| later.by == by);
     let last = reviews.iter().enumerate().filter(|(index, review)| is_last(*index, &review.by));
     let approvals: Vec<&Review> =
         last.map(|(_, review)| review).filter(|review| review.verdict == Verdict::Approved).collect();
     let mut reasons = Vec::new();
     for review in &approvals {
-        match objection(request, note, me, review) {
+        match invalid_approval_reason(request, note, me, review) {
             None => return Ok(review.by.clone()),
             Some(reason) => reasons.push(reason),
         }
@@ -124,7 +134,7 @@ fn reviewer(request: &Request, note: &Note, me: &str, reviews: &[Review]) -> Res
 }
 
 /// Returns the reason why an approval does not count, or `None` if it is valid.
-fn objection(request: &Request, note: &Note, me: &str, review: &Review) -> Option<String> {
+fn invalid_approval_reason(request: &Request, note: &Note, me: &str, review: &Review) -> Option<String> {
     let by = &review.by;
     if by == me {
         return Some(format!("`{by}` approved, but also wrote the comment"));
@@ -136,7 +146,11 @@ fn objection(request: &Request, note: &Note, me: &str, review: &Review) -> Optio
         return Some(format!("`{by}` approved, but the commit or the time of the approval is unknown"));
     };
     if *of != request.head {
-        return Some(format!("`{by}` approved {}, but the tip is {}", short(of), short(&request.head)));
+        return Some(format!(
+            "`{by}` approved {}, but the tip is {}",
+            short_sha(of),
+            short_sha(&request.head)
+        ));
     }
     // Timestamps may be whole seconds, so an approval in the same second as the edit could have come first.
     (at <= note.updated_at).then(|| {
@@ -144,7 +158,7 @@ fn objection(request: &Request, note: &Note, me: &str, review: &Review) -> Optio
     })
 }
 
-fn short(commit: &str) -> String {
+fn short_sha(commit: &str) -> String {
     commit.chars().take(12).collect()
 }
 
@@ -165,7 +179,7 @@ mod tests {
     }
 
     fn note() -> Note {
-        let one = |file: &str, plan: Option<&str>| Mentioned {
+        let entry = |file: &str, plan: Option<&str>| Mentioned {
             file: file.into(),
             stack: None,
             target: None,
@@ -173,7 +187,7 @@ mod tests {
         };
         let marker = Marker {
             name: "all".into(),
-            stacks: vec![one("orders.toml", Some("7f3a")), one("broken.toml", None)],
+            stacks: vec![entry("orders.toml", Some("7f3a")), entry("broken.toml", None)],
             head: Some(HEAD.into()),
             base: None,
             run: at(0),
@@ -193,16 +207,16 @@ mod tests {
         }
     }
 
-    fn yes() -> Review {
+    fn valid_approval() -> Review {
         Review { by: "bob".into(), verdict: Verdict::Approved, of: Some(HEAD.into()), at: Some(at(21)) }
     }
 
-    fn asked(request: &Request, notes: &[Note], reviews: &[Review]) -> Result<String, Unapproved> {
+    fn approved_digest(request: &Request, notes: &[Note], reviews: &[Review]) -> Result<String, Unapproved> {
         approved("./orders.toml", request, notes, "bot", reviews).map(|approval| approval.digest)
     }
 
     #[track_caller]
-    fn refuses(outcome: Result<String, Unapproved>, because: &str) -> &'static str {
+    fn assert_unapproved(outcome: Result<String, Unapproved>, because: &str) -> &'static str {
         let Unapproved { reason, help } = outcome.expect_err("it is refused");
         assert!(reason.contains(because), "{reason}");
         help
@@ -210,40 +224,81 @@ mod tests {
 
     #[test]
     fn a_review_of_the_tip_after_the_comment_approves_its_digest() {
-        assert_eq!(asked(&request(), &[note()], &[yes()]), Ok("7f3a".to_owned()));
-        let no = Review { verdict: Verdict::ChangesRequested, ..yes() };
-        assert_eq!(asked(&request(), &[note()], &[no.clone(), yes()]), Ok("7f3a".to_owned()));
-        refuses(asked(&request(), &[note()], &[yes(), no]), "nobody");
-        assert_eq!(refuses(asked(&request(), &[note()], &[]), "nobody"), APPROVE);
+        assert_eq!(approved_digest(&request(), &[note()], &[valid_approval()]), Ok("7f3a".to_owned()));
+        let changes_requested = Review { verdict: Verdict::ChangesRequested, ..valid_approval() };
+        assert_eq!(
+            approved_digest(&request(), &[note()], &[changes_requested.clone(), valid_approval()]),
+            Ok("7f3a".to_owned())
+        );
+        assert_unapproved(
+            approved_digest(&request(), &[note()], &[valid_approval(), changes_requested]),
+            "nobody",
+        );
+        assert_eq!(
+            assert_unapproved(approved_digest(&request(), &[note()], &[]), "nobody"),
+            APPROVE_AGAIN_HELP
+        );
     }
 
     #[test]
-    fn the_comment_must_be_ours_and_about_the_tip() {
-        let asked = |note: Note| asked(&request(), &[note], &[yes()]);
-        refuses(asked(Note { author: "mallory".into(), ..note() }), "wrote no comment");
-        refuses(asked(Note { is_hidden: true, ..note() }), "wrote no comment");
-        let help = refuses(asked(Note { is_edited_by_another: true, ..note() }), "was edited");
-        assert_eq!(help, PLAN_AGAIN);
-        refuses(asked(Note { body: note().body.replace(HEAD, "41d9e0a"), ..note() }), "is about 41d9e0a");
-        refuses(asked(Note { body: note().body.replace("orders", "users"), ..note() }), "wrote no comment");
-        refuses(super::tests::asked(&request(), &[note(), note()], &[yes()]), "wrote 2 comments");
-        refuses(
-            approved("broken.toml", &request(), &[note()], "bot", &[yes()]).map(|one| one.digest),
+    fn approval_requires_our_own_comment_on_the_head_commit() {
+        let approved_digest = |note: Note| approved_digest(&request(), &[note], &[valid_approval()]);
+        assert_unapproved(approved_digest(Note { author: "mallory".into(), ..note() }), "wrote no comment");
+        assert_unapproved(approved_digest(Note { is_hidden: true, ..note() }), "wrote no comment");
+        let help =
+            assert_unapproved(approved_digest(Note { is_edited_by_another: true, ..note() }), "was edited");
+        assert_eq!(help, PLAN_AGAIN_HELP);
+        assert_unapproved(
+            approved_digest(Note { body: note().body.replace(HEAD, "41d9e0a"), ..note() }),
+            "is about 41d9e0a",
+        );
+        assert_unapproved(
+            approved_digest(Note { body: note().body.replace("orders", "users"), ..note() }),
+            "wrote no comment",
+        );
+        assert_unapproved(
+            super::tests::approved_digest(&request(), &[note(), note()], &[valid_approval()]),
+            "wrote 2 comments",
+        );
+        assert_unapproved(
+            approved("broken.toml", &request(), &[note()], "bot", &[valid_approval()])
+                .map(|approval| approval.digest),
             "no digest",
         );
     }
 
     #[test]
-    fn the_review_must_be_of_the_current_state() {
-        let asked = |review: Review| asked(&request(), &[note()], &[review]);
-        refuses(asked(Review { at: Some(at(20)), ..yes() }), "approve again");
-        refuses(asked(Review { of: Some("9be2f10".into()), ..yes() }), "approved 9be2f10");
-        refuses(asked(Review { of: None, ..yes() }), "the approval is unknown");
-        refuses(asked(Review { at: None, ..yes() }), "the approval is unknown");
-        refuses(asked(Review { by: "ann".into(), ..yes() }), "also opened the request");
-        refuses(asked(Review { by: "bot".into(), ..yes() }), "also wrote the comment");
-        refuses(asked(Review { verdict: Verdict::Withdrawn, ..yes() }), "nobody");
+    fn stale_dismissed_and_self_approvals_do_not_count() {
+        let approved_digest = |review: Review| approved_digest(&request(), &[note()], &[review]);
+        assert_unapproved(approved_digest(Review { at: Some(at(20)), ..valid_approval() }), "approve again");
+        assert_unapproved(
+            approved_digest(Review { of: Some("9be2f10".into()), ..valid_approval() }),
+            "approved 9be2f10",
+        );
+        assert_unapproved(
+            approved_digest(Review { of: None, ..valid_approval() }),
+            "the approval is unknown",
+        );
+        assert_unapproved(
+            approved_digest(Review { at: None, ..valid_approval() }),
+            "the approval is unknown",
+        );
+        assert_unapproved(
+            approved_digest(Review { by: "ann".into(), ..valid_approval() }),
+            "also opened the request",
+        );
+        assert_unapproved(
+            approved_digest(Review { by: "bot".into(), ..valid_approval() }),
+            "also wrote the comment",
+        );
+        assert_unapproved(
+            approved_digest(Review { verdict: Verdict::Withdrawn, ..valid_approval() }),
+            "nobody",
+        );
         let rejected = Request { is_rejected: true, ..request() };
-        refuses(super::tests::asked(&rejected, &[note()], &[yes()]), "closed without");
+        assert_unapproved(
+            super::tests::approved_digest(&rejected, &[note()], &[valid_approval()]),
+            "closed without",
+        );
     }
 }

@@ -25,9 +25,11 @@ pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
 
 /// Like `body`, but also shows where each stack's run saved its snapshots.
 pub(crate) fn body_with(parts: &[(Part<'_>, &[String])], run: &Run, name: &str, limit: Limit) -> Body {
-    let tell =
-        |(part, snapshots): &(Part<'_>, &[String])| news(part.state).map(|it| with_snapshots(it, snapshots));
-    let told: Vec<Told<'_>> = parts.iter().map(|one| Told { saved: one.0.saved, news: tell(one) }).collect();
+    let news_for = |(part, snapshots): &(Part<'_>, &[String])| {
+        describe_state(part.state).map(|progress| with_snapshots(progress, snapshots))
+    };
+    let sections: Vec<Told<'_>> =
+        parts.iter().map(|section| Told { saved: section.0.saved, news: news_for(section) }).collect();
     let Run { head, base, url, artifact, started_at, attempt } = run;
     let links = Links {
         head: head.as_deref(),
@@ -37,42 +39,45 @@ pub(crate) fn body_with(parts: &[(Part<'_>, &[String])], run: &Run, name: &str, 
     };
     let mut marker = Marker {
         name: name.to_owned(),
-        stacks: mentioned(&told),
+        stacks: marker_entries(&sections),
         head: head.clone(),
         base: base.clone(),
         run: *started_at,
         attempt: *attempt,
         truncated: false,
     };
-    let unmentioned = shorten(&mut marker, limit);
-    let left = by_danger(&told).split_off(marker.stacks.len());
-    let left = left.iter().filter(|one| mention_one(one).plan.is_some() && has_changes(one.saved)).count();
-    let note = if left > 0 { cannot_be_approved(left) } else { String::new() };
+    let has_dropped_stacks = shorten_marker(&mut marker, limit);
+    let left = by_danger(&sections).split_off(marker.stacks.len());
+    let left = left
+        .iter()
+        .filter(|section| marker_entry(section).plan.is_some() && has_changes(section.saved))
+        .count();
+    let note = if left > 0 { unapprovable_plans_warning(left) } else { String::new() };
     // The marker is measured with `truncated: false`. Setting the flag afterwards only makes it shorter.
-    let rest = markdown(&told, &links, limit.after(&format!("{}\n {note}", marker.line())));
-    marker.truncated = unmentioned || rest.truncated;
-    Body { text: format!("{}\n{}{note}", marker.line(), rest.text), truncated: marker.truncated }
+    let rendered = markdown(&sections, &links, limit.after(&format!("{}\n {note}", marker.line())));
+    marker.truncated = has_dropped_stacks || rendered.truncated;
+    Body { text: format!("{}\n{}{note}", marker.line(), rendered.text), truncated: marker.truncated }
 }
 
 /// Shrinks the marker to two thirds of `limit`, to leave room for the text. Returns true if stacks were dropped.
 ///
 /// A dropped stack cannot be approved through this comment, so the least dangerous stacks are dropped first.
-fn shorten(marker: &mut Marker, limit: Limit) -> bool {
-    let share = Limit { most: limit.most / 3 * 2, ..limit };
-    let all = marker.stacks.len();
+fn shorten_marker(marker: &mut Marker, limit: Limit) -> bool {
+    let marker_limit = Limit { most: limit.most / 3 * 2, ..limit };
+    let original_count = marker.stacks.len();
     // An approval only needs the file and the digest.
-    if !share.holds(&marker.line()) {
-        marker.stacks.iter_mut().for_each(|one| (one.stack, one.target) = (None, None));
+    if !marker_limit.holds(&marker.line()) {
+        marker.stacks.iter_mut().for_each(|entry| (entry.stack, entry.target) = (None, None));
     }
-    while !share.holds(&marker.line()) && marker.stacks.pop().is_some() {}
-    marker.stacks.len() < all
+    while !marker_limit.holds(&marker.line()) && marker.stacks.pop().is_some() {}
+    marker.stacks.len() < original_count
 }
 
 fn has_changes(saved: &Saved) -> bool {
     saved.made().is_some_and(|made| !made.plan.is_empty() || made.unfinished.is_some())
 }
 
-fn cannot_be_approved(plans: usize) -> String {
+fn unapprovable_plans_warning(plans: usize) -> String {
     format!(
         "⚠️ **{} cannot be approved here**: the digests do not fit into one comment. Post each subfolder or \
          context with its own `--combine NAME`.\n",
@@ -81,11 +86,11 @@ fn cannot_be_approved(plans: usize) -> String {
 }
 
 /// Returns a marker entry for each stack, with the most dangerous plan first.
-fn mentioned(told: &[Told<'_>]) -> Vec<Mentioned> {
-    by_danger(told).iter().map(mention_one).collect()
+fn marker_entries(told: &[Told<'_>]) -> Vec<Mentioned> {
+    by_danger(told).iter().map(marker_entry).collect()
 }
 
-fn mention_one(told: &Told<'_>) -> Mentioned {
+fn marker_entry(told: &Told<'_>) -> Mentioned {
     let Saved { file, content, .. } = told.saved;
     let file = file.clone();
     let Content::Plan(made) = content else {
@@ -102,8 +107,8 @@ fn mention_one(told: &Told<'_>) -> Mentioned {
 }
 
 /// Describes a plan's progress for the renderer. Returns `None` for `State::Planned`.
-fn news(state: &State) -> Option<News> {
-    let one = |symbol, words: String| News {
+fn describe_state(state: &State) -> Option<News> {
+    let headline = |symbol, words: String| News {
         symbol,
         words,
         counts_steps: matches!(state, State::Applying { .. } | State::Applied { .. }),
@@ -116,18 +121,18 @@ fn news(state: &State) -> Option<News> {
         State::Planned => None,
         State::Applying { step, of, title } => {
             let detail = Some(format!("Step {step}: {title}"));
-            Some(News { detail, ..one("⏳", format!("applying, step {step} of {of}")) })
+            Some(News { detail, ..headline("⏳", format!("applying, step {step} of {of}")) })
         }
-        State::Applied { steps } => Some(one("✅", format!("applied, {}", count(*steps, "step")))),
+        State::Applied { steps } => Some(headline("✅", format!("applied, {}", count(*steps, "step")))),
         State::Failed { step, lines } => {
-            let at = step
+            let words = step
                 .map_or("failed before the first step".to_owned(), |step| format!("failed at step {step}"));
-            Some(News { lines: lines.clone(), stopped: true, ..one("❌", at) })
+            Some(News { lines: lines.clone(), stopped: true, ..headline("❌", words) })
         }
         State::Outdated(why) => Some(News {
             detail: Some(format!("This plan is outdated: {why}")),
             holds: false,
-            ..one("🕸️", "outdated".to_owned())
+            ..headline("🕸️", "outdated".to_owned())
         }),
     }
 }
@@ -135,14 +140,15 @@ fn news(state: &State) -> Option<News> {
 /// Adds the locations of a run's snapshots to `news`. Local files get a warning, because a file on a CI
 /// runner is gone by the time anyone reads the comment.
 fn with_snapshots(mut news: News, snapshots: &[String]) -> News {
-    let here = Vec::from_iter(snapshots.iter().filter(|path| !path.contains("://")).cloned());
-    let all = |paths: &[String]| Vec::from_iter(paths.iter().map(|path| format!("`{path}`"))).join(", ");
-    let sentence = match (snapshots, &here[..]) {
+    let local_paths = Vec::from_iter(snapshots.iter().filter(|path| !path.contains("://")).cloned());
+    let quoted_list =
+        |paths: &[String]| Vec::from_iter(paths.iter().map(|path| format!("`{path}`"))).join(", ");
+    let sentence = match (snapshots, &local_paths[..]) {
         ([], _) => return news,
-        (_, []) => format!("The snapshot is in {}.", all(snapshots)),
+        (_, []) => format!("The snapshot is in {}.", quoted_list(snapshots)),
         _ => format!(
             "⚠️ The snapshot is in no bucket, but only on the machine that ran apply: {}.",
-            all(&here)
+            quoted_list(&local_paths)
         ),
     };
     // A failed run uses `lines`, because in the summary table `detail` would hide the reason for the failure.
@@ -159,10 +165,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_comment_says_where_the_snapshot_is() {
+    fn comment_shows_snapshot_locations_and_warns_about_local_files() {
         let detail = |paths: &[&str]| {
             let paths = Vec::from_iter(paths.iter().map(|path| (*path).to_owned()));
-            with_snapshots(news(&State::Applied { steps: 6 }).unwrap(), &paths).detail
+            with_snapshots(describe_state(&State::Applied { steps: 6 }).unwrap(), &paths).detail
         };
         assert_eq!(detail(&[]), None);
         assert_eq!(detail(&["s3://backups/a.db"]).unwrap(), "The snapshot is in `s3://backups/a.db`.");

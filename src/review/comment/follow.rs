@@ -13,8 +13,8 @@ use crate::{
 pub struct Followed {
     state: State,
     /// The first error diagnostic. It is reported as the cause if the run exits without a summary.
-    refused: Option<String>,
-    is_over: bool,
+    first_error: Option<String>,
+    has_summary: bool,
     /// The paths or URLs of the snapshots that the run has saved.
     snapshots: Vec<String>,
 }
@@ -28,12 +28,12 @@ impl Followed {
         match value["type"].as_str() {
             Some("diagnostic") if value["@level"] == "error" => {
                 let reason = value["@message"].as_str().map(str::to_owned);
-                self.refused = self.refused.take().or(reason);
+                self.first_error = self.first_error.take().or(reason);
             }
             Some("apply_summary") => {
                 if let Ok(report) = serde_json::from_value::<Report>(value) {
-                    self.is_over = true;
-                    self.state = ended(report);
+                    self.has_summary = true;
+                    self.state = final_state(report);
                 }
             }
             Some(_) => match serde_json::from_value(value) {
@@ -60,7 +60,7 @@ impl Followed {
 
     /// Returns the final state after the last line of output. A run that printed no summary counts as failed.
     pub fn end(mut self) -> State {
-        if self.is_over {
+        if self.has_summary {
             return self.state;
         }
         let step = match self.state {
@@ -68,11 +68,11 @@ impl Followed {
             _ => None,
         };
         let unknown = || "the run ended without a result: check its log".to_owned();
-        State::Failed { step, lines: vec![self.refused.take().unwrap_or_else(unknown)] }
+        State::Failed { step, lines: vec![self.first_error.take().unwrap_or_else(unknown)] }
     }
 }
 
-fn ended(Report { outcome, done, left }: Report) -> State {
+fn final_state(Report { outcome, done, left }: Report) -> State {
     let left = format!("{} done, {} left", count(done, "step"), left.len());
     match outcome {
         Outcome::Completed => State::Applied { steps: done },
@@ -102,12 +102,12 @@ mod tests {
     use super::*;
     use crate::output::{plan_file::Saved, render};
 
-    fn start() -> String {
+    fn step_start_line() -> String {
         let event = Event::StepStart { number: 2, of: 3, title: "restart".into() };
         render::event_json(&event, Duration::ZERO, Timestamp::UNIX_EPOCH).to_string()
     }
 
-    fn summary(outcome: Outcome) -> String {
+    fn summary_line(outcome: Outcome) -> String {
         let report = Report { outcome, done: 2, left: vec!["restart".into()] };
         let saved = Saved::read(include_str!("../../../tests/saved/1.0.json")).unwrap();
         let plan = &saved.made().unwrap().plan;
@@ -115,7 +115,7 @@ mod tests {
         lines.last().unwrap().to_string()
     }
 
-    fn followed(lines: &[String]) -> State {
+    fn state_after(lines: &[String]) -> State {
         let mut followed = Followed::default();
         for line in lines {
             followed.line(line);
@@ -124,18 +124,18 @@ mod tests {
     }
 
     #[test]
-    fn a_run_is_in_progress_and_then_done() {
+    fn step_and_summary_events_advance_the_state() {
         let mut followed = Followed::default();
         assert!(!followed.line("Applying ...") && !followed.line("{\"type\":\"version\"}"));
-        assert!(followed.line(&start()) && !followed.line(&start()));
+        assert!(followed.line(&step_start_line()) && !followed.line(&step_start_line()));
         let applying = State::Applying { step: 2, of: 3, title: "restart".into() };
         assert_eq!(followed.state(), &applying);
-        assert!(followed.line(&summary(Outcome::Completed)));
+        assert!(followed.line(&summary_line(Outcome::Completed)));
         assert_eq!(followed.end(), State::Applied { steps: 2 });
     }
 
     #[test]
-    fn a_run_that_fails_says_where_and_why() {
+    fn failed_run_reports_the_step_and_the_reason() {
         let stopped = Outcome::Stopped {
             number: 2,
             title: "restart".into(),
@@ -143,11 +143,14 @@ mod tests {
             details: vec!["orders-1 is pending".into()],
         };
         let lines = ["no quorum", "orders-1 is pending", "2 steps done, 1 left"].map(str::to_owned).to_vec();
-        assert_eq!(followed(&[start(), summary(stopped)]), State::Failed { step: Some(2), lines });
+        assert_eq!(
+            state_after(&[step_start_line(), summary_line(stopped)]),
+            State::Failed { step: Some(2), lines }
+        );
     }
 
     #[test]
-    fn the_snapshots_of_a_run_are_kept() {
+    fn snapshot_paths_are_collected_from_events() {
         let (mut followed, event) =
             (Followed::default(), Event::StepSaved { number: 2, path: "/a.db".into() });
         followed.line(&render::event_json(&event, Duration::ZERO, Timestamp::UNIX_EPOCH).to_string());
@@ -155,11 +158,11 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_goes_silent_has_failed() {
-        assert!(matches!(followed(&[start()]), State::Failed { step: Some(2), .. }));
-        let refused =
+    fn run_without_a_summary_counts_as_failed() {
+        assert!(matches!(state_after(&[step_start_line()]), State::Failed { step: Some(2), .. }));
+        let first_error =
             r#"{"@level":"error","@message":"the plan cannot be applied","type":"diagnostic"}"#.to_owned();
         let lines = vec!["the plan cannot be applied".to_owned()];
-        assert_eq!(followed(&[refused]), State::Failed { step: None, lines });
+        assert_eq!(state_after(&[first_error]), State::Failed { step: None, lines });
     }
 }

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_in_a_marker_ends_it() {
+    fn marker_values_cannot_close_the_html_comment() {
         let marker = Marker {
             name: "--> <b>--- @all\n".into(),
             stacks: vec![Mentioned {

@@ -14,30 +14,30 @@ use serde_json::{Value, json};
 
 use super::{
     Error, Patience, Sent, Token,
-    http::{Http, PAGE, Purpose, Retry, segment},
+    http::{Http, PAGE, Purpose, Retry, encode_path_segment},
 };
 use crate::review::comment::{Marker, Note, Request, Review, Verdict};
 
-const READ: Purpose = Purpose {
+const READ_COMMENTS: Purpose = Purpose {
     what: "read the comments of the pull request",
     right: "`pull-requests: read`",
-    again: Retry::Safe,
+    retry: Retry::Safe,
 };
-const LOOK: Purpose =
-    Purpose { what: "read the pull request", right: "`pull-requests: read`", again: Retry::Safe };
+const READ_PULL: Purpose =
+    Purpose { what: "read the pull request", right: "`pull-requests: read`", retry: Retry::Safe };
 const CREATE: Purpose = Purpose {
     what: "comment on the pull request",
     right: "`pull-requests: write` (under `permissions` of the job)",
-    again: Retry::Unsafe,
+    retry: Retry::Unsafe,
 };
-const UPDATE: Purpose = Purpose { what: "edit the comment", again: Retry::Safe, ..CREATE };
-const HIDE: Purpose = Purpose { what: "hide the comment", again: Retry::Safe, ..CREATE };
-const LEVEL: Purpose =
-    Purpose { what: "read the permissions of a reviewer", right: "`metadata: read`", again: Retry::Safe };
-const COMMIT: Purpose = Purpose {
+const UPDATE: Purpose = Purpose { what: "edit the comment", retry: Retry::Safe, ..CREATE };
+const HIDE: Purpose = Purpose { what: "hide the comment", retry: Retry::Safe, ..CREATE };
+const READ_PERMISSION: Purpose =
+    Purpose { what: "read the permissions of a reviewer", right: "`metadata: read`", retry: Retry::Safe };
+const READ_COMMIT_PULLS: Purpose = Purpose {
     what: "read the pull requests of the commit",
     right: "`pull-requests: read` and `contents: read`",
-    again: Retry::Safe,
+    retry: Retry::Safe,
 };
 
 /// A client for one GitHub pull request.
@@ -146,22 +146,25 @@ impl GitHub {
 
     /// <https://docs.github.com/en/graphql/reference/objects#user>
     pub(super) async fn me(&self) -> Result<String, Error> {
-        let purpose = Purpose { what: "look up the user of the token", ..READ };
+        let purpose = Purpose { what: "look up the user of the token", ..READ_COMMENTS };
         let data = self.query("query { viewer { login } }", json!({}), purpose).await?;
-        let user: User = self.http.shaped(data["viewer"].clone())?;
+        let user: User = self.http.parse_body(data["viewer"].clone())?;
         Ok(user.login)
     }
 
     /// Returns the comments by `me` that begin with a marker. Only those are looked up in GraphQL.
     /// <https://docs.github.com/en/rest/issues/comments#list-issue-comments>
     pub(super) async fn notes(&self, me: &str) -> Result<Vec<Note>, Error> {
-        let all: Vec<Comment> = self.http.all(is_last, &format!("{}?", self.comments()), READ).await?;
-        let is_mine = |one: &Comment| one.user.as_ref().is_some_and(|user| user.login == me);
-        let is_marked = |one: &Comment| one.body.as_deref().and_then(Marker::read).is_some();
+        let all: Vec<Comment> = self
+            .http
+            .read_all_pages(is_last_page, &format!("{}?", self.comments_url()), READ_COMMENTS)
+            .await?;
+        let is_mine = |comment: &Comment| comment.user.as_ref().is_some_and(|user| user.login == me);
+        let is_marked = |comment: &Comment| comment.body.as_deref().and_then(Marker::read).is_some();
         let mut notes: Vec<Note> =
-            all.into_iter().filter(|one| is_mine(one) && is_marked(one)).map(note).collect();
-        for some in notes.chunks_mut(PAGE) {
-            self.look_beyond(some).await?;
+            all.into_iter().filter(|comment| is_mine(comment) && is_marked(comment)).map(note).collect();
+        for batch in notes.chunks_mut(PAGE) {
+            self.fetch_hidden_and_edited_flags(batch).await?;
         }
         Ok(notes)
     }
@@ -171,43 +174,43 @@ impl GitHub {
     /// We compare the editor with GraphQL's `author` rather than REST's, because GraphQL omits an app's
     /// `[bot]` suffix here.
     /// <https://docs.github.com/en/graphql/reference/objects#issuecomment>
-    async fn look_beyond(&self, notes: &mut [Note]) -> Result<(), Error> {
+    async fn fetch_hidden_and_edited_flags(&self, notes: &mut [Note]) -> Result<(), Error> {
         let ids: Vec<&str> = notes.iter().filter_map(|note| note.node.as_deref()).collect();
         let query = "query($ids: [ID!]!) { nodes(ids: $ids) { ... on IssueComment \
                      { id isMinimized author { login } editor { login } } } }";
-        let data = self.query(query, json!({ "ids": ids }), READ).await?;
-        let found: Vec<Option<Beyond>> = self.http.shaped(data["nodes"].clone())?;
+        let data = self.query(query, json!({ "ids": ids }), READ_COMMENTS).await?;
+        let found: Vec<Option<Beyond>> = self.http.parse_body(data["nodes"].clone())?;
         let found: Vec<Beyond> = found.into_iter().flatten().collect();
         for note in notes {
-            let one = found.iter().find(|one| Some(&one.id) == note.node.as_ref());
-            let one = one.ok_or_else(|| self.http.unexpected("a comment has no node"))?;
-            note.is_hidden = one.is_minimized;
-            let author = one.author.as_ref().map(|author| &author.login);
+            let node = found.iter().find(|node| Some(&node.id) == note.node.as_ref());
+            let node = node.ok_or_else(|| self.http.unexpected("a comment has no node"))?;
+            note.is_hidden = node.is_minimized;
+            let author = node.author.as_ref().map(|author| &author.login);
             note.is_edited_by_another =
-                one.editor.as_ref().is_some_and(|editor| Some(&editor.login) != author);
+                node.editor.as_ref().is_some_and(|editor| Some(&editor.login) != author);
         }
         Ok(())
     }
 
-    fn comments(&self) -> String {
+    fn comments_url(&self) -> String {
         format!("{}/issues/{}/comments", self.repository, self.number)
     }
 
     /// <https://docs.github.com/en/rest/issues/comments#create-an-issue-comment>
-    pub(super) fn creation(&self, body: &str) -> Sent {
-        Sent { method: "POST", url: self.comments(), body: Some(json!({ "body": body })) }
+    pub(super) fn new_comment_request(&self, body: &str) -> Sent {
+        Sent { method: "POST", url: self.comments_url(), body: Some(json!({ "body": body })) }
     }
 
     pub(super) async fn create(&self, body: &str) -> Result<Note, Error> {
-        let answer = self.http.send(&self.creation(body), CREATE).await?;
-        self.http.shaped(answer.body).map(note)
+        let response = self.http.send(&self.new_comment_request(body), CREATE).await?;
+        self.http.parse_body(response.body).map(note)
     }
 
     /// <https://docs.github.com/en/rest/issues/comments#update-an-issue-comment>
     pub(super) async fn update(&self, id: u64, body: &str) -> Result<Note, Error> {
         let url = format!("{}/issues/comments/{id}", self.repository);
         let sent = Sent { method: "PATCH", url, body: Some(json!({ "body": body })) };
-        self.http.shaped(self.http.send(&sent, UPDATE).await?.body).map(note)
+        self.http.parse_body(self.http.send(&sent, UPDATE).await?.body).map(note)
     }
 
     /// <https://docs.github.com/en/graphql/reference/mutations#minimizecomment>
@@ -220,7 +223,7 @@ impl GitHub {
     /// <https://docs.github.com/en/rest/pulls/pulls#get-a-pull-request>
     pub(super) async fn request(&self) -> Result<Request, Error> {
         let url = format!("{}/pulls/{}", self.repository, self.number);
-        let pull: Pull = self.http.read(url, LOOK).await?;
+        let pull: Pull = self.http.read(url, READ_PULL).await?;
         let id = |side: &Side| side.repo.as_ref().map(|repository| repository.id);
         Ok(Request {
             number: pull.number,
@@ -238,22 +241,23 @@ impl GitHub {
     /// <https://docs.github.com/en/rest/pulls/reviews#list-reviews-for-a-pull-request>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
         let url = format!("{}/pulls/{}/reviews", self.repository, self.number);
-        let all: Vec<ReviewOf> = self.http.all(is_last, &format!("{url}?"), LOOK).await?;
-        let (mut reviews, mut known) = (Vec::new(), BTreeMap::new());
-        for one in all {
-            let verdict = match one.state.as_str() {
+        let all: Vec<ReviewOf> =
+            self.http.read_all_pages(is_last_page, &format!("{url}?"), READ_PULL).await?;
+        let (mut reviews, mut write_access) = (Vec::new(), BTreeMap::new());
+        for review in all {
+            let verdict = match review.state.as_str() {
                 "APPROVED" => Verdict::Approved,
                 "CHANGES_REQUESTED" => Verdict::ChangesRequested,
                 "DISMISSED" => Verdict::Withdrawn,
                 _ => continue,
             };
-            let (by, of, at) = (login(one.user), one.commit_id, one.submitted_at);
-            let writes = match known.get(&by) {
-                Some(writes) => *writes,
+            let (by, of, at) = (login(review.user), review.commit_id, review.submitted_at);
+            let can_write = match write_access.get(&by) {
+                Some(can_write) => *can_write,
                 None => self.may_write(&by).await?,
             };
-            known.insert(by.clone(), writes);
-            if writes {
+            write_access.insert(by.clone(), can_write);
+            if can_write {
                 reviews.push(Review { by, verdict, of, at });
             }
         }
@@ -262,8 +266,8 @@ impl GitHub {
 
     /// <https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user>
     async fn may_write(&self, user: &str) -> Result<bool, Error> {
-        let url = format!("{}/collaborators/{}/permission", self.repository, segment(user));
-        match self.http.read::<Level>(url, LEVEL).await {
+        let url = format!("{}/collaborators/{}/permission", self.repository, encode_path_segment(user));
+        match self.http.read::<Level>(url, READ_PERMISSION).await {
             Err(Error::NotFound { .. }) => Ok(false),
             level => Ok(matches!(level?.permission.as_str(), "admin" | "write")),
         }
@@ -273,8 +277,9 @@ impl GitHub {
     /// search to one base branch.
     /// <https://docs.github.com/en/rest/commits/commits#list-pull-requests-associated-with-a-commit>
     pub(super) async fn merged(&self, commit: &str, into: Option<&str>) -> Result<Option<u64>, Error> {
-        let url = format!("{}/commits/{}/pulls", self.repository, segment(commit));
-        let all: Vec<Pull> = self.http.all(is_last, &format!("{url}?"), COMMIT).await?;
+        let url = format!("{}/commits/{}/pulls", self.repository, encode_path_segment(commit));
+        let all: Vec<Pull> =
+            self.http.read_all_pages(is_last_page, &format!("{url}?"), READ_COMMIT_PULLS).await?;
         let merged = all
             .iter()
             .filter(|pull| pull.merged_at.is_some() && pull.merge_commit_sha.as_deref() == Some(commit))
@@ -286,16 +291,16 @@ impl GitHub {
     /// <https://docs.github.com/en/rest/pulls/pulls#list-pull-requests-files>
     pub(super) async fn files(&self, number: u64) -> Result<Vec<String>, Error> {
         let url = format!("{}/pulls/{number}/files?", self.repository);
-        let all: Vec<Changed> = self.http.all(is_last, &url, LOOK).await?;
-        Ok(all.into_iter().map(|one| one.filename).collect())
+        let all: Vec<Changed> = self.http.read_all_pages(is_last_page, &url, READ_PULL).await?;
+        Ok(all.into_iter().map(|file| file.filename).collect())
     }
 
     /// Sends a GraphQL query and returns its `data`. GraphQL reports failures as HTTP 200 with an `errors` field.
     async fn query(&self, query: &str, variables: Value, purpose: Purpose) -> Result<Value, Error> {
         let body = Some(json!({ "query": query, "variables": variables }));
         let sent = Sent { method: "POST", url: self.graphql.clone(), body };
-        let mut answer = self.http.send(&sent, purpose).await?.body;
-        let Some(error) = answer["errors"].get(0) else { return Ok(answer["data"].take()) };
+        let mut response = self.http.send(&sent, purpose).await?.body;
+        let Some(error) = response["errors"].get(0) else { return Ok(response["data"].take()) };
         let Purpose { what, right, .. } = purpose;
         let message = error["message"].as_str().unwrap_or("no reason given").to_owned();
         Err(match error["type"].as_str() {
@@ -325,7 +330,7 @@ fn login(user: Option<User>) -> String {
     user.map_or_else(|| "ghost".to_owned(), |user| user.login)
 }
 
-fn is_last(headers: &HeaderMap) -> bool {
+fn is_last_page(headers: &HeaderMap) -> bool {
     let links = headers.get("link").and_then(|value| value.to_str().ok()).unwrap_or_default();
     !links.split(',').any(|link| link.contains("rel=\"next\""))
 }

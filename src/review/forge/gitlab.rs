@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::{
     Error, Patience, Sent, Token,
-    http::{Answer, Http, Purpose, Retry, segment},
+    http::{Http, Purpose, Response, Retry, encode_path_segment},
 };
 use crate::review::comment::{Marker, Note, Request, Review, Verdict};
 
@@ -18,11 +18,12 @@ use crate::review::comment::{Marker, Note, Request, Review, Verdict};
 const DEVELOPER: u64 = 30;
 
 const SCOPE: &str = "scope `api` and the role Reporter (CI_JOB_TOKEN cannot write comments)";
-const READ: Purpose =
-    Purpose { what: "read the comments of the merge request", right: SCOPE, again: Retry::Safe };
-const LOOK: Purpose = Purpose { what: "read the merge request", right: SCOPE, again: Retry::Safe };
-const CREATE: Purpose = Purpose { what: "comment on the merge request", right: SCOPE, again: Retry::Unsafe };
-const UPDATE: Purpose = Purpose { what: "edit the comment", right: SCOPE, again: Retry::Safe };
+const READ_COMMENTS: Purpose =
+    Purpose { what: "read the comments of the merge request", right: SCOPE, retry: Retry::Safe };
+const READ_MERGE_REQUEST: Purpose =
+    Purpose { what: "read the merge request", right: SCOPE, retry: Retry::Safe };
+const CREATE: Purpose = Purpose { what: "comment on the merge request", right: SCOPE, retry: Retry::Unsafe };
+const UPDATE: Purpose = Purpose { what: "edit the comment", right: SCOPE, retry: Retry::Safe };
 
 /// The text that replaces a duplicate comment.
 const OUTDATED: &str = "*Outdated: another comment on this merge request has the plan.*";
@@ -102,79 +103,80 @@ impl GitLab {
         patience: Patience,
     ) -> Result<Self, Error> {
         let headers: Vec<(&'static str, HeaderValue)> =
-            token.map(|token| ("private-token", token.plain())).into_iter().collect();
+            token.map(|token| ("private-token", token.header_value())).into_iter().collect();
         let http = Http::new(api, &headers, patience)?;
         let api = api.trim_end_matches('/').to_owned();
-        Ok(GitLab { http, project: format!("{api}/projects/{}", segment(project)), api, number })
+        Ok(GitLab { http, project: format!("{api}/projects/{}", encode_path_segment(project)), api, number })
     }
 
     /// <https://docs.gitlab.com/api/users/#retrieve-the-current-user>
     pub(super) async fn me(&self) -> Result<String, Error> {
-        let purpose = Purpose { what: "look up the user of the token", ..LOOK };
+        let purpose = Purpose { what: "look up the user of the token", ..READ_MERGE_REQUEST };
         Ok(self.http.read::<User>(format!("{}/user", self.api), purpose).await?.username)
     }
 
     /// <https://docs.gitlab.com/api/notes/#list-all-merge-request-notes>
     pub(super) async fn notes(&self, me: &str) -> Result<Vec<Note>, Error> {
-        let all: Vec<NoteOf> = self.http.all(is_last, &self.in_order(), READ).await?;
+        let all: Vec<NoteOf> =
+            self.http.read_all_pages(is_last_page, &self.sorted_notes_url(), READ_COMMENTS).await?;
         let is_ours =
-            |one: &NoteOf| !one.system && one.author.username == me && Marker::read(&one.body).is_some();
-        Ok(all.into_iter().filter(is_ours).map(|one| self.note(one)).collect())
+            |note: &NoteOf| !note.system && note.author.username == me && Marker::read(&note.body).is_some();
+        Ok(all.into_iter().filter(is_ours).map(|note| self.note(note)).collect())
     }
 
-    fn note(&self, one: NoteOf) -> Note {
+    fn note(&self, note: NoteOf) -> Note {
         Note {
-            id: one.id,
+            id: note.id,
             node: None,
-            author: one.author.username,
+            author: note.author.username,
             // Owners and maintainers can edit other users' notes, but the REST API does not report the editor.
             is_edited_by_another: false,
-            body: one.body,
-            created_at: one.created_at,
-            updated_at: one.updated_at,
+            body: note.body,
+            created_at: note.created_at,
+            updated_at: note.updated_at,
             is_hidden: false,
             url: None,
         }
     }
 
-    fn merge_request(&self) -> String {
+    fn merge_request_url(&self) -> String {
         format!("{}/merge_requests/{}", self.project, self.number)
     }
 
     fn notes_url(&self) -> String {
-        format!("{}/notes", self.merge_request())
+        format!("{}/notes", self.merge_request_url())
     }
 
     /// Returns the URL that lists notes oldest first, so that a new note does not shift others to another page.
-    fn in_order(&self) -> String {
+    fn sorted_notes_url(&self) -> String {
         format!("{}?sort=asc&order_by=created_at&", self.notes_url())
     }
 
     /// <https://docs.gitlab.com/api/notes/#create-new-merge-request-note>
-    pub(super) fn creation(&self, body: &str) -> Sent {
+    pub(super) fn new_comment_request(&self, body: &str) -> Sent {
         Sent { method: "POST", url: self.notes_url(), body: Some(json!({ "body": body })) }
     }
 
     pub(super) async fn create(&self, body: &str) -> Result<Note, Error> {
-        let answer = self.http.send(&self.creation(body), CREATE).await?;
-        self.with_url(answer).await
+        let response = self.http.send(&self.new_comment_request(body), CREATE).await?;
+        self.parse_note_with_url(response).await
     }
 
     /// <https://docs.gitlab.com/api/notes/#modify-existing-merge-request-note>
     pub(super) async fn update(&self, id: u64, body: &str) -> Result<Note, Error> {
-        self.with_url(self.put(id, body).await?).await
+        self.parse_note_with_url(self.put(id, body).await?).await
     }
 
-    async fn put(&self, id: u64, body: &str) -> Result<Answer, Error> {
+    async fn put(&self, id: u64, body: &str) -> Result<Response, Error> {
         let url = format!("{}/{id}", self.notes_url());
         self.http.send(&Sent { method: "PUT", url, body: Some(json!({ "body": body })) }, UPDATE).await
     }
 
     /// Parses a created or updated note and adds a link to it. The link needs the merge request's web URL,
     /// and is omitted if that cannot be fetched.
-    async fn with_url(&self, answer: Answer) -> Result<Note, Error> {
-        let mut note = self.note(self.http.shaped(answer.body)?);
-        let request = self.http.read::<MergeRequest>(self.merge_request(), LOOK).await;
+    async fn parse_note_with_url(&self, response: Response) -> Result<Note, Error> {
+        let mut note = self.note(self.http.parse_body(response.body)?);
+        let request = self.http.read::<MergeRequest>(self.merge_request_url(), READ_MERGE_REQUEST).await;
         let page = request.ok().map(|request| request.web_url).filter(|page| !page.is_empty());
         note.url = page.map(|page| format!("{page}#note_{}", note.id));
         Ok(note)
@@ -188,14 +190,14 @@ impl GitLab {
 
     /// <https://docs.gitlab.com/api/merge_requests/#retrieve-a-merge-request>
     pub(super) async fn request(&self) -> Result<Request, Error> {
-        let one: MergeRequest = self.http.read(self.merge_request(), LOOK).await?;
+        let request: MergeRequest = self.http.read(self.merge_request_url(), READ_MERGE_REQUEST).await?;
         Ok(Request {
-            number: one.iid,
-            author: one.author.username,
-            is_fork: one.source_project_id != Some(one.target_project_id),
+            number: request.iid,
+            author: request.author.username,
+            is_fork: request.source_project_id != Some(request.target_project_id),
             // A merge request without commits has no SHA.
-            head: one.sha.unwrap_or_default(),
-            is_rejected: one.state == "closed",
+            head: request.sha.unwrap_or_default(),
+            is_rejected: request.state == "closed",
         })
     }
 
@@ -207,24 +209,36 @@ impl GitLab {
     /// <https://docs.gitlab.com/api/merge_request_approvals/#retrieve-approval-state-for-a-merge-request>
     /// <https://docs.gitlab.com/api/merge_requests/#list-merge-request-diff-versions>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
-        let url = format!("{}/approvals", self.merge_request());
-        let approvals: Approvals = self.http.read(url, LOOK).await?;
-        let versions: Vec<Version> =
-            self.http.all(is_last, &format!("{}/versions?", self.merge_request()), LOOK).await?;
-        let said: Vec<NoteOf> = self.http.all(is_last, &self.in_order(), READ).await?;
-        let said: Vec<NoteOf> = said.into_iter().filter(|note| note.system).collect();
+        let url = format!("{}/approvals", self.merge_request_url());
+        let approvals: Approvals = self.http.read(url, READ_MERGE_REQUEST).await?;
+        let versions: Vec<Version> = self
+            .http
+            .read_all_pages(
+                is_last_page,
+                &format!("{}/versions?", self.merge_request_url()),
+                READ_MERGE_REQUEST,
+            )
+            .await?;
+        let notes: Vec<NoteOf> =
+            self.http.read_all_pages(is_last_page, &self.sorted_notes_url(), READ_COMMENTS).await?;
+        let notes: Vec<NoteOf> = notes.into_iter().filter(|note| note.system).collect();
         let mut reviews = Vec::new();
         for Approver { user, approved_at } in approvals.approved_by {
             if !self.may_push(user.id).await? {
                 continue;
             }
-            let at = approved_at.or_else(|| last(&said, &user, "approved this merge request"));
-            let of = at.and_then(|at| newest_before(&versions, at));
+            let at = approved_at.or_else(|| latest_note_time(&notes, &user, "approved this merge request"));
+            let of = at.and_then(|at| head_commit_at(&versions, at));
             let by = user.username.clone();
             reviews.push(Review { by: by.clone(), verdict: Verdict::Approved, of, at });
-            let no = last(&said, &user, "requested changes");
-            if no > at {
-                reviews.push(Review { by, verdict: Verdict::ChangesRequested, of: None, at: no });
+            let changes_requested_at = latest_note_time(&notes, &user, "requested changes");
+            if changes_requested_at > at {
+                reviews.push(Review {
+                    by,
+                    verdict: Verdict::ChangesRequested,
+                    of: None,
+                    at: changes_requested_at,
+                });
             }
         }
         Ok(reviews)
@@ -233,7 +247,7 @@ impl GitLab {
     /// <https://docs.gitlab.com/api/members/#retrieve-a-member-including-inherited-and-invited-members>
     async fn may_push(&self, user: u64) -> Result<bool, Error> {
         let url = format!("{}/members/all/{user}", self.project);
-        let purpose = Purpose { what: "read the permissions of an approver", ..LOOK };
+        let purpose = Purpose { what: "read the permissions of an approver", ..READ_MERGE_REQUEST };
         match self.http.read::<Member>(url, purpose).await {
             Err(Error::NotFound { .. }) => Ok(false),
             member => Ok(member?.access_level >= DEVELOPER),
@@ -242,26 +256,27 @@ impl GitLab {
 
     /// <https://docs.gitlab.com/api/commits/#list-merge-requests-associated-with-a-commit>
     pub(super) async fn merged(&self, commit: &str) -> Result<Option<u64>, Error> {
-        let url = format!("{}/repository/commits/{}/merge_requests", self.project, segment(commit));
-        let all: Vec<MergeRequest> = self.http.read(url, LOOK).await?;
-        let merged: Vec<_> = all.iter().filter(|one| one.state == "merged").collect();
+        let url =
+            format!("{}/repository/commits/{}/merge_requests", self.project, encode_path_segment(commit));
+        let all: Vec<MergeRequest> = self.http.read(url, READ_MERGE_REQUEST).await?;
+        let merged: Vec<_> = all.iter().filter(|request| request.state == "merged").collect();
         Ok(if let [only] = merged[..] { Some(only.iid) } else { None })
     }
 }
 
-fn is_last(headers: &HeaderMap) -> bool {
+fn is_last_page(headers: &HeaderMap) -> bool {
     let next = headers.get("x-next-page").and_then(|next| next.to_str().ok());
     next.is_none_or(str::is_empty)
 }
 
 /// Returns the time of the latest note by `user` with the text `what`, ignoring case.
-fn last(notes: &[NoteOf], user: &User, what: &str) -> Option<Timestamp> {
-    let is_it = |note: &&NoteOf| note.author.id == user.id && note.body.eq_ignore_ascii_case(what);
-    notes.iter().filter(is_it).map(|note| note.created_at).max()
+fn latest_note_time(notes: &[NoteOf], user: &User, what: &str) -> Option<Timestamp> {
+    let is_match = |note: &&NoteOf| note.author.id == user.id && note.body.eq_ignore_ascii_case(what);
+    notes.iter().filter(is_match).map(|note| note.created_at).max()
 }
 
 /// Returns the commit that was the merge request's head just before `at`.
-fn newest_before(versions: &[Version], at: Timestamp) -> Option<String> {
+fn head_commit_at(versions: &[Version], at: Timestamp) -> Option<String> {
     let before = versions.iter().filter(|version| version.created_at < at);
     before.max_by_key(|version| version.created_at).map(|version| version.head_commit_sha.clone())
 }

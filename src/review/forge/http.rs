@@ -36,15 +36,15 @@ use crate::{
 pub(super) const PAGE: usize = 100;
 
 /// The maximum number of attempts for one request. `Forge::create` uses the same limit for its own retries.
-pub(super) const TRIES: usize = 5;
+pub(super) const MAX_ATTEMPTS: usize = 5;
 
 /// The timeout for one attempt. GitHub itself gives up after ten seconds.
 /// <https://docs.github.com/en/rest/using-the-rest-api/troubleshooting-the-rest-api#timeouts>
-const DEADLINE: Duration = Duration::from_secs(30);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The number of seconds to wait if a rate limit response gives no reset time.
 /// <https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api#exceeding-the-rate-limit>
-const MINUTE: u64 = 60;
+const DEFAULT_RATE_LIMIT_SECONDS: u64 = 60;
 
 /// An API token. It is sent in a header and hidden from `Debug` output.
 #[derive(Clone)]
@@ -71,7 +71,7 @@ impl Token {
         value
     }
 
-    pub(super) fn plain(&self) -> HeaderValue {
+    pub(super) fn header_value(&self) -> HeaderValue {
         self.0.clone()
     }
 }
@@ -114,7 +114,7 @@ impl Patience {
 }
 
 /// Returns the delay after `tries` failed attempts. It starts at 250 ms and doubles up to 8 s.
-pub(super) fn pause(tries: usize) -> Duration {
+pub(super) fn backoff(tries: usize) -> Duration {
     let step = u32::try_from(tries.saturating_sub(1)).unwrap_or(u32::MAX).min(5);
     Duration::from_millis(250).saturating_mul(2u32.pow(step))
 }
@@ -144,12 +144,12 @@ pub(super) enum Retry {
 pub(super) struct Purpose {
     pub(super) what: &'static str,
     pub(super) right: &'static str,
-    pub(super) again: Retry,
+    pub(super) retry: Retry,
 }
 
 /// A successful response.
 #[derive(Debug)]
-pub(super) struct Answer {
+pub(super) struct Response {
     pub(super) headers: HeaderMap,
     pub(super) body: Value,
 }
@@ -173,39 +173,39 @@ impl Http {
         let unusable = |reason: String| Error::Unreachable { server: url.to_owned(), reason };
         let server = server.ok_or_else(|| unusable("it is not a URL".to_owned()))?;
         let map = headers.iter().map(|(name, value)| (HeaderName::from_static(name), value.clone()));
-        provider();
+        install_crypto_provider();
         let client = Client::builder()
             .user_agent(concat!("etcdctl-stack/", env!("CARGO_PKG_VERSION")))
             .default_headers(map.collect())
             // A redirect could leak the token to another host, or turn a POST into a GET.
             .redirect(Policy::none())
             .connect_timeout(Duration::from_secs(10))
-            .timeout(DEADLINE)
+            .timeout(REQUEST_TIMEOUT)
             .build()
             .map_err(|error| unusable(innermost_cause(&error)))?;
         Ok(Http { client, server, patience })
     }
 
     /// Sends a request, and retries if that may help.
-    pub(super) async fn send(&self, sent: &Sent, purpose: Purpose) -> Result<Answer, Error> {
+    pub(super) async fn send(&self, sent: &Sent, purpose: Purpose) -> Result<Response, Error> {
         let mut tries = 1;
         loop {
-            let (error, wait) = match self.once(sent, purpose).await {
-                Ok(answer) => return Ok(answer),
-                Err(Failure::Final(error)) => return Err(error),
+            let (error, wait) = match self.send_once(sent, purpose).await {
+                Ok(response) => return Ok(response),
+                Err(Failure::Permanent(error)) => return Err(error),
                 Err(Failure::Limited(seconds)) => {
                     let left = self.patience.left.load(Ordering::Relaxed) / 1000;
                     let error = Error::Limited { server: self.server.clone(), seconds, left };
-                    (error, Duration::from_secs(seconds).max(pause(tries)))
+                    (error, Duration::from_secs(seconds).max(backoff(tries)))
                 }
-                Err(Failure::Passing(error)) => {
-                    if error.is_lost() && purpose.again == Retry::Unsafe {
+                Err(Failure::Transient(error)) => {
+                    if error.is_lost() && purpose.retry == Retry::Unsafe {
                         return Err(error);
                     }
-                    (error, pause(tries))
+                    (error, backoff(tries))
                 }
             };
-            if tries >= TRIES || self.patience.take(wait).is_err() {
+            if tries >= MAX_ATTEMPTS || self.patience.take(wait).is_err() {
                 return Err(error);
             }
             tokio::time::sleep(wait).await;
@@ -213,40 +213,40 @@ impl Http {
         }
     }
 
-    async fn once(&self, sent: &Sent, purpose: Purpose) -> Result<Answer, Failure> {
+    async fn send_once(&self, sent: &Sent, purpose: Purpose) -> Result<Response, Failure> {
         let method = Method::from_bytes(sent.method.as_bytes()).unwrap_or(Method::GET);
         let mut request = self.client.request(method, &sent.url);
         if let Some(body) = &sent.body {
             request = request.header(CONTENT_TYPE, "application/json").body(body.to_string());
         }
-        let response = request.send().await.map_err(|error| self.failed(&error))?;
+        let response = request.send().await.map_err(|error| self.transport_failure(&error))?;
         let (status, headers) = (response.status(), response.headers().clone());
         let bytes = input::body(reqwest::Body::from(response), limit::FORGE_REPLY).await;
         let bytes = bytes.map_err(|cut| match cut {
-            Cut::Exceeded(exceeded) => Failure::Final(self.unexpected(&exceeded.to_string())),
-            Cut::Broken(error) => self.failed(&error),
+            Cut::Exceeded(exceeded) => Failure::Permanent(self.unexpected(&exceeded.to_string())),
+            Cut::Broken(error) => self.transport_failure(&error),
         })?;
         let body = serde_json::from_str::<Value>(&String::from_utf8_lossy(&bytes));
         if status.is_success() {
-            let body = body.map_err(|error| Failure::Final(self.unexpected(&error.to_string())))?;
-            return Ok(Answer { headers, body });
+            let body = body.map_err(|error| Failure::Permanent(self.unexpected(&error.to_string())))?;
+            return Ok(Response { headers, body });
         }
-        let message = message(status, body.ok().as_ref());
-        Err(self.refused(status, &headers, message, sent, purpose))
+        let message = error_message(status, body.ok().as_ref());
+        Err(self.status_failure(status, &headers, message, sent, purpose))
     }
 
     /// Converts a transport error into a retryable failure. The URL is omitted because it adds nothing.
-    fn failed(&self, error: &reqwest::Error) -> Failure {
+    fn transport_failure(&self, error: &reqwest::Error) -> Failure {
         let (server, reason) = (self.server.clone(), innermost_cause(error));
         let error = if error.is_connect() {
             Error::Unreachable { server, reason }
         } else {
             Error::Lost { server, reason }
         };
-        Failure::Passing(error)
+        Failure::Transient(error)
     }
 
-    fn refused(
+    fn status_failure(
         &self,
         status: StatusCode,
         headers: &HeaderMap,
@@ -255,51 +255,56 @@ impl Http {
         Purpose { what, right, .. }: Purpose,
     ) -> Failure {
         let server = self.server.clone();
-        if let Some(seconds) = self.limited(status, headers, &message) {
+        if let Some(seconds) = self.rate_limit_seconds(status, headers, &message) {
             return Failure::Limited(seconds);
         }
-        Failure::Final(match status.as_u16() {
+        Failure::Permanent(match status.as_u16() {
             401 => Error::Unauthorized { server, message },
             403 => Error::Forbidden { what, message, right },
-            404 => Error::NotFound { what, url: plain(&sent.url).to_owned() },
+            404 => Error::NotFound { what, url: without_query(&sent.url).to_owned() },
             400 | 413 | 422 if message.contains("too long") || status.as_u16() == 413 => {
                 Error::TooLong(message)
             }
             300..=399 => Error::Refused { what, message: format!("{server} redirects elsewhere ({status})") },
-            500..=599 => return Failure::Passing(Error::Server { server, message }),
+            500..=599 => return Failure::Transient(Error::Server { server, message }),
             _ => Error::Refused { what, message },
         })
     }
 
     /// Returns the number of seconds to wait, or `None` if the response is not a rate limit.
-    fn limited(&self, status: StatusCode, headers: &HeaderMap, message: &str) -> Option<u64> {
+    fn rate_limit_seconds(&self, status: StatusCode, headers: &HeaderMap, message: &str) -> Option<u64> {
         let number = |name: &str| headers.get(name)?.to_str().ok()?.trim().parse::<i64>().ok();
-        let after = number("retry-after").and_then(|seconds| u64::try_from(seconds).ok());
+        let retry_after = number("retry-after").and_then(|seconds| u64::try_from(seconds).ok());
         let is_used_up = number("x-ratelimit-remaining") == Some(0);
-        let is_told = message.to_lowercase().contains("rate limit");
+        let mentions_rate_limit = message.to_lowercase().contains("rate limit");
         match status.as_u16() {
             429 => {}
-            403 if is_used_up || is_told || after.is_some() => {}
+            403 if is_used_up || mentions_rate_limit || retry_after.is_some() => {}
             // A server that is temporarily down may say for how long.
-            503 => return after,
+            503 => return retry_after,
             _ => return None,
         }
         let reset = number("x-ratelimit-reset").or_else(|| number("ratelimit-reset"));
-        let until = || reset.map(|reset| u64::try_from(reset - (self.patience.now)()).unwrap_or(0) + 1);
-        Some(after.or_else(|| if is_used_up { until() } else { None }).unwrap_or(MINUTE))
+        let seconds_until_reset =
+            || reset.map(|reset| u64::try_from(reset - (self.patience.now)()).unwrap_or(0) + 1);
+        Some(
+            retry_after
+                .or_else(|| if is_used_up { seconds_until_reset() } else { None })
+                .unwrap_or(DEFAULT_RATE_LIMIT_SECONDS),
+        )
     }
 
     /// Sends a GET request and deserializes the JSON response.
     pub(super) async fn read<T: DeserializeOwned>(&self, url: String, purpose: Purpose) -> Result<T, Error> {
-        self.shaped(self.send(&Sent { method: "GET", url, body: None }, purpose).await?.body)
+        self.parse_body(self.send(&Sent { method: "GET", url, body: None }, purpose).await?.body)
     }
 
     /// Fetches every page of a list. `url` must end in `?` or `&`.
     ///
     /// We build each page's URL ourselves. Following the server's links could send the token to another host.
-    pub(super) async fn all<T: DeserializeOwned>(
+    pub(super) async fn read_all_pages<T: DeserializeOwned>(
         &self,
-        is_last: fn(&HeaderMap) -> bool,
+        is_last_page: fn(&HeaderMap) -> bool,
         url: &str,
         purpose: Purpose,
     ) -> Result<Vec<T>, Error> {
@@ -307,16 +312,16 @@ impl Http {
         for page in 1.. {
             limit::FORGE_LIST.admit(page).map_err(|exceeded| self.unexpected(&exceeded.to_string()))?;
             let url = format!("{url}per_page={PAGE}&page={page}");
-            let answer = self.send(&Sent { method: "GET", url, body: None }, purpose).await?;
-            all.extend(self.shaped::<Vec<T>>(answer.body)?);
-            if is_last(&answer.headers) {
+            let response = self.send(&Sent { method: "GET", url, body: None }, purpose).await?;
+            all.extend(self.parse_body::<Vec<T>>(response.body)?);
+            if is_last_page(&response.headers) {
                 break;
             }
         }
         Ok(all)
     }
 
-    pub(super) fn shaped<T: DeserializeOwned>(&self, body: Value) -> Result<T, Error> {
+    pub(super) fn parse_body<T: DeserializeOwned>(&self, body: Value) -> Result<T, Error> {
         serde_json::from_value(body).map_err(|error| self.unexpected(&error.to_string()))
     }
 
@@ -326,19 +331,19 @@ impl Http {
 }
 
 /// Percent-encodes `text` for use as one segment of a URL path.
-pub(super) fn segment(text: &str) -> String {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~".contains(&byte);
+pub(super) fn encode_path_segment(text: &str) -> String {
+    let is_unreserved = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~".contains(&byte);
     text.bytes()
-        .map(|byte| if plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") })
+        .map(|byte| if is_unreserved(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") })
         .collect()
 }
 
 /// Why one attempt at a request failed.
 enum Failure {
     /// Retrying does not help.
-    Final(Error),
+    Permanent(Error),
     /// Retrying may help.
-    Passing(Error),
+    Transient(Error),
     /// Retrying helps after this many seconds.
     Limited(u64),
 }
@@ -346,31 +351,31 @@ enum Failure {
 /// Extracts the error message from a response, falling back to the HTTP status.
 ///
 /// GitHub uses `message` and `errors`. GitLab uses either `message`, which may be a map, or `error`.
-fn message(status: StatusCode, body: Option<&Value>) -> String {
+fn error_message(status: StatusCode, body: Option<&Value>) -> String {
     let body = body.unwrap_or(&Value::Null);
     let first = if body["message"].is_null() { &body["error"] } else { &body["message"] };
-    let errors =
-        items(&body["errors"]).map(|one| if one["message"].is_null() { one } else { &one["message"] });
+    let errors = items(&body["errors"])
+        .map(|error| if error["message"].is_null() { error } else { &error["message"] });
     let parts = std::iter::once(first).chain(errors).filter(|part| !part.is_null());
     let parts: Vec<String> = parts.map(words).filter(|text| !text.is_empty()).collect();
     if parts.is_empty() { status.to_string() } else { format!("{} ({})", parts.join(": "), status.as_u16()) }
 }
 
-fn plain(url: &str) -> &str {
-    url.split_once('?').map_or(url, |(plain, _)| plain)
+fn without_query(url: &str) -> &str {
+    url.split_once('?').map_or(url, |(base, _)| base)
 }
 
 /// Describes an error by its innermost cause, which is the most specific.
 fn innermost_cause(error: &reqwest::Error) -> String {
     if error.is_timeout() {
-        return format!("no answer within {} s", DEADLINE.as_secs());
+        return format!("no answer within {} s", REQUEST_TIMEOUT.as_secs());
     }
     let causes = std::iter::successors(std::error::Error::source(error), |cause| cause.source());
     causes.last().map_or_else(|| "the connection broke".to_owned(), ToString::to_string)
 }
 
 /// Makes `ring` the default rustls crypto provider, because `reqwest` is built without one.
-fn provider() {
+fn install_crypto_provider() {
     // This only fails if a provider is already installed.
     let _already = rustls::crypto::ring::default_provider().install_default();
 }

@@ -34,10 +34,10 @@ impl Push {
     /// Fails if the pull requests cannot be read.
     pub async fn changed(&mut self, forge: &GitHub, files: &[String]) -> Result<Option<u64>, Error> {
         // Match by suffix, because the CI job may run in a subdirectory of the repository.
-        let is_it =
+        let is_wanted =
             |path: &String| files.iter().any(|file| Path::new(path).ends_with(file.trim_start_matches("./")));
         loop {
-            if let Some((number, _)) = self.merged.iter().find(|(_, files)| files.iter().any(is_it)) {
+            if let Some((number, _)) = self.merged.iter().find(|(_, files)| files.iter().any(is_wanted)) {
                 return Ok(Some(*number));
             }
             let Some(commit) = self.commits.pop() else { return Ok(None) };
