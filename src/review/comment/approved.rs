@@ -68,7 +68,8 @@ pub fn approved(
     }
     let head = marker.head.as_deref().unwrap_or("no commit");
     if head != request.head {
-        let (head, tip) = (short_sha(head), short_sha(&request.head));
+        let head = short_sha(head);
+        let tip = short_sha(&request.head);
         let reason =
             format!("the comment is about {head}, but the tip of request {} is {tip}", request.number);
         return Err(unapproved(reason, PLAN_AGAIN_HELP));
@@ -97,10 +98,10 @@ fn find_comment_about<'a>(
         Some((note, marker, mentioned))
     };
     let mut found: Vec<_> = notes.iter().filter(is_mine).filter_map(match_note).collect();
-    match (found.pop(), found.is_empty()) {
-        (None, _) => Err(format!("`{me}` wrote no comment about `{file}`")),
-        (Some(entry), true) => Ok(entry),
-        (Some(_), false) => Err(format!("`{me}` wrote {} comments about `{file}`", found.len() + 1)),
+    match found.len() {
+        0 => Err(format!("`{me}` wrote no comment about `{file}`")),
+        1 => Ok(found.remove(0)),
+        count => Err(format!("`{me}` wrote {count} comments about `{file}`")),
     }
 }
 

@@ -25,11 +25,11 @@ pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
 
 /// Like `body`, but also shows where each stack's run saved its snapshots.
 pub(crate) fn body_with(parts: &[(Part<'_>, &[String])], run: &Run, name: &str, limit: Limit) -> Body {
-    let news_for = |(part, snapshots): &(Part<'_>, &[String])| {
-        describe_state(part.state).map(|progress| with_snapshots(progress, snapshots))
-    };
-    let sections: Vec<Told<'_>> =
-        parts.iter().map(|section| Told { saved: section.0.saved, news: news_for(section) }).collect();
+    let mut sections: Vec<Told<'_>> = Vec::new();
+    for (part, snapshots) in parts {
+        let news = describe_state(part.state).map(|news| with_snapshots(news, snapshots));
+        sections.push(Told { saved: part.saved, news });
+    }
     let Run { head, base, url, artifact, started_at, attempt } = run;
     let links = Links {
         head: head.as_deref(),
@@ -47,12 +47,12 @@ pub(crate) fn body_with(parts: &[(Part<'_>, &[String])], run: &Run, name: &str, 
         truncated: false,
     };
     let has_dropped_stacks = shorten_marker(&mut marker, limit);
-    let left = by_danger(&sections).split_off(marker.stacks.len());
-    let left = left
+    let dropped = by_danger(&sections).split_off(marker.stacks.len());
+    let unapprovable = dropped
         .iter()
         .filter(|section| marker_entry(section).plan.is_some() && has_changes(section.saved))
         .count();
-    let note = if left > 0 { unapprovable_plans_warning(left) } else { String::new() };
+    let note = if unapprovable > 0 { unapprovable_plans_warning(unapprovable) } else { String::new() };
     // The marker is measured with `truncated: false`. Setting the flag afterwards only makes it shorter.
     let rendered = markdown(&sections, &links, limit.after(&format!("{}\n {note}", marker.line())));
     marker.truncated = has_dropped_stacks || rendered.truncated;
@@ -67,9 +67,14 @@ fn shorten_marker(marker: &mut Marker, limit: Limit) -> bool {
     let original_count = marker.stacks.len();
     // An approval only needs the file and the digest.
     if !marker_limit.holds(&marker.line()) {
-        marker.stacks.iter_mut().for_each(|entry| (entry.stack, entry.target) = (None, None));
+        for entry in &mut marker.stacks {
+            entry.stack = None;
+            entry.target = None;
+        }
     }
-    while !marker_limit.holds(&marker.line()) && marker.stacks.pop().is_some() {}
+    while !marker_limit.holds(&marker.line()) && !marker.stacks.is_empty() {
+        marker.stacks.pop();
+    }
     marker.stacks.len() < original_count
 }
 
@@ -97,12 +102,12 @@ fn marker_entry(told: &Told<'_>) -> Mentioned {
         return Mentioned { file, stack: None, target: None, plan: None };
     };
     let plan = &made.plan;
-    let holds = plan.is_applicable() && told.news.as_ref().is_none_or(|news| news.holds);
+    let is_approvable = plan.is_applicable() && told.news.as_ref().is_none_or(|news| news.holds);
     Mentioned {
         file,
         stack: Some(plan.stack.clone()),
         target: plan.against.is_none().then(|| format!("{}/{}", plan.target.context, plan.namespace)),
-        plan: plan.digest.as_ref().filter(|_| holds).map(|digest| digest.0.clone()),
+        plan: if is_approvable { plan.digest.as_ref().map(|digest| digest.0.clone()) } else { None },
     }
 }
 

@@ -151,8 +151,8 @@ mod tests {
 
     #[test]
     fn snapshot_paths_are_collected_from_events() {
-        let (mut followed, event) =
-            (Followed::default(), Event::StepSaved { number: 2, path: "/a.db".into() });
+        let mut followed = Followed::default();
+        let event = Event::StepSaved { number: 2, path: "/a.db".into() };
         followed.line(&render::event_json(&event, Duration::ZERO, Timestamp::UNIX_EPOCH).to_string());
         assert_eq!(followed.snapshots(), ["/a.db"]);
     }

@@ -243,7 +243,8 @@ impl GitHub {
         let url = format!("{}/pulls/{}/reviews", self.repository, self.number);
         let all: Vec<ReviewOf> =
             self.http.read_all_pages(is_last_page, &format!("{url}?"), READ_PULL).await?;
-        let (mut reviews, mut write_access) = (Vec::new(), BTreeMap::new());
+        let mut reviews = Vec::new();
+        let mut write_access = BTreeMap::new();
         for review in all {
             let verdict = match review.state.as_str() {
                 "APPROVED" => Verdict::Approved,
@@ -251,14 +252,14 @@ impl GitHub {
                 "DISMISSED" => Verdict::Withdrawn,
                 _ => continue,
             };
-            let (by, of, at) = (login(review.user), review.commit_id, review.submitted_at);
+            let by = login(review.user);
             let can_write = match write_access.get(&by) {
                 Some(can_write) => *can_write,
                 None => self.may_write(&by).await?,
             };
             write_access.insert(by.clone(), can_write);
             if can_write {
-                reviews.push(Review { by, verdict, of, at });
+                reviews.push(Review { by, verdict, of: review.commit_id, at: review.submitted_at });
             }
         }
         Ok(reviews)

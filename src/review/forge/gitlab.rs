@@ -211,14 +211,9 @@ impl GitLab {
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
         let url = format!("{}/approvals", self.merge_request_url());
         let approvals: Approvals = self.http.read(url, READ_MERGE_REQUEST).await?;
-        let versions: Vec<Version> = self
-            .http
-            .read_all_pages(
-                is_last_page,
-                &format!("{}/versions?", self.merge_request_url()),
-                READ_MERGE_REQUEST,
-            )
-            .await?;
+        let versions_url = format!("{}/versions?", self.merge_request_url());
+        let versions: Vec<Version> =
+            self.http.read_all_pages(is_last_page, &versions_url, READ_MERGE_REQUEST).await?;
         let notes: Vec<NoteOf> =
             self.http.read_all_pages(is_last_page, &self.sorted_notes_url(), READ_COMMENTS).await?;
         let notes: Vec<NoteOf> = notes.into_iter().filter(|note| note.system).collect();

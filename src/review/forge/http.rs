@@ -220,7 +220,8 @@ impl Http {
             request = request.header(CONTENT_TYPE, "application/json").body(body.to_string());
         }
         let response = request.send().await.map_err(|error| self.transport_failure(&error))?;
-        let (status, headers) = (response.status(), response.headers().clone());
+        let status = response.status();
+        let headers = response.headers().clone();
         let bytes = input::body(reqwest::Body::from(response), limit::FORGE_REPLY).await;
         let bytes = bytes.map_err(|cut| match cut {
             Cut::Exceeded(exceeded) => Failure::Permanent(self.unexpected(&exceeded.to_string())),
@@ -237,7 +238,8 @@ impl Http {
 
     /// Converts a transport error into a retryable failure. The URL is omitted because it adds nothing.
     fn transport_failure(&self, error: &reqwest::Error) -> Failure {
-        let (server, reason) = (self.server.clone(), innermost_cause(error));
+        let server = self.server.clone();
+        let reason = innermost_cause(error);
         let error = if error.is_connect() {
             Error::Unreachable { server, reason }
         } else {
@@ -285,13 +287,14 @@ impl Http {
             _ => return None,
         }
         let reset = number("x-ratelimit-reset").or_else(|| number("ratelimit-reset"));
-        let seconds_until_reset =
-            || reset.map(|reset| u64::try_from(reset - (self.patience.now)()).unwrap_or(0) + 1);
-        Some(
-            retry_after
-                .or_else(|| if is_used_up { seconds_until_reset() } else { None })
-                .unwrap_or(DEFAULT_RATE_LIMIT_SECONDS),
-        )
+        let seconds = match (retry_after, reset) {
+            (Some(seconds), _) => seconds,
+            (None, Some(reset)) if is_used_up => {
+                u64::try_from(reset - (self.patience.now)()).unwrap_or(0) + 1
+            }
+            _ => DEFAULT_RATE_LIMIT_SECONDS,
+        };
+        Some(seconds)
     }
 
     /// Sends a GET request and deserializes the JSON response.
