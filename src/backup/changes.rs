@@ -1,4 +1,4 @@
-//! What has happened to the keys, revision by revision: from the change log, and from etcd's own history.
+//! Summarizes puts and deletes by revision for the `changes` command, from the change log and etcd's own history.
 
 use std::collections::VecDeque;
 
@@ -13,28 +13,29 @@ use crate::{
     world::{observed::ancestry::Origin, rules::way_back::Judge},
 };
 
-/// How far back the log and etcd are read unless a point is named. Catching up further slows a member down.
+/// How far back from its end the change log is read by default.
 const LAST: SignedDuration = SignedDuration::from_hours(1);
+/// How many revisions of etcd's history are read by default. Replaying more slows the member down.
 const REVISIONS: i64 = 50_000;
 /// How many segments are read ahead.
 const AHEAD: usize = 32;
 
-/// What one revision has done.
+/// The keys that one revision put and deleted.
 #[derive(Clone, Debug, Serialize)]
 pub struct Row {
     pub revision: i64,
-    /// When the streamer saw it; etcd keeps no times.
+    /// When the streamer received the revision. `None` for rows from etcd's history, which has no times.
     pub time: Option<Timestamp>,
     pub put: Keys,
     pub deleted: Keys,
 }
 
-/// Some keys.
+/// A summary of a set of keys.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Keys {
     pub count: usize,
     pub first: Option<Key>,
-    /// What all of them begin with.
+    /// The longest common prefix of the keys.
     pub prefix: Key,
 }
 
@@ -49,29 +50,30 @@ impl Keys {
     }
 }
 
-/// The revisions that were asked for.
+/// A query for changes, and the results collected so far.
 #[derive(Debug, Default)]
 pub struct Changes {
     pub prefix: Key,
     pub only_deleted: bool,
-    /// How many rows are kept.
+    /// The maximum number of rows to keep.
     pub most: usize,
-    /// The newest ones.
+    /// The most recent matching revisions, oldest first.
     pub rows: VecDeque<Row>,
-    /// How many there were.
+    /// The number of matching revisions, including those dropped from `rows`.
     pub count: usize,
-    /// The last of those that have deleted the most keys.
+    /// The revision that deleted the most keys. The later revision wins a tie.
     pub worst: Option<Row>,
-    /// The revision after which they were looked for, and up to which.
+    /// The revisions searched: the start is exclusive and the end inclusive.
     pub range: Option<(i64, i64)>,
-    /// The first and the last revision in between that could not be read.
+    /// The first and last revision that were skipped between the end of the log and the history read from etcd.
     pub skipped: Option<(i64, i64)>,
-    /// The same for a gap in the log just before the range.
+    /// The first and last revision of a gap in the log just before `range`.
     pub gap: Option<(i64, i64)>,
 }
 
 impl Changes {
-    /// Reads the log of this cluster, or the newest one.
+    /// Collects changes from one timeline of the change log. If `cluster` is `None`, it may be any cluster's
+    /// timeline.
     pub async fn read_log(
         &mut self,
         log: &Log<'_>,
@@ -86,7 +88,7 @@ impl Changes {
         let heads = judge
             .lineage
             .heads(|index, one| one.timeline.is_some() && is_ours(one.cluster_id) && !judge.abandoned[index]);
-        // With several, the point has to say which is meant.
+        // If there are several independent timelines, `since` has to select one.
         let newest = heads.first().filter(|_| heads.len() == 1).map(|head| &catalog.timelines[*head]);
         let timeline = match (newest, since) {
             (Some(newest), None) => newest,
@@ -130,7 +132,7 @@ impl Changes {
         Ok(())
     }
 
-    /// Reads from etcd what the log has not had, as far as etcd still has it.
+    /// Collects the changes after those that `read_log` found from etcd's history, skipping compacted revisions.
     pub async fn read_history(&mut self, member: &Client, since: Option<i64>) -> Result<(), Ended> {
         let (now, prefix) = (member.revision().await?.1, self.prefix.clone());
         let read = self.range.map(|(_, read)| read);
@@ -167,7 +169,7 @@ impl Changes {
         if *is_delete { &mut row.deleted } else { &mut row.put }.add(&record.key);
     }
 
-    /// Notes whether the last row is the worst so far. Call it once more at the end.
+    /// Updates `worst` from the last row. Call this once after reading, so that the final row is considered too.
     pub fn judge_last(&mut self) {
         let most = self.worst.as_ref().map_or(1, |row| row.deleted.count);
         self.worst = self.rows.back().filter(|row| row.deleted.count >= most).cloned().or(self.worst.take());

@@ -1,4 +1,4 @@
-//! Compares the keys under a prefix with what they were, and lists the writes that put them back.
+//! Compares the keys under a prefix with an earlier revision or a snapshot, and lists the writes that restore them.
 
 use std::{collections::BTreeMap, path::Path};
 
@@ -24,13 +24,13 @@ use crate::{
     },
 };
 
-/// Where keys are read.
+/// Where to read the current and the old keys from.
 #[derive(Clone, Copy)]
 pub struct Sources<'a> {
     /// `None` for a cluster that does not exist yet.
     pub member: Option<&'a Client>,
     pub stack: &'a Stack,
-    /// Where a snapshot from the bucket is copied to, and stays.
+    /// The directory to download a snapshot to. The file is not deleted afterwards.
     pub folder: Option<&'a Path>,
 }
 
@@ -39,7 +39,7 @@ pub struct Sources<'a> {
 pub enum Purpose {
     /// A plan, which needs only a hash of each value.
     Plan,
-    /// The same for a restore of the whole cluster, which also restores leases.
+    /// A plan to restore the whole cluster. Unlike `Plan`, this also restores keys that have leases.
     WholeRestore,
     /// A run, which needs the values.
     Run,
@@ -66,7 +66,8 @@ impl From<snapshot::Error> for NotCompared {
     }
 }
 
-/// What differs. The writes are only listed for a run.
+/// Compares the old keys with the cluster's keys at revision `planned_at`. Returns the differences and, only for
+/// `Purpose::Run`, the writes that restore the old keys.
 pub async fn compare(
     asked: &PutBack,
     sources: Sources<'_>,
@@ -123,22 +124,22 @@ pub async fn compare(
     Ok((changes, writes))
 }
 
-/// The keys as they were.
+/// The keys at the restore point.
 struct Old {
     keys: BTreeMap<Key, Value>,
-    /// Their size with their values.
+    /// The total size of the keys and their values.
     bytes: u64,
     purpose: Purpose,
 }
 
 struct Value {
-    /// The value, or its hash.
+    /// The value itself for a run, or its SHA-256 for a plan.
     kept: Bytes,
     size: u64,
     is_leased: bool,
 }
 
-/// A copy, so that the page which a value came in can be freed.
+/// Copies the value for a run, or hashes it for a plan. Copying lets the page that holds the value be freed.
 fn kept(value: &[u8], purpose: Purpose) -> Bytes {
     if purpose == Purpose::Run {
         Bytes::copy_from_slice(value)
@@ -161,7 +162,8 @@ impl Old {
         Ok(())
     }
 
-    /// Adds the keys that a snapshot ends with. Only their last changes count, so those are found first.
+    /// Adds the keys under `prefix` that exist at the snapshot's revision. The first pass finds each key's last put,
+    /// and the second reads the values.
     fn add_from(&mut self, file: &Path, prefix: &Key) -> Result<(), NotCompared> {
         let (records, mut last) = (Records::open(file)?, BTreeMap::new());
         records.each(|place, change| {
@@ -180,14 +182,15 @@ impl Old {
     }
 }
 
-/// Also says where they were read.
+/// Reads the old keys from etcd's history, the change log or a snapshot. Also returns a description of the source.
 async fn old_keys(
     asked: &PutBack,
     sources: Sources<'_>,
     purpose: Purpose,
 ) -> Result<(Old, String), NotCompared> {
     let (mut old, prefix) = (Old { keys: BTreeMap::new(), bytes: 0, purpose }, asked.prefix.clone());
-    // Asked once the running cluster is known to have the revision. A run keeps to the choice of its plan.
+    // Checks that no other cluster has the revision, once we know that the running cluster does. A run skips the
+    // check, because its plan has already made the choice.
     let rivals = async |revision: i64| match asked.cluster_id.filter(|_| purpose != Purpose::Run) {
         Some(cluster) => store::only_of(cluster, revision, sources.stack).await,
         None => Ok(None),
@@ -223,7 +226,7 @@ async fn old_keys(
     read.await.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))
 }
 
-/// Finds a revision that etcd does not have.
+/// Looks in the change log for a revision that cannot be read from etcd.
 async fn in_log(
     revision: i64,
     cluster: Option<Id>,
@@ -251,7 +254,8 @@ async fn in_log(
         }
         Err(error) => error,
     };
-    // A watch on a revision that is still to come would only stay silent.
+    // The watch below finds etcd's oldest revision for the error message. Only try it on a compacted revision,
+    // because a watch on a future revision would hang.
     let Some(member) = member else { return Err(error.into()) };
     if member.reach(revision).await? != Reach::Compacted {
         return Err(error.into());

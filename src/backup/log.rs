@@ -1,12 +1,19 @@
-//! The change log of a stack: every revision since its snapshots, in the bucket beside them.
+//! A stack's change log: every revision since its snapshots, stored in the same bucket.
+//!
+//! The log consists of timelines, which are runs of revisions without a gap. A timeline is stored as segments,
+//! grouped by hour. Its bases are the snapshots on top of which those segments can be replayed.
 //!
 //! ```text
-//! names.rs      where things are in the bucket
-//! segment.rs    what an object has
-//! notes.rs      what is recorded about a timeline, and compare.rs what its segments prove
-//! catalog.rs    which timeline has a point, and timeline.rs which segments lead there
-//! recipe.rs     reads those, and build.rs makes an ordinary snapshot of them
-//! upkeep.rs     proves the log, and deletes what is too old
+//! names.rs      object names
+//! segment.rs    the segment format
+//! notes.rs      metadata about a timeline
+//! compare.rs    finds timelines that share a history
+//! catalog.rs    finds the timeline for a restore point
+//! rivals.rs     checks whether several clusters have used a revision number
+//! timeline.rs   selects the segments that lead to a revision
+//! recipe.rs     resolves a restore point and downloads its segments
+//! build.rs      turns a base and its segments into an ordinary snapshot
+//! upkeep.rs     verifies and prunes the log
 //! ```
 
 pub mod build;
@@ -39,12 +46,12 @@ use names::{SegmentName, TimelineName, hour};
 use notes::Note;
 use timeline::{Listed, Timeline};
 
-/// How many timelines are listed at once.
+/// How many timelines are listed concurrently.
 const AT_ONCE: usize = 8;
-/// How the name of a recorded choice begins.
+/// The name prefix of the objects that record which data the user chose to continue with.
 const CHOICE: &str = "choice-";
 
-/// Why a point cannot be reached.
+/// Why a point cannot be restored.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{0}")]
@@ -53,14 +60,14 @@ pub enum Error {
     Snapshot(#[from] snapshot::Error),
     #[error("{what}")]
     NoSuchPoint { what: String, help: String },
-    /// Each choice is what to type, and what that is.
+    /// The point is ambiguous. Each choice is an unambiguous `--restore` argument and its description.
     #[error("{what}")]
     Undecided { what: String, choices: Vec<(String, String)> },
     #[error(
         "the snapshot no longer has revision {wanted}: the oldest one that it can give is `{base}@{oldest}`"
     )]
     Compacted { wanted: i64, oldest: i64, base: String },
-    /// One segment cannot be used.
+    /// A segment is missing, damaged or in an unknown format.
     #[error("{0}")]
     Segment(String),
     #[error("{why}; the last point that can be reached is `{base}@{reaches}`")]
@@ -70,7 +77,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// The same error, for a reader that has got as far as this revision.
+    /// Turns a `Segment` error into `Broken`, adding the last revision that can still be restored.
     fn after(self, reaches: i64) -> Self {
         match self {
             Error::Segment(why) => Error::Broken { why, reaches, base: String::new() },
@@ -78,7 +85,7 @@ impl Error {
         }
     }
 
-    /// The same error, with points that can be typed: they are on the timeline of this snapshot.
+    /// Prefixes the points in the message with the snapshot's name, so that the user can pass them to `--restore`.
     pub fn with_base(mut self, name: &dyn fmt::Display) -> Self {
         match &mut self {
             Error::Compacted { base, .. } | Error::Broken { base, .. } => *base = name.to_string(),
@@ -88,7 +95,7 @@ impl Error {
         self
     }
 
-    /// Whether what is stored is at fault, wherever it is read.
+    /// Returns true if the stored data is at fault, so that reading it from elsewhere would not help.
     pub fn is_damage(&self) -> bool {
         match self {
             Error::Bucket(bucket::Error::Snapshot(error)) | Error::Snapshot(error) => error.is_damage(),
@@ -98,10 +105,10 @@ impl Error {
     }
 }
 
-/// The log of one stack.
+/// A handle to one stack's change log.
 pub struct Log<'a> {
     pub bucket: &'a Bucket,
-    /// Where the stack's snapshots are.
+    /// The bucket folder that holds the stack's snapshots.
     below: Address,
     namespace: String,
     stack: String,
@@ -112,7 +119,8 @@ impl<'a> Log<'a> {
         Log { bucket, below: below.clone(), namespace: namespace.to_owned(), stack: stack.to_owned() }
     }
 
-    /// The log of the stack that a snapshot is of, and what its name says; `None` if it was renamed.
+    /// Parses a snapshot's name, and returns its stack's log and the snapshot's metadata. Returns `None` if the name
+    /// cannot be parsed, for example because the snapshot was renamed.
     pub fn beside(bucket: &'a Bucket, snapshot: &Address) -> Option<(Self, Kept)> {
         let name = plain_name(snapshot);
         let (namespace, stack) = name.rsplitn(4, '-').nth(3)?.split_once('_')?;
@@ -125,13 +133,13 @@ impl<'a> Log<'a> {
         self.below.below(&format!("{}_{}.changes", self.namespace, self.stack))
     }
 
-    /// Where a new segment goes.
+    /// Returns the address to upload a segment to.
     pub fn address_of(&self, timeline: &TimelineName, segment: &SegmentName) -> Address {
         let name = self.bucket.name_for(&segment.to_string());
         self.folder().below(&format!("{timeline}/{}/{name}", hour(segment.closed)))
     }
 
-    /// Records something about a timeline.
+    /// Uploads a note about a timeline.
     pub async fn note(&self, timeline: &TimelineName, note: &Note) -> Result<(), bucket::Error> {
         self.bucket.write(b"{}", &self.address_of_note(timeline, note)).await
     }
@@ -140,12 +148,12 @@ impl<'a> Log<'a> {
         self.folder().below(&format!("{timeline}/{note}"))
     }
 
-    /// Everything that the bucket has of the stack.
+    /// Lists the stack's snapshots and timelines.
     pub async fn catalog(&self) -> Result<Catalog, bucket::Error> {
         self.catalog_with(self.bucket.kept(&self.below, &self.namespace, &self.stack).await?).await
     }
 
-    /// The same without reading the proof of each snapshot.
+    /// Like `catalog`, but cheaper: does not read which snapshots have been verified.
     pub async fn outline(&self) -> Result<Catalog, bucket::Error> {
         let listed = self.bucket.listed(&self.below, &self.namespace, &self.stack).await?;
         self.catalog_with(listed.into_iter().map(|(kept, _)| kept).collect()).await
@@ -162,23 +170,24 @@ impl<'a> Log<'a> {
             Some(name) => self.bucket.read(&self.folder().below(&name)).await?,
             None => None,
         };
-        // A choice that cannot be understood gives up nothing.
+        // An unparsable choice is ignored, so it does not mark any backup as abandoned.
         Ok(Catalog::new(snapshots, timelines, choice.and_then(|json| serde_json::from_slice(&json).ok())))
     }
 
-    /// Records a choice, which takes the place of all earlier ones.
+    /// Records which data the user chose to continue with. Only the newest choice is ever read.
     pub async fn record(&self, choice: &Choice) -> Result<(), bucket::Error> {
         let name = format!("{CHOICE}{}.v1.json", choice.at.strftime(snapshot::TIME));
         self.bucket.write(serde_json::json!(choice).to_string().as_bytes(), &self.folder().below(&name)).await
     }
 
+    /// Summarizes a timeline by listing its first and last hours. Returns `None` if it has no segments.
     async fn timeline(&self, name: TimelineName) -> Result<Option<Timeline>, bucket::Error> {
         let folder = self.folder().below(&name.to_string());
         let (mut hours, notes) = self.bucket.level(&folder).await?;
         hours.sort();
         let Some(first) = hours.first() else { return Ok(None) };
         let mut oldest = self.hour(&name, first).await?;
-        // A server with real folders keeps those that pruning has emptied.
+        // A server that uses real directories still lists the hours that pruning has emptied.
         if oldest.is_empty() {
             let found = self.bucket.first_below(&folder, SegmentName::parse).await?;
             let Some(first) = found.map(|segment| hour(segment.closed)) else { return Ok(None) };
@@ -198,8 +207,10 @@ impl<'a> Log<'a> {
         Ok(Some(Timeline { name, hours, first, newest, notes, bases: Vec::new() }))
     }
 
-    /// The segments of whole hours: from that of a time, or from earlier if they begin after a revision, and
-    /// until one is enough.
+    /// Lists a timeline's segments, an hour at a time. The result is not sorted.
+    ///
+    /// Starts at the hour of `since` and goes forward until a segment satisfies `is_enough`. Then adds earlier hours
+    /// until a segment starts at or before `revision + 1`.
     pub async fn segments(
         &self,
         timeline: &Timeline,
@@ -221,6 +232,7 @@ impl<'a> Log<'a> {
         Ok(all)
     }
 
+    /// Lists the segments in one hour's folder.
     pub async fn hour(&self, timeline: &TimelineName, hour: &str) -> Result<Vec<Listed>, bucket::Error> {
         let (folder, cluster_id) = (self.folder().below(&format!("{timeline}/{hour}")), timeline.cluster_id);
         let listed = |(name, bytes): (String, u64)| {

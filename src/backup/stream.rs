@@ -2,14 +2,14 @@
 //!
 //! ```text
 //! finder.rs    chooses a member
-//! follow.rs    watches it, on the timeline that follow/join.rs chooses
-//! base.rs      gives each timeline a snapshot
-//! spool.rs     keeps segments on disk
-//! here         uploads those in order
+//! follow.rs    watches that member, on the timeline that follow/join.rs chooses
+//! base.rs      saves a base snapshot for each timeline
+//! spool.rs     queues segments on disk
+//! this file    uploads the queued segments in order
 //! ```
 //!
-//! It only ever adds objects, and readers skip revisions that they already have. So two streamers do no
-//! harm, and neither needs a lock.
+//! The streamer only adds objects, and readers skip duplicate revisions. Two streamers can therefore run at the
+//! same time without a lock.
 
 mod base;
 mod finder;
@@ -46,9 +46,10 @@ pub use finder::Finder;
 use spool::Spool;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// How long requests to the bucket may fail, for whatever reason. A new container gets the Secret's new values.
+/// How long bucket requests may keep failing before the streamer exits. The restarted container picks up any new
+/// credentials from the Secret.
 const FAILING: Duration = Duration::from_secs(300);
-/// How long the last segments have to arrive once the pod is to end.
+/// How long to keep uploading queued segments during shutdown.
 const LAST_UPLOADS: Duration = Duration::from_secs(8);
 
 /// A running streamer.
@@ -56,23 +57,24 @@ pub struct Streamer<'a> {
     finder: Finder<'a>,
     log: Log<'a>,
     below: &'a Address,
-    /// Where a snapshot is until it is in the bucket.
+    /// Where snapshots and segments are kept on disk until they are uploaded.
     place: Place<'a>,
     clock: &'a Clock,
     say: &'a dyn Fn(&str),
     spool: RefCell<Spool>,
+    /// Wakes the uploader when a segment is closed.
     has_closed: Notify,
-    /// The leases whose time is not in the log yet.
+    /// The IDs of the leases whose TTL still has to be looked up.
     leases: RefCell<BTreeSet<i64>>,
     /// The last timeline that is known to have a snapshot.
     based: Cell<Option<TimelineName>>,
-    /// How many timelines it has begun.
+    /// How many timelines this streamer has started.
     timelines: Cell<u64>,
     failing_since: Cell<Option<Instant>>,
 }
 
 impl<'a> Streamer<'a> {
-    /// Takes over the segments that an earlier container has left in the folder.
+    /// Creates a streamer, which resumes from any segments that a previous container left on disk.
     pub fn new(
         finder: Finder<'a>,
         bucket: &'a bucket::Bucket,
@@ -104,7 +106,7 @@ impl<'a> Streamer<'a> {
         })
     }
 
-    /// Works until it cannot continue, and returns why. Keeps `health` up to date.
+    /// Streams changes until a fatal error, and returns its message. Keeps `health` up to date.
     pub async fn run(&self, health: &Arc<Mutex<Health>>) -> String {
         let report = async {
             while self.failing_since.get().is_none_or(|since| since.elapsed() < FAILING) {
@@ -120,7 +122,7 @@ impl<'a> Streamer<'a> {
         }
     }
 
-    /// Stores what it has, as far as there is time for that.
+    /// Closes the open segment and uploads as much of the queue as the shutdown timeout allows.
     pub async fn finish(&self) {
         let mut leases = Vec::new();
         if !self.leases.borrow().is_empty()
@@ -160,9 +162,9 @@ impl<'a> Streamer<'a> {
         }
     }
 
-    /// Stores a note, or else the oldest segment; `false` if none waits.
+    /// Uploads a queued note or, if there is none, the oldest segment. Returns false if nothing is queued.
     async fn upload_next(&self) -> Result<bool, bucket::Error> {
-        // Without its origin, a timeline would pass for one of format 1.
+        // Notes go first, because a timeline without its `Began` note would be mistaken for format 1.
         let note = self.spool.borrow().any_note();
         if let Some((timeline, note, path)) = note {
             self.asked(self.log.note(&timeline, &note).await)?;
@@ -178,7 +180,7 @@ impl<'a> Streamer<'a> {
         Ok(true)
     }
 
-    /// Notes whether the bucket works.
+    /// Updates `failing_since` from the result of a bucket request, and passes the result on.
     fn asked<T>(&self, answer: Result<T, bucket::Error>) -> Result<T, bucket::Error> {
         self.failing_since
             .set(answer.is_err().then(|| self.failing_since.get().unwrap_or_else(Instant::now)));

@@ -1,8 +1,8 @@
-//! Turns a snapshot and the changes after it into the snapshot of another revision, or into its hash.
+//! Replays the change log on a base snapshot, to produce a snapshot at another revision or just its hash.
 //!
-//! etcd keeps each change under its revision, so those of the base, followed by those of the log, are
-//! already in order. They are read twice: first to find the change that gave each key its value at the
-//! compaction, then to keep those, and everything after the compaction.
+//! etcd stores changes by revision, so the base's changes followed by the log's are already in database order. We
+//! compact them in two passes. The first finds the change that holds each key's value at the compaction revision. The
+//! second keeps those changes, and every change from the compaction revision on.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -28,13 +28,14 @@ use crate::{
     value::member::DataHash,
 };
 
-/// For how many seconds a lease is granted that had ended before the streamer could ask about it.
+/// The TTL in seconds for a lease that neither the base nor the log has, for example because it expired before the
+/// streamer could look it up.
 const UNKNOWN_LEASE: i64 = 60;
 
-/// Gives the segments in order, then `None`, and then all of them again. An error is why one cannot be read.
+/// Yields the segments in order, then `None`, and then starts again for the second pass.
 pub type Segments<'a> = &'a mut dyn FnMut() -> Option<Result<Segment, Error>>;
 
-/// Writes the snapshot of a revision, with no older values. Returns what etcd's `HashKV` says about it.
+/// Writes a snapshot at revision `to`, compacted up to that revision. Returns the hash that `HashKV` would report.
 pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<DataHash, Error> {
     let mut history = History { base: Records::open(base)?, log, to, leases: HashMap::new() };
     let mut others = history.base.others().ok_or(snapshot::Error::Unreadable)?;
@@ -64,33 +65,35 @@ pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<
     })
 }
 
-/// What `HashKV` says about a revision on a member that is compacted up to another.
+/// Computes the hash that `HashKV` would report for revision `to` on a member compacted up to `compacted`.
 pub fn hash(base: &Path, log: Segments<'_>, to: i64, compacted: i64) -> Result<DataHash, Error> {
     let mut history = History { base: Records::open(base)?, log, to, leases: HashMap::new() };
     history.compacted_at(compacted, |_, _| Ok(()))
 }
 
-/// Every change up to a revision.
+/// The changes in the base and the log, up to revision `to`.
 struct History<'a> {
     base: Records,
     log: Segments<'a>,
     to: i64,
-    /// The seconds of each lease in the log.
+    /// The granted TTL in seconds of each lease in the log, by lease ID.
     leases: HashMap<i64, i64>,
 }
 
 /// What the first pass knows about a key.
 #[derive(Clone, Copy, Default)]
 struct Life {
-    /// The change that gave it its value at the compaction.
+    /// The change that holds the key's value at the compaction revision. `None` if the key did not exist then.
     value: Option<Place>,
+    /// Whether the key changes after the compaction revision.
     changes_later: bool,
-    /// At the last revision.
+    /// Whether the key exists at the last revision.
     exists: bool,
 }
 
 impl History<'_> {
-    /// Shows the changes that are left after a compaction, each with its key in the database.
+    /// Simulates a compaction and returns the resulting hash. Calls `keep` with each surviving change and its
+    /// database key.
     fn compacted_at(
         &mut self,
         compacted: i64,
@@ -117,7 +120,7 @@ impl History<'_> {
             }
             Ok(())
         })?;
-        // etcd hashes an old value if it is still the current one, or if no key at all is left.
+        // etcd only hashes a value from before the compaction if it is still current, or if no keys are left.
         let is_empty = !keys.values().any(|life| life.exists);
         let old = keys.into_values().filter_map(|life| Some((life.value?, is_empty || !life.changes_later)));
         let mut old: Vec<(Place, bool)> = old.collect();
@@ -139,8 +142,10 @@ impl History<'_> {
         Ok(DataHash { hash: u32::try_from(hash.finalize()).unwrap_or_default(), compacted })
     }
 
+    /// Makes one pass over all changes, in order. Fails if a revision is missing or fingerprints disagree.
     fn each(&mut self, mut each: impl FnMut(Place, &Written) -> Result<(), Error>) -> Result<(), Error> {
-        // The name of a snapshot may understate its revision, and an empty one has no record of it.
+        // Take the base's revision from its records, because its name may understate it. An empty snapshot has no
+        // records, so start from the compaction revision.
         let (to, mut has, mut last) = (self.to, self.base.compacted.max(1), Vec::new());
         self.base.each(|place, change| {
             if place.0 > has {
@@ -152,7 +157,7 @@ impl History<'_> {
         let mut seam = (has, fingerprint(&last));
         while let Some(segment) = (self.log)() {
             let segment = segment.map_err(|error| error.after(has))?;
-            // The streamer of a restored copy may have added to this timeline before it noticed.
+            // The streamer of a restored cluster may have appended to this timeline before it noticed the branch.
             if segment.fingerprint_of(seam.0).is_some_and(|logged| logged != seam.1) {
                 return Err(Error::OtherHistory(seam.0));
             }
@@ -161,7 +166,7 @@ impl History<'_> {
             if end.last > seam.0 {
                 seam = (end.last, end.fingerprint);
             }
-            // A second streamer stores the same revisions again.
+            // Segments overlap if two streamers were running, so skip the revisions that we have already seen.
             for (stamp, changes) in revisions {
                 if stamp.revision == has + 1 && has < to {
                     has += 1;

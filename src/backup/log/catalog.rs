@@ -1,4 +1,4 @@
-//! What one place has of a stack, and what a point means there. It reads nothing.
+//! Resolves restore points against a listing of a stack's snapshots and timelines. Does no I/O.
 
 use std::{cmp::Reverse, path::Path};
 
@@ -17,20 +17,24 @@ use crate::{
     },
 };
 
+/// The snapshots and timelines of a stack in one backup location.
 pub struct Catalog {
-    /// Each the newest first.
+    /// Newest first.
     pub snapshots: Vec<Kept>,
+    /// Sorted by end time, newest first.
     pub timelines: Vec<Timeline>,
-    /// The same for the judge, with the timelines in that order.
+    /// The snapshots and timelines in the form that `Judge` takes. Each timeline has the same index as in
+    /// `timelines`.
     pub known: Snapshots,
 }
 
+/// Returns the snapshot's name without its folder or extensions.
 pub fn name(snapshot: &Kept) -> &str {
     name_of(snapshot.path.to_str().unwrap_or_default())
 }
 
 impl Catalog {
-    /// Gives each timeline its bases, and its end the shortest name that leads there.
+    /// Builds the catalog, and fills in the base snapshots of each timeline.
     pub fn new(mut snapshots: Vec<Kept>, mut timelines: Vec<Timeline>, choice: Option<Choice>) -> Self {
         timelines.sort_by_key(|one| Reverse((one.end().1, one.name)));
         snapshots.retain(|one| known_snapshot(one).is_some());
@@ -51,6 +55,8 @@ impl Catalog {
         catalog
     }
 
+    /// Adds the end of each restorable timeline to `known` as a backup, and removes unreadable snapshots from
+    /// `known`. If one timeline's end is the unambiguous choice, shortens its path to `@end`.
     fn add_ends(&mut self) {
         for (index, one) in self.timelines.iter().enumerate() {
             let Some(bytes) = one.bases.first().map(|base| base.bytes) else { continue };
@@ -74,7 +80,7 @@ impl Catalog {
         paths.filter(|path| **path == chosen.path).for_each(|path| *path = format!("@{}", Point::End));
     }
 
-    /// The snapshot and the revision that have every write.
+    /// Resolves `@end` to the backup that has every write. Returns its base snapshot and the backup itself.
     pub fn end(&self) -> Result<(&Kept, KnownSnapshot), Error> {
         let judge = Judge::of(&self.known);
         if self.timelines.is_empty() || judge.choices.is_empty() {
@@ -90,7 +96,10 @@ impl Catalog {
         })
     }
 
-    /// The newest proven snapshot, if it contains the other proven ones; `None` if there is none.
+    /// Resolves `latest` to the newest verified snapshot, or to `None` if no snapshot is verified.
+    ///
+    /// Fails if the user has to choose: no verified snapshot contains all the others, they were all abandoned, or a
+    /// newer snapshot is unreadable.
     pub fn latest(&self) -> Result<Option<KnownSnapshot>, Error> {
         let (judge, all) = (Judge::of(&self.known), &self.snapshots);
         let is_proven = |one: &KnownSnapshot| {
@@ -101,7 +110,8 @@ impl Catalog {
         if is_given_up {
             heads = judge.heads(|_, one| is_proven(one));
         }
-        // Beside a branch, nothing may say which cluster has sent the newest one.
+        // If the history has branched, we may not know which branch the newest snapshot came from. It is then missing
+        // from the heads, but must still be offered.
         let newest =
             self.known.found.iter().find(|one| is_proven(one) && (is_given_up || !judge.is_given_up(one)));
         heads.extend(
@@ -132,7 +142,7 @@ impl Catalog {
         })
     }
 
-    /// The timelines that continue a snapshot.
+    /// Returns the timelines that have the snapshot at path `base` as a base.
     pub fn continuing(&self, base: &str) -> Vec<&Timeline> {
         self.timelines
             .iter()
@@ -140,7 +150,7 @@ impl Catalog {
             .collect()
     }
 
-    /// The one of these timelines that has a point, unless another has other data there.
+    /// Picks the timeline in `among` that covers `point`. Fails if none does, or if several do and may differ.
     pub fn choose<'a>(
         &self,
         among: &[&'a Timeline],
@@ -158,7 +168,7 @@ impl Catalog {
         }
     }
 
-    /// What to type for a point on this timeline, and which timeline that is.
+    /// Returns the `--restore` argument for `point` on a timeline, and a description of the timeline.
     pub(super) fn choice_of(&self, one: &Timeline, point: Point) -> (String, String) {
         let ((last, ended), cluster) = (one.end(), one.name.cluster_id);
         let what = format!(
@@ -168,7 +178,7 @@ impl Catalog {
         (self.typed(one, point), what)
     }
 
-    /// The timelines that have a point, apart from those whose data another one has too.
+    /// Returns the timelines that cover `point`, except those contained in another such timeline.
     pub(super) fn rivals<'a>(&self, among: &[&'a Timeline], point: Point) -> Vec<&'a Timeline> {
         let covering = |index: usize| {
             let name = self.timelines.get(index)?.name;
@@ -181,15 +191,17 @@ impl Catalog {
             .collect()
     }
 
-    /// The newest snapshot at or before a point, preferably a proven one. The oldest one also has the revisions
-    /// just before its own.
+    /// Picks the base from which to restore `point`: the newest at or before it, preferring verified snapshots.
+    ///
+    /// Falls back to the oldest base, because a snapshot also holds the uncompacted revisions before its own.
     pub fn base_for<'a>(&self, timeline: &'a Timeline, point: Point) -> Option<&'a Kept> {
         let mut before = timeline.bases.iter().filter(|base| match point {
             Point::Revision(revision) => base.revision <= revision,
             Point::Time(time) => base.saved_at <= time,
             Point::End => true,
         });
-        // While its streamer was down, another cluster with this ID may have sent one of the others.
+        // If several histories share the cluster ID, prefer a snapshot that this timeline's streamer saved. Any other
+        // may have come from a different cluster while that cluster's streamer was down.
         let is_shared = |base: &Kept| {
             let cluster = timeline.name.cluster_id;
             Lineage::of(&self.known, None).heads(|_, one| one.cluster_id == cluster).len() > 1
@@ -200,20 +212,22 @@ impl Catalog {
         own.filter(|own| is_shared(own)).or(proven).or(before.next()).or(timeline.bases.last())
     }
 
-    /// What to type for a point on a timeline, whatever others there are.
+    /// Formats `point` as `SNAPSHOT@POINT`, which also identifies the timeline.
     fn typed(&self, timeline: &Timeline, point: Point) -> String {
         let base = self.base_for(timeline, point).map(|base| base.path.display().to_string());
         let (base, last) = (base.unwrap_or_default(), timeline.end().0);
-        // A second streamer may have got further from the same snapshot.
+        // If a second streamer got further from the same snapshot, `@end` would select its timeline instead.
         let is_passed =
             point == Point::End && self.continuing(&base).iter().any(|other| other.end().0 > last);
         format!("{base}@{}", if is_passed { Point::Revision(last) } else { point })
     }
 
+    /// Formats `point` as `@POINT` if that is unambiguous, and otherwise as `SNAPSHOT@POINT`.
     fn shortest(&self, among: &[&Timeline], one: &Timeline, point: Point) -> String {
         if self.rivals(among, point).len() == 1 { format!("@{point}") } else { self.typed(one, point) }
     }
 
+    /// Builds the error for a point that no timeline covers, suggesting the nearest restorable points.
     fn not_covered(&self, among: &[&Timeline], point: Point, now: Timestamp) -> Error {
         let ends = among.iter().copied().flat_map(|one| {
             one.beginning().into_iter().flat_map(move |from| [(one, from), (one, one.end())])

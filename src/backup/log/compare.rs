@@ -1,9 +1,10 @@
-//! Whether two timelines of one cluster ID are of one history, as their segments prove.
+//! Compares fingerprints to find out whether timelines with the same cluster ID share a history.
 
 use super::{Log, notes::Note, recipe::read, timeline::Timeline};
 
 impl Log<'_> {
-    /// Notes for each timeline how far others have the same changes. What cannot be read proves nothing.
+    /// Adds an in-memory `Note::Same` to each timeline for every other timeline that matches it at one of its
+    /// `telling_revisions`. An unreadable segment counts as no match.
     pub(super) async fn compare(&self, all: &mut [Timeline]) {
         for one in 0..all.len() {
             let (name, telling) = (all[one].name, all[one].telling_revisions());
@@ -25,6 +26,7 @@ impl Log<'_> {
         }
     }
 
+    /// Finds the segment with `revision` by binary search over the hours, and reads the revision's fingerprint.
     async fn fingerprint(&self, timeline: &Timeline, revision: i64) -> Option<Vec<u8>> {
         let (mut hours, mut segment) = (&timeline.hours[..], timeline.newest.clone());
         while !segment.name.has(revision) {

@@ -1,4 +1,4 @@
-//! The names in a change log, which are its only index.
+//! Formats and parses the names of change log objects. The log has no index other than these names.
 //!
 //! ```text
 //! NAMESPACE_STACK.changes/CLUSTER-REVISION-TIME/YYYYMMDDTHH/FIRST-LAST-TIME.v1.gz[.age]
@@ -13,18 +13,19 @@ use crate::{
     value::{member::Id, recipient::ENCRYPTED},
 };
 
-/// Two streamers may close the same revisions within a second.
+/// The time format in segment names. It has milliseconds, because two streamers may close segments with the same
+/// revisions within one second.
 const PRECISE: &str = "%Y%m%dT%H%M%S%.3fZ";
 /// The format of segments that this release writes and reads.
 const VERSION: u32 = 1;
 
-/// The folder of a timeline.
+/// The name of a timeline's folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TimelineName {
-    /// To the second.
+    /// When the timeline began, truncated to whole seconds.
     pub began: Timestamp,
     pub cluster_id: Id,
-    /// The revision that the cluster had by then. The log has those after it.
+    /// The cluster's revision when the timeline began. The first logged revision is `start + 1`.
     pub start: i64,
 }
 
@@ -49,11 +50,11 @@ impl fmt::Display for TimelineName {
     }
 }
 
-/// A segment. In an empty one, `first` is the revision after `last`.
+/// The name of a segment with revisions `first..=last`. In an empty segment, `first` is `last + 1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SegmentName {
     pub last: i64,
-    /// All of its revisions had arrived by then.
+    /// When the segment was closed. All of its revisions had arrived by then.
     pub closed: Timestamp,
     pub first: i64,
     version: u32,
@@ -64,7 +65,7 @@ impl SegmentName {
         SegmentName { last, closed, first, version: VERSION }
     }
 
-    /// Reads the name of an object, which may be encrypted, or of a later format.
+    /// Parses an object name. Also accepts encrypted segments and unknown format versions.
     pub fn parse(name: &str) -> Option<Self> {
         let (rest, version) = name.trim_end_matches(ENCRYPTED).strip_suffix(".gz")?.rsplit_once(".v")?;
         let [first, last, closed] = parts(rest)?;
@@ -72,7 +73,8 @@ impl SegmentName {
         Some(SegmentName { last, closed: time(closed, PRECISE)?, first, version: version.parse().ok()? })
     }
 
-    /// Whether it has the changes of a revision, or at least their fingerprint.
+    /// Returns true if the segment contains `revision`. An empty segment counts as containing `last`, because its
+    /// trailer has that revision's fingerprint.
     pub fn has(&self, revision: i64) -> bool {
         (self.first.min(self.last)..=self.last).contains(&revision)
     }
@@ -89,7 +91,7 @@ impl fmt::Display for SegmentName {
     }
 }
 
-/// The folder for the segments that are closed at this time. Such names sort by time.
+/// Returns the folder name for segments closed at `time`. These names sort chronologically.
 pub fn hour(time: Timestamp) -> String {
     time.strftime("%Y%m%dT%H").to_string()
 }
@@ -98,7 +100,7 @@ fn parts(name: &str) -> Option<[&str; 3]> {
     name.split('-').collect::<Vec<_>>().try_into().ok()
 }
 
-/// Leaves room to count on.
+/// Rejects huge values, so that arithmetic on revisions cannot overflow.
 fn revision(text: &str) -> Option<i64> {
     text.parse().ok().filter(|revision| *revision < i64::MAX / 2)
 }

@@ -1,12 +1,12 @@
-//! What is recorded about a timeline, in the names of small objects beside its hours. None is ever written
-//! twice, and a reader skips those that it does not know.
+//! Notes hold a timeline's metadata, encoded in the names of small objects next to its hourly folders.
+//! A note never changes, and readers skip notes that they do not recognize.
 //!
 //! ```text
-//! first, branch, gap.TIMELINE   why it began
-//! saved.SNAPSHOT                its streamer has saved that snapshot
-//! same.TIMELINE.REVISION        both have the same changes for that revision
-//! proven.FROM.TO                a snapshot at FROM and the log give the hash that a member had at TO
-//! broken.FROM.TO                they do not
+//! first, branch, gap.TIMELINE   why the timeline began
+//! saved.SNAPSHOT                the timeline's streamer saved SNAPSHOT
+//! same.TIMELINE.REVISION        this timeline and TIMELINE have the same changes at REVISION
+//! proven.FROM.TO                replaying the log on a snapshot at FROM gave the hash that a member had at TO
+//! broken.FROM.TO                that replay gave a different hash, or the stored data was unusable
 //! ```
 
 use std::fmt;

@@ -1,4 +1,4 @@
-//! The snapshot of a point: what it is made of, and making it.
+//! Resolves a restore point to a base snapshot and a list of segments, and builds a snapshot from them.
 
 use std::path::{Path, PathBuf};
 
@@ -29,30 +29,30 @@ use crate::{
 
 /// How many segments are read ahead.
 const AHEAD: usize = 32;
-/// By how much a revision may have arrived late before a plan says so.
+/// How far the streamer may have lagged at the requested time before the plan mentions it.
 const LATE: SignedDuration = SignedDuration::from_secs(5);
 
-/// A point as a snapshot and a revision.
+/// A restore point, resolved to a base snapshot and a revision.
 #[derive(Clone, Debug)]
 pub struct Found {
     pub base: Address,
     pub revision: i64,
-    /// What a reviewer should know.
+    /// Explanations and warnings for the user who reviews the restore.
     pub notes: Vec<String>,
 }
 
-/// On which timelines a point is looked for.
+/// Which timelines to search for a point.
 #[derive(Clone, Copy)]
 pub enum On<'a> {
     Any,
-    /// On those of this cluster first.
+    /// Prefer this cluster's timelines, if one of them covers the point. Has no effect on `@end`.
     Cluster(Id),
-    /// On those that continue this snapshot, which may be of another stack.
+    /// Only the timelines that continue this snapshot, which may belong to another stack.
     Snapshot(&'a Address),
 }
 
 impl Log<'_> {
-    /// Finds a point.
+    /// Resolves `point` to a base snapshot and a revision.
     pub async fn find(&self, on: On<'_>, point: Point, now: Timestamp) -> Result<Found, Error> {
         let catalog = self.catalog().await?;
         let address =
@@ -98,7 +98,7 @@ impl Log<'_> {
         Ok(Found { base, revision, notes })
     }
 
-    /// The last revision that had arrived by then.
+    /// Returns the last revision that the streamer had received at `time`, and notes for the user.
     pub async fn revision_at(
         &self,
         timeline: &Timeline,
@@ -127,18 +127,21 @@ impl Log<'_> {
     }
 }
 
-/// What the snapshot of a revision is made of. A plan and a pod arrive at the same one.
+/// The base and the segments needed to build a snapshot at a revision.
+///
+/// The planner and the pod that builds the snapshot each compute the recipe, and must get the same result.
 #[derive(Debug)]
 pub struct Recipe {
     base: Address,
     revision: i64,
-    /// `None` if the base has the revision itself.
+    /// `None` if the base is used without any segments.
     timeline: Option<TimelineName>,
     segments: Vec<Listed>,
 }
 
 impl Recipe {
-    /// Fails if the names already show that the log does not reach the revision.
+    /// Selects the segments that lead from `base` to `revision`. Fails if the listing shows that some are missing.
+    /// Damaged segments are only detected later.
     pub async fn of(bucket: &Bucket, base: &Address, revision: i64) -> Result<Recipe, Error> {
         let alone = Recipe { base: base.clone(), revision, timeline: None, segments: Vec::new() };
         let Some((log, kept)) = Log::beside(bucket, base).filter(|(_, kept)| kept.revision < revision) else {
@@ -146,7 +149,7 @@ impl Recipe {
         };
         let catalog = log.outline().await?;
         let all = catalog.continuing(&base.to_string());
-        // The oldest one, which stays the same while another streamer starts.
+        // Pick the oldest timeline, so that the recipe does not change when another streamer starts.
         let Some(timeline) = all.iter().filter(|one| one.end().0 >= revision).min_by_key(|one| one.name)
         else {
             let last = all.iter().map(|one| one.end().0).max().unwrap_or(kept.revision);
@@ -161,13 +164,13 @@ impl Recipe {
         Ok(Recipe { timeline: Some(timeline.name), segments, ..alone })
     }
 
-    /// Stands in for the SHA-256 of the result, which is not known until it is built.
+    /// Returns a digest to use in place of the snapshot's SHA-256, which is unknown until the snapshot is built.
     pub fn identity(&self, sha256_of_base: &str) -> String {
         let timeline = self.timeline.map(|name| name.to_string()).unwrap_or_default();
         sha256_of_text(&format!("{sha256_of_base} {timeline} {}", self.revision))
     }
 
-    /// What a plan needs to know about the result. It has at most that size.
+    /// Describes the snapshot for a plan, without building it. The size is an upper estimate.
     pub async fn describe(&self, bucket: &Bucket) -> Result<Described, Error> {
         let Described { sha256, bytes, contents } = bucket.describe(&self.base).await?;
         let bytes = match self.segments.last() {
@@ -179,24 +182,25 @@ impl Recipe {
         Ok(Described { sha256: self.identity(&sha256), bytes, contents })
     }
 
-    /// Where the result is kept in a folder.
+    /// Returns the path of the built snapshot in `folder`.
     pub fn file_in(&self, folder: &Path) -> PathBuf {
         file_in(folder, plain_name(&self.base), self.revision)
     }
 
-    /// Builds the snapshot from a copy of the base.
+    /// Builds the snapshot at `path`. `base` is a local copy of the base snapshot.
     pub async fn build(&self, bucket: &Bucket, base: &Path, path: &Path) -> Result<DataHash, Error> {
         let (base, path, to) = (base.to_owned(), path.to_owned(), self.revision);
         self.feed(bucket, move |log| build::snapshot(&base, log, to, &path)).await
     }
 
-    /// Computes the hash of a member that is compacted up to this revision.
+    /// Computes the hash that a member compacted up to `compacted` would report for the recipe's revision.
     pub async fn hash(&self, bucket: &Bucket, base: &Path, compacted: i64) -> Result<DataHash, Error> {
         let (base, to) = (base.to_owned(), self.revision);
         self.feed(bucket, move |log| build::hash(&base, log, to, compacted)).await
     }
 
-    /// Reads the segments twice, for work on another thread. None of them is kept on disk.
+    /// Runs `work` on a blocking thread and streams the segments to it twice. They are downloaded again for the
+    /// second pass, so they need no disk space.
     async fn feed(
         &self,
         bucket: &Bucket,
@@ -227,12 +231,12 @@ impl Recipe {
     }
 }
 
-/// Where the snapshot of a revision is kept that was built from one with this name.
+/// Returns the path in `folder` for a snapshot at `revision`, built from the snapshot named `base`.
 pub fn file_in(folder: &Path, base: &str, revision: i64) -> PathBuf {
     folder.join(format!("{}@{revision}.db", base.trim_end_matches(".db")))
 }
 
-/// Reads one segment.
+/// Downloads and decodes a segment.
 pub async fn read(bucket: &Bucket, segment: &Listed) -> Result<Segment, Error> {
     decode(&download(bucket, segment).await?, segment)
 }

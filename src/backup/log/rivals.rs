@@ -1,7 +1,7 @@
-//! Whether a revision of the running cluster means other data somewhere else in the change log.
+//! Checks whether a revision number of the running cluster also refers to different data in the change log.
 //!
-//! An empty replacement, a rolled-back volume and a drill all count through the same numbers as the cluster before
-//! them. etcd's own history only knows one of them.
+//! An empty replacement cluster, a rolled-back volume and a drill all reuse the revision numbers of the previous
+//! cluster. etcd only knows its own history, so it cannot detect the ambiguity.
 
 use super::{Error, catalog::Catalog, timeline::Timeline};
 use crate::{
@@ -10,8 +10,8 @@ use crate::{
 };
 
 impl Catalog {
-    /// Fails with the choices if another cluster has this revision too. If a person has given that cluster up, this
-    /// only says so.
+    /// Checks that only `cluster` has `revision`. If another cluster has it too, the error lists the alternatives. If
+    /// the user has abandoned that other cluster, returns a remark instead of failing.
     pub fn only_of(&self, cluster: Id, revision: i64) -> Result<Option<String>, Error> {
         let (point, judge) = (Point::Revision(revision), Judge::knowing(&self.known, Some(cluster), None));
         let all = self.rivals(&Vec::from_iter(&self.timelines), point);

@@ -1,12 +1,12 @@
-//! A segment: the changes of a few seconds, as gzip of records.
+//! The format of a segment: a gzipped sequence of records that holds a few seconds of changes.
 //!
 //! A record is a type byte, a varint length and a protobuf message.
 //!
 //! ```text
-//! R      a revision and its two times; its changes follow in etcd's order
+//! R      a revision and its two timestamps; its changes follow in etcd's order
 //! P, D   a put or a delete: etcd's KeyValue, byte for byte
-//! L      a lease's ID and the seconds that it was granted for
-//! E      always last: what the segment covers
+//! L      a lease's ID and granted TTL
+//! E      the trailer, which describes the segment and always comes last
 //! ```
 
 use std::io::{self, BufWriter, Write};
@@ -22,20 +22,22 @@ use crate::{
     value::{limit, member::Id},
 };
 
-/// A revision, with times in milliseconds since 1970 by the streamer's clock. etcd has none.
+/// A revision and the interval in which it was written.
+///
+/// etcd records no times, so these are Unix milliseconds from the streamer's clock.
 #[derive(Clone, Copy, PartialEq, Message)]
 pub struct Stamp {
     #[prost(int64, tag = "1")]
     pub revision: i64,
-    /// When it arrived.
+    /// When the streamer received the revision.
     #[prost(int64, tag = "2")]
     pub arrived: i64,
-    /// When a read last showed that it did not exist yet.
+    /// The time of the last read which showed that the revision did not exist yet.
     #[prost(int64, tag = "3")]
     pub absent: i64,
 }
 
-/// A lease, as etcd keeps it in its database too.
+/// A lease's ID and granted TTL, in the encoding that etcd uses in its database.
 #[derive(Clone, Copy, PartialEq, Message)]
 pub struct Lease {
     #[prost(int64, tag = "1")]
@@ -44,7 +46,7 @@ pub struct Lease {
     pub seconds: i64,
 }
 
-/// What a segment covers. In an empty one, `first` is the revision after `last`.
+/// A segment's trailer. In an empty segment, `first` is `last + 1`.
 #[derive(Clone, PartialEq, Message)]
 pub struct End {
     #[prost(uint64, tag = "1")]
@@ -53,7 +55,7 @@ pub struct End {
     pub first: i64,
     #[prost(int64, tag = "3")]
     pub last: i64,
-    /// The [`fingerprint`] of the last revision; empty if that was too large to be read.
+    /// The [`fingerprint`] of revision `last`. Empty if that revision was too large to read.
     #[prost(bytes = "vec", tag = "4")]
     pub fingerprint: Vec<u8>,
     /// The time up to which the log has every write.
@@ -62,12 +64,12 @@ pub struct End {
     /// How many bytes of the database are in use.
     #[prost(uint64, tag = "6")]
     pub in_use: u64,
-    /// The fingerprint of the revision before the first; empty if that is not known, as in format 1.
+    /// The fingerprint of revision `first - 1`. Empty if unknown, which it always is in format 1.
     #[prost(bytes = "vec", tag = "7")]
     pub before: Vec<u8>,
 }
 
-/// A segment that was read.
+/// A decoded segment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Segment {
     pub revisions: Vec<(Stamp, Vec<Written>)>,
@@ -75,10 +77,10 @@ pub struct Segment {
     pub end: End,
 }
 
-/// The SHA-256 of a revision's changes. It tells two histories apart that use the same revisions.
+/// Returns the SHA-256 of a revision's changes, which distinguishes histories that use the same revision numbers.
 pub fn fingerprint(changes: &[Written]) -> Vec<u8> {
     let mut sha256 = Sha256::new();
-    // A restore leaves a record without a key in the database, which no watch reports.
+    // Skip the keyless record that a restore leaves in the database, because watches never report it.
     for change in changes.iter().filter(|change| !change.record.key.is_empty()) {
         let stored = change.stored();
         sha256.update([u8::from(change.is_delete)]);
@@ -88,10 +90,10 @@ pub fn fingerprint(changes: &[Written]) -> Vec<u8> {
     sha256.finalize().to_vec()
 }
 
-/// A segment that is being written.
+/// Writes a segment, one revision at a time.
 pub struct Encoder<W: Write> {
     to: BufWriter<GzEncoder<W>>,
-    /// The size of its records so far.
+    /// The uncompressed size of the records written so far.
     pub bytes: usize,
 }
 
@@ -121,7 +123,7 @@ impl<W: Write> Encoder<W> {
 }
 
 impl Segment {
-    /// `None` unless it says which changes that revision had.
+    /// Returns the fingerprint of `revision`, or `None` if the segment has neither its changes nor its fingerprint.
     pub fn fingerprint_of(&self, revision: i64) -> Option<Vec<u8>> {
         let End { first, last, fingerprint: of_last, before, .. } = &self.end;
         let ends = [(*last, of_last), (first - 1, before)];
@@ -133,7 +135,7 @@ impl Segment {
         }
     }
 
-    /// Reads a segment of this cluster, or says what is wrong with it.
+    /// Decompresses and parses a segment, and checks that its contents match `cluster` and `name`.
     pub fn decode(packed: &[u8], cluster: Id, name: &SegmentName) -> Result<Segment, String> {
         let mut rest: Bytes = input::all(GzDecoder::new(packed), limit::SEGMENT).map_err(text)?.into();
         let (mut revisions, mut leases) = (Vec::<(Stamp, Vec<Written>)>::new(), Vec::new());
@@ -161,6 +163,7 @@ impl Segment {
     }
 }
 
+/// Takes one record off the front of `rest`, and returns its type byte and message.
 fn next(rest: &mut Bytes) -> Result<(u8, Bytes), String> {
     let short = "it is cut short";
     let kind = rest.try_get_u8().map_err(|_| short)?;

@@ -1,4 +1,4 @@
-//! A timeline, and which of its segments lead to a revision, by their names alone.
+//! Describes a timeline and selects the segments that lead to a revision, using only object names.
 
 use super::{
     Error,
@@ -12,7 +12,7 @@ use crate::{
     world::observed::ancestry::{Moment, Origin},
 };
 
-/// A segment in the bucket.
+/// A segment's entry in a bucket listing.
 #[derive(Clone, Debug)]
 pub struct Listed {
     pub name: SegmentName,
@@ -25,24 +25,24 @@ pub struct Listed {
 #[derive(Clone, Debug)]
 pub struct Timeline {
     pub name: TimelineName,
-    /// Its folders, in order.
+    /// The names of the hourly folders, oldest first.
     pub hours: Vec<String>,
-    /// The oldest revision that it still has.
+    /// The oldest revision that has not been pruned.
     pub first: i64,
     pub notes: Vec<Note>,
-    /// The segment that has got furthest.
+    /// The segment with the highest revision.
     pub newest: Listed,
-    /// The snapshots that it continues, the newest first.
+    /// The snapshots on top of which this timeline can be replayed, newest first.
     pub bases: Vec<Kept>,
 }
 
 impl Timeline {
-    /// The first moment that it can restore; `None` without a snapshot.
+    /// Returns the earliest restorable revision and its time, or `None` if the timeline has no base snapshot.
     pub fn beginning(&self) -> Option<Moment> {
         self.bases.last().map(|base| (base.revision, base.saved_at))
     }
 
-    /// The last one.
+    /// Returns the last revision, and the time at which the newest segment was closed.
     pub fn end(&self) -> Moment {
         (self.newest.name.last, self.newest.name.closed)
     }
@@ -56,21 +56,22 @@ impl Timeline {
         }
     }
 
-    /// Where it is compared with others: at its end, and a branch also where it began.
+    /// Returns the revisions at which to compare this timeline with others: its end and, for a branch, its start
+    /// unless that has been pruned.
     pub fn telling_revisions(&self) -> Vec<i64> {
         let has_start =
             self.notes.contains(&Note::Began(Origin::Branch)) && self.first - 1 <= self.name.start;
         has_start.then_some(self.name.start).into_iter().chain([self.end().0]).collect()
     }
 
-    /// The ranges of revisions that were compared with a member, each with whether they were the same.
+    /// Returns the revision ranges that were checked against a member's hash, as sorted `(from, to, passed)`.
     pub fn proofs(&self) -> Vec<(i64, i64, bool)> {
         let noted = self.notes.iter().filter_map(|note| match *note {
             Note::Proven(from, to) => Some((from, to, true)),
             Note::Broken(from, to) => Some((from, to, false)),
             _ => None,
         });
-        // In format 1, the proof of a snapshot stands for the log since the one before it.
+        // Format 1 has no notes. Instead, `proves_log` on a snapshot covers the log since the previous snapshot.
         let earlier = self.bases.windows(2).filter(|pair| pair[0].proves_log);
         let mut all: Vec<_> =
             noted.chain(earlier.map(|pair| (pair[1].revision, pair[0].revision, true))).collect();
@@ -78,7 +79,8 @@ impl Timeline {
         all
     }
 
-    /// How far an unbroken chain of proofs leads from its beginning.
+    /// Returns the revision and time of the newest base up to which the log has been verified without a gap, starting
+    /// from the oldest base.
     pub fn proven(&self) -> Option<Moment> {
         let (first, proofs) = (self.beginning()?.0, self.proofs().into_iter());
         let proofs = proofs.filter(|(_, to, is_same)| *is_same && *to >= first);
@@ -87,7 +89,7 @@ impl Timeline {
         self.bases.iter().find(|base| base.revision <= reach).map(|base| (base.revision, base.saved_at))
     }
 
-    /// The ranges whose proof has failed, as far as it still has them.
+    /// Returns the revision ranges that failed verification and end after the oldest base.
     pub fn broken(&self) -> Vec<(i64, i64)> {
         let first = self.beginning().map_or(i64::MAX, |(first, _)| first);
         self.proofs()
@@ -97,8 +99,9 @@ impl Timeline {
     }
 }
 
-/// The fewest segments that lead from a snapshot's revision to another. The first one has the snapshot's own
-/// revision if any does, so that the two can be compared.
+/// Selects the fewest segments that lead from a snapshot's revision, `from`, to revision `to`.
+///
+/// If a segment contains `from` itself, it comes first, so that the log can be checked against the snapshot.
 pub fn chain(mut all: Vec<Listed>, from: i64, to: i64) -> Result<Vec<Listed>, Error> {
     all.sort_by_key(|one| std::cmp::Reverse((one.name.first, one.name.closed)));
     let seam = all.iter().find(|one| one.name.has(from));

@@ -1,4 +1,4 @@
-//! What follows each scheduled snapshot: the log is proven against it, and what is too old is deleted.
+//! Maintenance after each scheduled snapshot: verifies the change log, and prunes expired data.
 
 use std::{collections::BTreeSet, path::Path, time::Duration};
 
@@ -23,27 +23,28 @@ use crate::{
     world::rules::way_back::{Lineage, name_of},
 };
 
-/// How many seconds the log has to reach a new snapshot.
+/// How many times to check, a second apart, whether the log has caught up with a new snapshot.
 const CATCHING_UP: usize = 20;
-/// By how much the clocks of two nodes may differ.
+/// The clock skew that we allow for between nodes.
 const SKEW: SignedDuration = SignedDuration::from_mins(10);
-/// How many objects are deleted at once.
+/// How many objects are deleted concurrently.
 const AT_ONCE: usize = 16;
 
-/// What comparing the log with a member has shown.
+/// The result of checking the log against a member's hash.
 #[derive(Debug)]
 pub enum Verdict {
-    /// This snapshot and the log after it give the member's hash.
+    /// Replaying the log on this snapshot gives the member's hash.
     Same(Address),
-    /// They give this other one.
+    /// Replaying the log on this snapshot gives this hash, which differs from the member's.
     Differs(Address, DataHash),
     /// Nothing could be compared, for this reason.
     Unproven(&'static str),
 }
 
 impl Log<'_> {
-    /// Compares what a member has at the revision of a new snapshot with the log since the last comparison,
-    /// and records the result. The snapshot from then is copied to the folder.
+    /// Verifies the log from the previous check up to the snapshot `new`, and records the result in a note.
+    ///
+    /// `member` is a member's hash at the revision of `new`. The base for the replay is downloaded to `folder`.
     pub async fn prove(&self, new: &Address, member: DataHash, folder: &Path) -> Result<Verdict, Error> {
         for _ in 0..CATCHING_UP {
             let (catalog, path) = (self.catalog().await?, new.to_string());
@@ -82,7 +83,7 @@ impl Log<'_> {
             .map(|hash| if hash == member { Verdict::Same(base) } else { Verdict::Differs(base, hash) });
         let note = match &verdict {
             Ok(Verdict::Same(_)) => Note::Proven,
-            // The next Job tries the same revisions again.
+            // The stored data is not at fault. Record nothing, so that the next Job retries these revisions.
             Err(error)
                 if !error.is_damage()
                     && !matches!(
@@ -98,13 +99,14 @@ impl Log<'_> {
         verdict
     }
 
-    /// Deletes the hours that no point since this time needs. Returns how many segments they had.
+    /// Deletes the hourly folders that are not needed to restore any point from `since` on. Returns the number of
+    /// segments deleted.
     pub async fn prune(&self, since: Timestamp) -> Result<usize, bucket::Error> {
-        // A snapshot that cannot be read now keeps its log all the same.
+        // A snapshot may be unreadable only temporarily, so keep its log too.
         let snapshots = self.bucket.kept(&self.below, &self.namespace, &self.stack).await?;
         let snapshots = snapshots.into_iter().map(|one| Kept { unreadable: None, ..one }).collect();
         let (catalog, mut deleted) = (self.catalog_with(snapshots).await?, 0);
-        // What segments have proven has to outlast them.
+        // `Same` notes are derived from segments, so upload the notes before deleting any segments.
         for Timeline { name, notes, .. } in &catalog.timelines {
             for note in notes.iter().filter(|note| matches!(note, Note::Same(..))) {
                 if self.bucket.size(&self.address_of_note(name, note)).await?.is_none() {
@@ -130,12 +132,15 @@ impl Log<'_> {
     }
 }
 
-/// The snapshots that a new one contains, that are more than this many, and that no point since a time needs.
+/// Returns the snapshots that can be deleted now that `newest` exists.
+///
+/// Only snapshots in the history of `newest` qualify. They must be older than the last `keep` verified snapshots, and
+/// not needed to restore any point from `since` on.
 pub fn outdated(catalog: &Catalog, newest: &str, keep: usize, since: Option<Timestamp>) -> Vec<Kept> {
     let lineage = Lineage::of(&catalog.known, None);
     let Some(newest) = lineage.named(name_of(newest)) else { return Vec::new() };
     let (within, newest) = (lineage.within(newest, i64::MAX), &lineage.copies[newest]);
-    // The timeline of another branch needs its snapshots, also those from before the branches parted.
+    // Keep the bases of other branches' timelines, even those saved before the branches diverged.
     let is_own = |timeline: &usize| within[*timeline] || newest.continued_by.contains(timeline);
     let own = lineage.copies.iter().zip(&within).filter(|(one, is_within)| {
         **is_within && one.cluster_id == newest.cluster_id && one.continued_by.iter().all(is_own)
@@ -149,19 +154,21 @@ pub fn outdated(catalog: &Catalog, newest: &str, keep: usize, since: Option<Time
     outdated.into_iter().cloned().collect()
 }
 
-/// The snapshot that the points since this time need, besides all newer ones: the newest proven one before.
+/// Returns the newest verified snapshot at or before `since`. Points from `since` on need no older snapshot.
 fn anchor<'a>(snapshots: impl IntoIterator<Item = &'a Kept>, since: Timestamp) -> Option<&'a Kept> {
     let before = snapshots.into_iter().filter(|one| one.proven_at.is_some() && one.saved_at <= since);
     before.max_by_key(|one| one.saved_at)
 }
 
-/// A timeline that has ended keeps its last hours for as long as it has a snapshot.
+/// Returns the hourly folders that are not needed to restore any point from `since` on.
+///
+/// A timeline that has ended keeps its last hours for as long as it has a base snapshot.
 pub fn outdated_hours<'a>(catalog: &Catalog, timeline: &'a Timeline, since: Timestamp) -> &'a [String] {
     let first = anchor(&timeline.bases, since).and_then(|anchor| anchor.saved_at.checked_sub(SKEW).ok());
     match first.map(hour) {
         Some(first) => &timeline.hours[..timeline.hours.partition_point(|hour| *hour < first)],
         None if timeline.bases.is_empty() && timeline.end().1 < since => {
-            // Among branches, it shows where the timelines after it belong.
+            // If the history has branched, keep the last hour: this timeline shows which branch later ones belong to.
             let stays = Lineage::of(&catalog.known, None).has_branches(timeline.name.cluster_id);
             &timeline.hours[..timeline.hours.len() - usize::from(stays)]
         }

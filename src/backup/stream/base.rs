@@ -1,4 +1,4 @@
-//! Gives each timeline a snapshot, without which none of its revisions can be restored.
+//! Saves a base snapshot for each timeline. Without a base, none of the timeline's revisions can be restored.
 
 use std::{convert::Infallible, fs, mem, time::Duration};
 
@@ -15,7 +15,7 @@ use crate::{
     world::rules::way_back::name_of,
 };
 
-/// How many snapshots a cluster is asked for at most within this time, if one gap follows another.
+/// Limits the snapshots taken from a cluster per time window, in case repeated gaps keep starting new timelines.
 const SNAPSHOTS: usize = 3;
 const WITHIN: Duration = Duration::from_secs(600);
 const AFTER_A_FAILURE: Duration = Duration::from_secs(10);
@@ -55,7 +55,8 @@ impl Streamer<'_> {
         }
     }
 
-    /// Only an upload is tried again: a member should not have to send its database twice.
+    /// Takes a snapshot and uploads it. Retries the upload until it succeeds, so that the member does not have to
+    /// send its database again.
     async fn save_snapshot(&self, timeline: TimelineName) -> Result<(), String> {
         let (folder, (_, client)) = (self.place.folder.join("snapshot"), self.finder.find(None).await?);
         let _none = fs::remove_dir_all(&folder);
@@ -63,7 +64,7 @@ impl Streamer<'_> {
         let saved = snapshot::save(&client, Confirmed::ByQuorum, place, self.clock.now()).await;
         let path = saved.map_err(|error| error.to_string())?.path;
         let (bucket, file) = (self.log.bucket, path.file_name().unwrap_or_default().to_string_lossy());
-        // Another timeline may have begun meanwhile, on another cluster.
+        // A new timeline may have started in the meantime, or the snapshot may have come from another cluster.
         let is_its_own = self.spool.borrow().timeline() == Some(timeline)
             && file.contains(&timeline.cluster_id.to_string());
         let address = self.below.below(&bucket.name_for(&file));

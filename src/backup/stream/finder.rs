@@ -1,4 +1,4 @@
-//! Chooses the member that a streamer asks.
+//! Chooses the member that the streamer connects to.
 
 use std::{path::Path, time::Duration};
 
@@ -15,21 +15,23 @@ use crate::{
     value::member::{Role, Status},
 };
 
-/// How long a follower has to answer if another member already has.
+/// How long to wait for a better candidate once a usable member has responded.
 const PATIENCE: Duration = Duration::from_millis(500);
 
-/// How members are reached.
+/// The settings for connecting to the members.
 pub struct Finder<'a> {
-    /// Their URLs, or one of them.
+    /// The members' client URLs. If `service` is set, only the first is used, for its port and host name.
     pub urls: &'a [Uri],
-    /// A name for the addresses of all members, however many there are. They share a certificate.
+    /// A DNS name that resolves to all current members. They share a certificate, so one host name fits them all.
     pub service: Option<&'a str>,
-    /// The folder with the operator's certificate, which is renewed in place.
+    /// The directory with the operator's certificate. It is renewed in place, so each `find` reads it again.
     pub certificate: Option<&'a Path>,
 }
 
 impl Finder<'_> {
-    /// A voter with a leader, and its address: a follower if there is one, and not the one that has just failed.
+    /// Returns the address of a voter that has a leader, and a client for it.
+    ///
+    /// Prefers a follower to the leader, and only picks the member at `failed` as a last resort.
     pub async fn find(&self, failed: Option<&str>) -> Result<(String, Client), String> {
         let mut asked: FuturesUnordered<_> = (self.clients().await?.into_iter())
             .map(|(address, client)| async move { (client.status().await, address, client) })

@@ -1,6 +1,6 @@
-//! One watch on all keys.
+//! Watches all keys on one member, and writes the changes to the spool.
 //!
-//! The watch of a member that is cut off stays open and silent. Only a linearizable read shows that.
+//! A watch on a partitioned member stays open but delivers nothing. We detect that with regular linearizable reads.
 
 mod join;
 
@@ -17,17 +17,18 @@ use crate::{
 };
 use join::{Begun, Break};
 
-/// How long a watch may stay behind a read without any progress.
+/// How long a watch may lag behind a linearizable read without making progress.
 const STALLED: Duration = Duration::from_secs(5);
-/// How long a segment waits to learn about its leases, how many are asked about at once, and how many can
-/// wait for the next segment.
+/// How long closing a segment may wait for lease TTLs and the database size.
 const FOR_LEASES: Duration = Duration::from_millis(300);
+/// How many leases are looked up concurrently.
 const AT_ONCE: usize = 32;
+/// How many leases may be queued for a lookup. Further leases are dropped.
 const LEASES: usize = 20_000;
 
-/// Why a connection has ended.
+/// Why a watch could not start or continue.
 enum Interruption {
-    /// Another member, or a later attempt, may do.
+    /// A failure that a retry or another member may fix.
     Member(String),
     /// The timeline cannot continue.
     Break(Break),
@@ -55,15 +56,16 @@ impl From<io::Error> for Interruption {
     }
 }
 
-/// What a linearizable read has shown: the cluster had at least this revision when it was asked.
+/// The result of a linearizable read. `revision` includes every write committed before the request was sent.
 struct Reading {
+    /// When the request was sent, in Unix milliseconds.
     asked: i64,
     cluster_id: Id,
     revision: i64,
 }
 
 impl Streamer<'_> {
-    /// Watches one member after another. Only a disk that fails ends it.
+    /// Watches a member, and reconnects whenever the watch is interrupted. Only returns on a disk error.
     pub(super) async fn follow(&self) -> io::Error {
         let (mut failed, mut gap, mut said) = (None, None, String::new());
         loop {
@@ -71,7 +73,7 @@ impl Streamer<'_> {
                 Ok((address, client)) => self.connection(failed.insert(address), &client, &mut gap).await,
                 Err(why) => Err(Interruption::Member(why)),
             };
-            // In a disaster, this is the last one.
+            // Close the segment now. If the cluster is lost for good, it holds the last writes.
             if self.spool.borrow().has_open()
                 && let Err(error) = self.close(&[])
             {
@@ -95,7 +97,7 @@ impl Streamer<'_> {
         }
     }
 
-    /// Watches a member until the disk is full.
+    /// Watches one member until interrupted. Returns `Ok` if the spool is full.
     async fn connection(
         &self,
         address: &str,
@@ -124,6 +126,7 @@ impl Streamer<'_> {
                     reading.set(next_reading());
                 }
             }
+            // Once the watch reaches a read's revision, the log is complete up to the time of that read.
             while let Some(read) = ahead.pop_front_if(|read| read.revision <= self.last()) {
                 if read.cluster_id != cluster_id {
                     return Err(Interruption::Member(format!("{address} is of another cluster now")));
@@ -170,8 +173,8 @@ impl Streamer<'_> {
         Ok(())
     }
 
-    /// Learns what events do not say: the size of the database, and for how long leases were granted. Those
-    /// that are not answered in time stay in the set.
+    /// Fetches what watch events lack: lease TTLs, which are returned, and the database size, which goes in the
+    /// spool. A lease whose lookup fails or times out stays queued for the next segment.
     pub(super) async fn ask_about(&self, client: &Client) -> Vec<Lease> {
         let (mut granted, leases) = (Vec::new(), self.leases.borrow().clone());
         let of_leases = async {

@@ -1,5 +1,6 @@
-//! The segments that are not in the bucket yet: one that is open, and closed ones that wait. They are files,
-//! so that they outlast an outage of the bucket, and the container.
+//! The on-disk queue of segments and notes to upload. It survives bucket outages and container restarts.
+//!
+//! At most one segment is open for writing. The others are closed and ready for upload.
 
 use std::{
     collections::VecDeque,
@@ -22,47 +23,48 @@ use crate::{
     value::limit,
 };
 
-/// When a segment is closed: after this long, at this size, or after a minute without any change. That
-/// shows that a quiet cluster still has its streamer.
+/// A segment is closed once it has been open for this long.
 const OPEN_FOR: Duration = Duration::from_millis(1500);
+/// A segment is closed early once it reaches this uncompressed size.
 const LARGE: usize = 8 << 20;
+/// After this long without changes, an empty segment is written to show that the streamer is still running.
 const QUIET_FOR: Duration = Duration::from_secs(60);
-/// How many bytes may wait.
+/// The total size of queued segments at which the streamer stops watching.
 const ROOM: u64 = 1 << 30;
-/// The folder for notes that wait.
+/// The subdirectory for queued notes.
 const NOTES: &str = "notes";
 
-/// How far a timeline has got.
+/// The streamer's position in a timeline.
 #[derive(Clone, Debug)]
 pub struct Position {
     pub timeline: TimelineName,
-    /// As the open segment would end now.
+    /// The trailer that the open segment would get if it were closed now.
     pub end: End,
 }
 
-/// A closed segment.
+/// A closed segment that is waiting for upload.
 #[derive(Clone, Debug)]
 pub struct Waiting {
     pub path: PathBuf,
     pub timeline: TimelineName,
     pub name: SegmentName,
     bytes: u64,
-    /// Up to when the segments before it are complete.
+    /// The time up to which the preceding segments have every write. 0 if a previous container left this segment.
     since: i64,
 }
 
 pub struct Spool {
     folder: PathBuf,
     pub position: Option<Position>,
-    /// With the time at which it got its first revision.
+    /// The open segment, and when it received its first revision.
     open: Option<(Encoder<File>, Instant)>,
-    /// When the last segment was closed, and up to when that was complete.
+    /// When the last segment was closed, and the time up to which it has every write.
     closed: (Instant, i64),
     waiting: VecDeque<Waiting>,
 }
 
 impl Spool {
-    /// Finds what an earlier container has left.
+    /// Opens the spool, and recovers the closed segments that a previous container left.
     pub fn open(folder: &Path) -> io::Result<Self> {
         fs::create_dir_all(folder.join(NOTES))?;
         let read = |entry: fs::DirEntry| {
@@ -79,7 +81,8 @@ impl Spool {
         };
         let mut waiting: Vec<Waiting> = fs::read_dir(folder)?.flatten().filter_map(read).collect();
         waiting.sort_by_key(|one| (one.timeline, one.name));
-        // A node that loses its power may leave files that are cut short. What follows them is of no use.
+        // A power failure may leave truncated files. Delete the first damaged segment and all that follow it, because
+        // they cannot be replayed across the gap.
         let whole = |one: &Waiting| {
             let packed = input::file(&one.path, limit::SEGMENT).ok()?;
             let end = Segment::decode(&packed, one.timeline.cluster_id, &one.name).ok()?.end;
@@ -93,7 +96,7 @@ impl Spool {
         Ok(spool)
     }
 
-    /// Continues after a segment that is closed.
+    /// Prepares to write the segment that follows `position`, which is the end of a closed segment.
     pub fn resume(&mut self, mut position: Position) {
         (position.end.first, position.end.before) = (position.end.last + 1, position.end.fingerprint.clone());
         self.closed.1 = position.end.complete;
@@ -104,14 +107,14 @@ impl Spool {
         self.position.as_ref().map(|position| position.timeline)
     }
 
-    /// Adds the next revision.
+    /// Appends the changes of the next revision, opening a segment if necessary.
     pub fn add(&mut self, changes: &[Written], now: Timestamp) -> io::Result<()> {
         let Some(Position { end, .. }) = &mut self.position else { return Ok(()) };
         let (encoder, _) = match &mut self.open {
             Some(open) => open,
             none => none.insert((Encoder::new(File::create(self.folder.join("open"))?), Instant::now())),
         };
-        // Rounded up, so that no point in time includes a later write.
+        // Round up, so that a restore to a given time never includes a later write.
         let arrived = now.as_millisecond() + 1;
         encoder.add(Stamp { revision: end.last + 1, arrived, absent: end.complete }, changes)?;
         (end.last, end.fingerprint) = (end.last + 1, fingerprint(changes));
@@ -130,7 +133,7 @@ impl Spool {
         self.open.is_some()
     }
 
-    /// Closes the open segment, or an empty one.
+    /// Closes the open segment and queues it for upload. If none is open, queues an empty segment.
     pub fn close(&mut self, leases: &[Lease], now: Timestamp) -> io::Result<()> {
         let Some(Position { timeline, end }) = self.position.clone() else { return Ok(()) };
         let open = self.folder.join("open");
@@ -147,12 +150,12 @@ impl Spool {
         Ok(())
     }
 
-    /// Keeps a note until it is in the bucket.
+    /// Queues a note for upload.
     pub fn note(&self, timeline: &TimelineName, note: &Note) -> io::Result<()> {
         fs::write(self.folder.join(NOTES).join(format!("{timeline}+{note}")), "")
     }
 
-    /// One of those, and its file.
+    /// Returns an arbitrary queued note, with its timeline and the path of its file.
     pub fn any_note(&self) -> Option<(TimelineName, Note, PathBuf)> {
         fs::read_dir(self.folder.join(NOTES)).ok()?.flatten().find_map(|entry| {
             let file = entry.file_name();
@@ -165,7 +168,7 @@ impl Spool {
         self.waiting.front().cloned()
     }
 
-    /// Deletes the oldest one, which is in the bucket. Should its file stay, it is only stored again.
+    /// Deletes the oldest segment after its upload. Errors are ignored: at worst, the file is uploaded again.
     pub fn forget_oldest(&mut self) {
         drop(self.waiting.pop_front().map(|one| fs::remove_file(one.path)));
     }
@@ -174,7 +177,7 @@ impl Spool {
         self.waiting.iter().map(|one| one.bytes).sum::<u64>() >= ROOM
     }
 
-    /// The time up to which the bucket has every write.
+    /// Returns the time up to which the bucket has every write, in Unix milliseconds.
     pub fn stored(&self) -> Option<i64> {
         let unstored = self.waiting.front().map(|one| one.since).or(self.has_open().then_some(self.closed.1));
         unstored.or(Some(self.position.as_ref()?.end.complete))

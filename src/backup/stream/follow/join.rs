@@ -1,8 +1,7 @@
-//! Whether a timeline continues, and where a new one comes from.
+//! Decides whether the streamer continues an existing timeline or starts a new one.
 //!
-//! A connection watches from the last revision of a timeline, not from the next one. The timeline continues if
-//! the cluster has reached that revision, and sends the same changes for it. That covers restores, gaps, and
-//! disks that were rolled back.
+//! Each watch starts at the timeline's last revision instead of the next. The timeline continues only if the cluster
+//! has reached that revision and sends the same changes for it. This detects restores, gaps and rolled-back disks.
 
 use std::time::Duration;
 
@@ -26,30 +25,30 @@ use crate::{
     world::{observed::ancestry::Origin, rules::way_back::Judge},
 };
 
-/// How many revisions are caught up at most: that stalls the member's writes for longer and longer.
+/// The maximum number of revisions to catch up on. The longer the backlog, the longer the member's writes stall.
 const FAR_BEHIND: i64 = 50_000;
-/// How long a watch may take to begin.
+/// How long to wait for a watch's first response.
 const BEGINS_WITHIN: Duration = Duration::from_secs(10);
-/// How often a streamer looks at what others have added to its timeline.
+/// How often to check whether another cluster's streamer is writing to our timeline.
 const LOOKS_EVERY: Duration = Duration::from_secs(30);
 
 /// Why a timeline cannot continue.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum Break {
-    /// The revisions after its end cannot be read.
+    /// The revisions after the end of the timeline cannot be read.
     #[error("{0}")]
     Gap(String),
-    /// The cluster does not have the data that it ends with.
+    /// The cluster's history has diverged from the timeline.
     #[error("{0}")]
     Branch(String),
 }
 
-/// A watch that has begun.
+/// A newly started watch.
 pub struct Begun {
     pub watch: Watch,
-    /// Of the revision that it began with.
+    /// The fingerprint of the revision that the watch started at. Empty if that revision could not be read.
     fingerprint: Vec<u8>,
-    /// The later changes that came with those.
+    /// The changes of later revisions that arrived in the first response.
     pub later: Vec<Written>,
 }
 
@@ -62,7 +61,8 @@ struct Candidate {
 }
 
 impl Streamer<'_> {
-    /// Begins to watch: on its own timeline, on one in the bucket, or on a new one.
+    /// Starts a watch that continues the spool's timeline or, if the spool has none for this cluster, a timeline in
+    /// the bucket. Starts a new timeline if none can be continued.
     pub(super) async fn join(
         &self,
         client: &Client,
@@ -81,7 +81,8 @@ impl Streamer<'_> {
             }
             None => self.in_bucket(cluster_id).await?,
         };
-        // After the bucket, or another streamer could have got further than this.
+        // Read the revision after listing the bucket. Otherwise another streamer could upload a later revision in
+        // between, and the cluster would appear to have been rolled back.
         let Reading { asked, revision, .. } = self.read(client).await?;
         let (mut why, mut parents) = (None, Vec::new());
         for candidate in candidates {
@@ -105,7 +106,8 @@ impl Streamer<'_> {
             (Some(why), _) => (Origin::Branch, why),
         };
         let begun = match begin(client, revision).await {
-            // That revision is too large, and on an idle cluster it stays the last one. The snapshot has it.
+            // The revision is too large to read, and an idle cluster would never move past it. Skip it, since the
+            // base snapshot will contain it.
             Err(Interruption::Break(_)) => {
                 let watch = client.watch(&Key::default(), revision + 1, ETCD_KEYS).await?;
                 Begun { watch, fingerprint: Vec::new(), later: Vec::new() }
@@ -132,7 +134,7 @@ impl Streamer<'_> {
         Ok((cluster_id, begun))
     }
 
-    /// The timelines of a cluster that no other continues.
+    /// Returns the cluster's timelines in the bucket that no other timeline continues.
     async fn in_bucket(&self, cluster_id: Id) -> Result<Vec<Candidate>, Interruption> {
         let not_now = |error: &dyn ToString| Interruption::Member(error.to_string());
         let catalog = self.asked(self.log.outline().await).map_err(|error| not_now(&error))?;
@@ -155,8 +157,10 @@ impl Streamer<'_> {
         Ok(candidates)
     }
 
-    /// Returns once its timeline has changes that this cluster has not. The copy of an idle cluster has all
-    /// that the log has, so its streamer joins the same timeline.
+    /// Waits until our timeline in the bucket has changes that this cluster does not have.
+    ///
+    /// This can happen when an idle cluster is cloned. The clone matches the end of the log, so its streamer joins
+    /// the same timeline.
     pub(super) async fn rival(&self, client: &Client) -> Break {
         let look = async || {
             let timeline = self.spool.borrow().timeline()?;
@@ -182,7 +186,8 @@ impl Streamer<'_> {
 }
 
 impl Candidate {
-    /// Watches from its end, on a cluster that is at this revision.
+    /// Starts a watch at the end of this timeline, and checks that the cluster's changes match it. `revision` is the
+    /// cluster's current revision.
     async fn continued(&self, client: &Client, revision: i64) -> Result<(Position, Begun), Interruption> {
         let Candidate { timeline, last, .. } = *self;
         Err(Interruption::Break(match self.end.clone() {
@@ -202,7 +207,8 @@ impl Candidate {
     }
 }
 
-/// Watches all keys from a revision that the member has. That of a new or restored cluster has no changes.
+/// Watches all keys from `revision`, which the member must have reached. The initial revision of a new or restored
+/// cluster has no changes.
 async fn begin(client: &Client, revision: i64) -> Result<Begun, Interruption> {
     let begun = async {
         let mut watch = client.watch(&Key::default(), revision, ETCD_KEYS).await?;
