@@ -69,7 +69,7 @@ pub(super) fn alarm_number(name: &str) -> Result<i32, Error> {
     known.or_else(|| name.parse().ok()).ok_or_else(unknown)
 }
 
-pub(super) fn added(answer: proto::MemberAddResponse) -> Result<Id, Error> {
+pub(super) fn added_member_id(answer: proto::MemberAddResponse) -> Result<Id, Error> {
     answer
         .member
         .map(|member| Id(member.id))
@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn members_come_sorted_by_peer_url() {
+    fn members_are_sorted_by_peer_url() {
         let member = |id, url: &str, is_learner| proto::Member {
             id,
             peer_urls: vec![url.to_owned()],

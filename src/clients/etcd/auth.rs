@@ -23,12 +23,12 @@ impl Client {
 
     /// Like `auth`, but safe for clusters with members older than 3.5.
     pub async fn auth_before_3_5(&self) -> Result<Auth, Error> {
-        self.users_and_roles(self.checks_logins().await?).await
+        self.users_and_roles(self.probe_auth_enabled().await?).await
     }
 
     /// Detects whether auth is enabled by attempting a login, which etcd only checks if it is. The user name is
     /// empty, because a client that uses a certificate has no password to try.
-    async fn checks_logins(&self) -> Result<bool, Error> {
+    async fn probe_auth_enabled(&self) -> Result<bool, Error> {
         let call = async |channel, request| AuthClient::new(channel).authenticate(request).await;
         match self.ask(READ_DEADLINE, proto::AuthenticateRequest::default(), call).await {
             Err(error) if error.to_string().contains("authentication is not enabled") => Ok(false),
@@ -49,11 +49,11 @@ impl Client {
 
     /// Returns a role's name and its effective access to each key range.
     async fn role(&self, role: String) -> Result<(String, BTreeMap<Keys, Access>), Error> {
-        let permissions = if role == ROOT { Vec::new() } else { self.allowances(&role).await? };
-        Ok((role, merged(permissions)))
+        let permissions = if role == ROOT { Vec::new() } else { self.role_permissions(&role).await? };
+        Ok((role, merge_permissions(permissions)))
     }
 
-    async fn allowances(&self, role: &str) -> Result<Vec<proto::Permission>, Error> {
+    async fn role_permissions(&self, role: &str) -> Result<Vec<proto::Permission>, Error> {
         let call = async |channel, request| AuthClient::new(channel).role_get(request).await;
         let message = proto::AuthRoleGetRequest { role: role.to_owned() };
         Ok(self.ask(READ_DEADLINE, message, call).await?.perm)
@@ -69,13 +69,13 @@ impl Client {
     /// Applies an auth change, and succeeds if it was already applied. `password` is the content of the Secret that
     /// the change refers to.
     pub async fn change_auth(&self, change: &Change, password: Option<&str>) -> Result<(), Error> {
-        match self.auth_changed(change, password.unwrap_or_default()).await {
-            Err(error) if is_done(change, &error) => Ok(()),
+        match self.send_auth_change(change, password.unwrap_or_default()).await {
+            Err(error) if is_already_applied(change, &error) => Ok(()),
             answer => answer,
         }
     }
 
-    async fn auth_changed(&self, change: &Change, password: &str) -> Result<(), Error> {
+    async fn send_auth_change(&self, change: &Change, password: &str) -> Result<(), Error> {
         let (name, password) = (String::clone, password.to_owned());
         match change {
             Change::AddRole { role } => {
@@ -135,11 +135,13 @@ impl Client {
     /// etcd only looks at the first permission with the same start key. It overwrites that permission if the range
     /// matches, and otherwise adds a new one. If that would leave extra access, we revoke the range first.
     async fn grant(&self, role: &str, keys: &Keys, wanted: Access) -> Result<(), Error> {
-        let all = self.allowances(role).await?;
-        let is_same = |one: &&proto::Permission| one.key == keys.start && one.range_end == keys.end;
-        let first = all.iter().find(|one| one.key == keys.start);
-        let replaced = usize::from(first.as_ref().is_some_and(is_same));
-        let kept = || all.iter().filter(is_same).skip(replaced).map(access);
+        let permissions = self.role_permissions(role).await?;
+        let is_same_range = |permission: &&proto::Permission| {
+            permission.key == keys.start && permission.range_end == keys.end
+        };
+        let first = permissions.iter().find(|permission| permission.key == keys.start);
+        let replaced = usize::from(first.as_ref().is_some_and(is_same_range));
+        let kept = || permissions.iter().filter(is_same_range).skip(replaced).map(access);
         if kept().any(|kept| kept.with(wanted) != wanted) {
             self.revoke(role, keys).await?;
         }
@@ -164,12 +166,15 @@ impl Client {
 }
 
 /// Combines permissions by key range, because etcd can store several for the same range.
-fn merged(permissions: Vec<proto::Permission>) -> BTreeMap<Keys, Access> {
+fn merge_permissions(permissions: Vec<proto::Permission>) -> BTreeMap<Keys, Access> {
     let mut allows = BTreeMap::new();
     for permission in permissions {
         let access = access(&permission);
         let keys = Keys { start: permission.key, end: permission.range_end };
-        allows.entry(keys).and_modify(|has: &mut Access| *has = has.with(access)).or_insert(access);
+        allows
+            .entry(keys)
+            .and_modify(|existing: &mut Access| *existing = existing.with(access))
+            .or_insert(access);
     }
     allows
 }
@@ -201,7 +206,7 @@ pub(crate) fn stored_user(bytes: &[u8]) -> Option<(String, User)> {
 /// Decodes a role record from etcd's database file.
 pub(crate) fn stored_role(bytes: &[u8]) -> Option<(String, BTreeMap<Keys, Access>)> {
     let StoredRole { name, permissions } = prost::Message::decode(bytes).ok()?;
-    Some((name, merged(permissions)))
+    Some((name, merge_permissions(permissions)))
 }
 
 fn access(permission: &proto::Permission) -> Access {
@@ -214,7 +219,7 @@ fn access(permission: &proto::Permission) -> Access {
 
 /// Returns true if `error` means that the change was already applied. This depends on the change: "role name not
 /// found" is a success when deleting a role, but a failure when granting it to a user.
-fn is_done(change: &Change, error: &Error) -> bool {
+fn is_already_applied(change: &Change, error: &Error) -> bool {
     let Error::Other { message, .. } = error else { return false };
     let done: &[&str] = match change {
         Change::AddRole { .. } => &["role name already exists"],

@@ -10,13 +10,13 @@ use super::{CONNECT_TIMEOUT, Dial, Error, Stream, error::DialFailed, tls::Tls};
 
 /// The interval between HTTP/2 pings while a request is pending. etcd closes connections that ping more often than
 /// every 5 s (`--grpc-keepalive-min-time`), or that ping while idle.
-const KEEP_ALIVE: Duration = Duration::from_secs(10);
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(10);
 
 /// How long to wait for a ping to be acknowledged.
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The HTTP/2 flow-control window for snapshots and watches. It allows 40 MiB/s at a round trip of 100 ms.
-const WINDOW: u32 = 4 << 20;
+const BULK_WINDOW_BYTES: u32 = 4 << 20;
 
 /// Everything needed to open connections to one member, with or without TLS.
 #[derive(Clone)]
@@ -37,18 +37,22 @@ impl Route {
 
     /// Creates a channel for ordinary requests, with keep-alive pings to detect a lost member quickly.
     pub(super) fn channel(&self) -> Channel {
-        let probed = Endpoint::clone(&self.endpoint)
-            .http2_keep_alive_interval(KEEP_ALIVE)
+        let with_pings = Endpoint::clone(&self.endpoint)
+            .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
             .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
             .keep_alive_while_idle(false);
-        self.lazily(&probed)
+        self.lazy_channel(&with_pings)
     }
 
     /// Creates a channel for a snapshot or a watch. It sends no keep-alive pings, because on a slow network their
     /// acknowledgements would queue behind the data.
     pub(super) fn bulk_channel(&self) -> Channel {
         let endpoint = Endpoint::clone(&self.endpoint);
-        self.lazily(&endpoint.initial_stream_window_size(WINDOW).initial_connection_window_size(WINDOW))
+        self.lazy_channel(
+            &endpoint
+                .initial_stream_window_size(BULK_WINDOW_BYTES)
+                .initial_connection_window_size(BULK_WINDOW_BYTES),
+        )
     }
 
     /// Opens a connection for a single HTTP/1.1 request.
@@ -58,7 +62,7 @@ impl Route {
         Ok(Box::new(tls.connect_for_http(stream).await?))
     }
 
-    fn lazily(&self, endpoint: &Endpoint) -> Channel {
+    fn lazy_channel(&self, endpoint: &Endpoint) -> Channel {
         let Route { dial, tls, .. } = self.clone();
         endpoint.connect_with_connector_lazy(tower::service_fn(move |_: Uri| connect(dial(), tls.clone())))
     }

@@ -9,7 +9,7 @@ use super::{
     CHANGE_DEADLINE, CONNECT_TIMEOUT, Dial, Entry, Error, Hello, READ_DEADLINE, STATUS_DEADLINE, answer,
     channel::Route,
     deadlines::{HASH_DEADLINE, LONG_DEADLINE},
-    http::in_time,
+    http::with_timeout,
     login::Login,
     proto::{
         self, cluster_client::ClusterClient, downgrade_request::DowngradeAction, kv_client::KvClient,
@@ -74,7 +74,7 @@ impl Client {
 
     /// Returns the certificate and CA names that the member sent in the last TLS handshake.
     pub fn hello(&self) -> Hello {
-        self.route.tls.as_ref().map(Tls::heard).unwrap_or_default()
+        self.route.tls.as_ref().map(Tls::last_hello).unwrap_or_default()
     }
 
     /// Returns the member's status. Works on learners too.
@@ -86,7 +86,7 @@ impl Client {
     /// Lists the members. A linearizable request only succeeds if there is a quorum. Otherwise the member returns
     /// its local list, which may be stale.
     pub async fn members(&self, linearizable: bool) -> Result<Membership, Error> {
-        if linearizable { self.status_and_members().await.1 } else { self.list(false).await }
+        if linearizable { self.status_and_members().await.1 } else { self.list_members(false).await }
     }
 
     /// Fetches the status and a linearizable member list concurrently.
@@ -94,13 +94,13 @@ impl Client {
     /// Before 3.5, etcd returns the list even without a quorum. If such a member reports no leader, the list is
     /// replaced with [`Error::NoLeader`].
     pub async fn status_and_members(&self) -> (Result<Status, Error>, Result<Membership, Error>) {
-        match tokio::join!(self.status(), self.list(true)) {
+        match tokio::join!(self.status(), self.list_members(true)) {
             (Ok(status), Ok(_)) if lists_without_a_quorum(&status) => (Ok(status), Err(Error::NoLeader)),
             both => both,
         }
     }
 
-    async fn list(&self, linearizable: bool) -> Result<Membership, Error> {
+    async fn list_members(&self, linearizable: bool) -> Result<Membership, Error> {
         let message = proto::MemberListRequest { linearizable };
         let call = async |channel, request| ClusterClient::new(channel).member_list(request).await;
         answer::membership(self.ask(READ_DEADLINE, message, call).await?)
@@ -141,7 +141,7 @@ impl Client {
     pub async fn add_learner(&self, peer_url: &str) -> Result<Id, Error> {
         let message = proto::MemberAddRequest { peer_urls: vec![peer_url.to_owned()], is_learner: true };
         let call = async |channel, request| ClusterClient::new(channel).member_add(request).await;
-        answer::added(self.ask(CHANGE_DEADLINE, message, call).await?)
+        answer::added_member_id(self.ask(CHANGE_DEADLINE, message, call).await?)
     }
 
     /// Promotes a learner to a voter. etcd forwards this to the leader.
@@ -242,10 +242,10 @@ impl Client {
         message: M,
         call: impl AsyncFnOnce(Channel, Request<M>) -> Result<Response<A>, tonic::Status> + Clone,
     ) -> Result<A, Error> {
-        let again = self.login.is_some().then(|| (message.clone(), call.clone()));
-        match (self.ask_once(deadline, message, call).await, again) {
+        let retry = self.login.is_some().then(|| (message.clone(), call.clone()));
+        match (self.ask_once(deadline, message, call).await, retry) {
             // etcd did not execute the request, so even a write is safe to retry.
-            (Err(error), Some((message, call))) if error.is_about_token() => {
+            (Err(error), Some((message, call))) if error.is_stale_token() => {
                 self.forget_token().await;
                 Box::pin(self.ask_once(deadline, message, call)).await
             }
@@ -269,8 +269,8 @@ impl Client {
         let mut request = self.request(message).await?;
         request.set_timeout(deadline);
         let answer =
-            call(self.channel.clone(), request).map_err(|status| Error::from(status).within(deadline));
-        Ok(in_time(CONNECT_TIMEOUT + deadline, answer).await?.into_inner())
+            call(self.channel.clone(), request).map_err(|status| Error::from(status).with_deadline(deadline));
+        Ok(with_timeout(CONNECT_TIMEOUT + deadline, answer).await?.into_inner())
     }
 
     /// Wraps `message` in a request, and attaches an auth token if one is needed.
@@ -298,13 +298,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_list_of_an_old_member_without_a_leader_proves_no_quorum() {
+    fn only_leaderless_members_before_3_5_list_without_a_quorum() {
         for (version, leader, expected) in [("3.4.23", 0, true), ("3.4.23", 1, false), ("3.5.0", 0, false)] {
             let header = Some(proto::ResponseHeader::default());
-            let said =
+            let response =
                 proto::StatusResponse { header, version: version.into(), leader, ..Default::default() };
             assert_eq!(
-                lists_without_a_quorum(&answer::status(said).unwrap()),
+                lists_without_a_quorum(&answer::status(response).unwrap()),
                 expected,
                 "{version} {leader}"
             );
@@ -313,22 +313,22 @@ mod tests {
 
     /// This is a compile-time check. The futures are never polled.
     #[tokio::test]
-    async fn each_request_can_be_sent_from_another_thread() {
-        fn sendable<T: Send>(_: T) {}
+    async fn client_and_request_futures_are_send() {
+        fn assert_send<T: Send>(_: T) {}
         let dial: Dial = Arc::new(|| Box::pin(std::future::pending()));
         let client = Client::plain("orders-0", dial, None).unwrap();
-        sendable(client.clone());
-        sendable(client.status());
-        sendable(client.members(true));
-        sendable(client.alarms());
-        sendable(client.disarm(&Alarm { member_id: Id(1), name: "NOSPACE".to_owned() }));
-        sendable(client.add_learner("http://a:2380"));
-        sendable(client.promote(Id(1)));
-        sendable(client.remove(Id(1)));
-        sendable(client.snapshot());
-        sendable(client.move_leader(Id(1)));
-        sendable(client.grant_lease(5));
-        sendable(client.put("key", "value"));
-        sendable(client.get("key", true));
+        assert_send(client.clone());
+        assert_send(client.status());
+        assert_send(client.members(true));
+        assert_send(client.alarms());
+        assert_send(client.disarm(&Alarm { member_id: Id(1), name: "NOSPACE".to_owned() }));
+        assert_send(client.add_learner("http://a:2380"));
+        assert_send(client.promote(Id(1)));
+        assert_send(client.remove(Id(1)));
+        assert_send(client.snapshot());
+        assert_send(client.move_leader(Id(1)));
+        assert_send(client.grant_lease(5));
+        assert_send(client.put("key", "value"));
+        assert_send(client.get("key", true));
     }
 }

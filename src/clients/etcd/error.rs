@@ -112,7 +112,7 @@ pub enum Error {
 
 impl Error {
     /// Adds the length of the deadline to a timeout's message. Other errors are unchanged.
-    pub(super) fn within(self, deadline: Duration) -> Error {
+    pub(super) fn with_deadline(self, deadline: Duration) -> Error {
         match self {
             Error::Ambiguous(text) if text == NO_ANSWER => {
                 Error::Ambiguous(format!("no answer within {} s", deadline.as_secs()))
@@ -122,7 +122,7 @@ impl Error {
     }
 
     /// Returns true if the auth token has expired, or predates a change to users or roles.
-    pub(super) fn is_about_token(&self) -> bool {
+    pub(super) fn is_stale_token(&self) -> bool {
         let refusals = ["invalid auth token", "revision of auth store is old", "revision in header is old"];
         matches!(self, Error::Refused(text) if refusals.contains(&text.as_str()))
     }
@@ -150,16 +150,16 @@ impl Error {
 impl From<Status> for Error {
     fn from(status: Status) -> Error {
         match status.source() {
-            Some(cause) => without_answer(cause),
-            None => answered(status.code(), status.message()),
+            Some(cause) => classify_transport_error(cause),
+            None => classify_response(status.code(), status.message()),
         }
     }
 }
 
 /// Classifies an error response from etcd or from a proxy.
-fn answered(code: Code, message: &str) -> Error {
+fn classify_response(code: Code, message: &str) -> Error {
     let text = message.strip_prefix("etcdserver: ").unwrap_or(message);
-    if let Some(known) = known(text) {
+    if let Some(known) = classify_message(text) {
         return known;
     }
     let text = match text {
@@ -179,7 +179,7 @@ fn answered(code: Code, message: &str) -> Error {
     }
 }
 
-fn known(text: &str) -> Option<Error> {
+fn classify_message(text: &str) -> Option<Error> {
     Some(match text {
         "unhealthy cluster" => Error::UnhealthyCluster,
         "re-configuration failed due to not enough started members" => Error::NotEnoughStarted,
@@ -209,7 +209,7 @@ fn known(text: &str) -> Option<Error> {
 
 /// Classifies a failure without a response. The outcome is ambiguous unless connecting failed or the member sent a
 /// TLS alert. An alert can arrive after we have sent the request, but the member has not read it.
-fn without_answer(cause: &(dyn error::Error + 'static)) -> Error {
+fn classify_transport_error(cause: &(dyn error::Error + 'static)) -> Error {
     let chain: Vec<_> = std::iter::successors(Some(cause), |&cause| cause.source()).collect();
     let text = chain.last().map(ToString::to_string).unwrap_or_default();
     if chain.iter().any(|cause| cause.is::<DialFailed>()) {
@@ -219,16 +219,20 @@ fn without_answer(cause: &(dyn error::Error + 'static)) -> Error {
         return Error::Unreachable(format!("no connection within {} s", CONNECT_TIMEOUT.as_secs()));
     }
     if text.contains("received fatal alert") {
-        return Error::Refused(describe(&text));
+        return Error::Refused(describe_tls_error(&text));
     }
     if chain.iter().any(|cause| cause.is::<TimeoutExpired>()) {
         return Error::Ambiguous(NO_ANSWER.to_owned());
     }
     if !chain.iter().any(|cause| cause.is::<ConnectError>()) {
-        return Error::Ambiguous(broken(&text));
+        return Error::Ambiguous(describe_disconnect(&text));
     }
-    let has_broken = chain.iter().any(|cause| is_broken(*cause));
-    if has_broken { Error::Unreachable(broken(&text)) } else { Error::Refused(describe(&text)) }
+    let has_stream_failed = chain.iter().any(|cause| is_stream_failure(*cause));
+    if has_stream_failed {
+        Error::Unreachable(describe_disconnect(&text))
+    } else {
+        Error::Refused(describe_tls_error(&text))
+    }
 }
 
 fn is_connect_timeout(cause: &(dyn error::Error + 'static)) -> bool {
@@ -237,12 +241,12 @@ fn is_connect_timeout(cause: &(dyn error::Error + 'static)) -> bool {
 }
 
 /// Whether the stream itself failed, rather than TLS.
-fn is_broken(cause: &(dyn error::Error + 'static)) -> bool {
+fn is_stream_failure(cause: &(dyn error::Error + 'static)) -> bool {
     cause.downcast_ref::<io::Error>().is_some_and(|error| error.kind() != io::ErrorKind::InvalidData)
 }
 
 /// Replaces known library messages about a lost connection with clearer ones.
-fn broken(text: &str) -> String {
+fn describe_disconnect(text: &str) -> String {
     let meaning = [
         // The rustls message includes a link to its manual.
         ("close_notify", "the connection was closed"),
@@ -250,12 +254,12 @@ fn broken(text: &str) -> String {
         // An HTTP/2 keep-alive ping timed out.
         ("operation timed out", "the connection stopped responding"),
     ];
-    let found = meaning.iter().find(|(token, _)| text.contains(token));
+    let found = meaning.iter().find(|(pattern, _)| text.contains(pattern));
     found.map_or(text, |(_, meaning)| meaning).to_owned()
 }
 
 /// Explains a TLS error, keeping the original message in parentheses.
-fn describe(text: &str) -> String {
+fn describe_tls_error(text: &str) -> String {
     let meaning = [
         ("UnknownIssuer", "the member's certificate was signed by another CA"),
         // The issuer has the same name as a trusted CA, but a different key.
@@ -266,7 +270,7 @@ fn describe(text: &str) -> String {
         ("HTTP/2 was not negotiated", "the member does not use gRPC on this port"),
         ("received fatal alert", "the member rejected the client certificate"),
     ];
-    match meaning.iter().find(|(token, _)| text.contains(token)) {
+    match meaning.iter().find(|(pattern, _)| text.contains(pattern)) {
         Some((_, meaning)) => format!("{meaning} ({text})"),
         None => text.to_owned(),
     }
@@ -288,7 +292,7 @@ mod tests {
 
     /// tonic enforces the limit, so this test fails if its default ever differs from `limit::ETCD_REPLY`.
     #[tokio::test]
-    async fn a_message_beyond_the_limit_is_refused_by_its_announced_length() {
+    async fn oversized_response_is_rejected_by_its_length_prefix() {
         use crate::clients::etcd::proto::{StatusRequest, maintenance_client::MaintenanceClient};
 
         let announcing = async |length: u64| {
@@ -309,13 +313,13 @@ mod tests {
         value::certificate::Credentials,
     };
 
-    fn answer(code: Code, message: &str) -> Error {
+    fn error_for(code: Code, message: &str) -> Error {
         Error::from(Status::new(code, message))
     }
 
     #[test]
-    fn the_same_code_means_different_things_depending_on_its_text() {
-        let unavailable = |text: &str| answer(Code::Unavailable, &format!("etcdserver: {text}"));
+    fn unavailable_errors_are_classified_by_message() {
+        let unavailable = |text: &str| error_for(Code::Unavailable, &format!("etcdserver: {text}"));
         assert_eq!(unavailable("unhealthy cluster"), Error::UnhealthyCluster);
         assert_eq!(unavailable("no leader"), Error::NoLeader);
         assert_eq!(unavailable("rpc not supported for learner"), Error::RpcNotSupportedForLearner);
@@ -324,15 +328,15 @@ mod tests {
     }
 
     #[test]
-    fn the_same_text_means_the_same_with_any_code() {
+    fn known_message_is_recognized_regardless_of_grpc_code() {
         for code in [Code::Unavailable, Code::FailedPrecondition] {
-            let got = answer(code, "etcdserver: rpc not supported for learner");
+            let got = error_for(code, "etcdserver: rpc not supported for learner");
             assert_eq!(got, Error::RpcNotSupportedForLearner);
         }
     }
 
     #[test]
-    fn every_way_to_run_out_of_time_is_ambiguous() {
+    fn timeouts_and_cancellations_are_ambiguous() {
         for (code, text) in [
             (Code::Unavailable, "etcdserver: request timed out"),
             (Code::Unavailable, "etcdserver: request timed out, possibly due to previous leader failure"),
@@ -340,34 +344,34 @@ mod tests {
             (Code::Cancelled, "etcdserver: request canceled"),
             (Code::Unknown, "raft: stopped"),
         ] {
-            let error = answer(code, text);
+            let error = error_for(code, text);
             assert!(error.is_ambiguous() && !error.is_transient(), "{error:?}");
         }
     }
 
     #[test]
     fn a_permanent_error_keeps_its_text_and_code() {
-        let error = answer(Code::InvalidArgument, "etcdserver: given member URLs are invalid");
+        let error = error_for(Code::InvalidArgument, "etcdserver: given member URLs are invalid");
         assert_eq!(error.to_string(), "given member URLs are invalid (gRPC code 3)");
         assert!(!error.is_ambiguous() && !error.is_transient());
     }
 
     #[test]
-    fn authentication_is_a_refusal() {
-        let denied = answer(Code::PermissionDenied, "etcdserver: permission denied");
+    fn auth_failures_are_reported_as_refused() {
+        let denied = error_for(Code::PermissionDenied, "etcdserver: permission denied");
         assert_eq!(denied, Error::Refused("permission denied".to_owned()));
         let login = "authentication failed, invalid user ID or password";
-        let failed = answer(Code::InvalidArgument, &format!("etcdserver: {login}"));
+        let failed = error_for(Code::InvalidArgument, &format!("etcdserver: {login}"));
         assert_eq!(failed, Error::Refused(login.to_owned()));
         // etcd 3.5 rejects snapshot requests with these errors.
         for reason in ["permission denied", "user not found"] {
-            let refused = answer(Code::Unknown, &format!("auth: {reason}"));
+            let refused = error_for(Code::Unknown, &format!("auth: {reason}"));
             assert_eq!(refused, Error::Refused(reason.to_owned()));
         }
     }
 
     #[tokio::test]
-    async fn a_dial_that_fails_means_that_nothing_was_sent() {
+    async fn failed_dial_is_reported_as_unreachable() {
         let dial: Dial = Arc::new(|| async { Err(io::Error::other("pod `orders-0` is gone")) }.boxed());
         let error = Client::plain("orders-0", dial, None)
             .unwrap()
@@ -378,15 +382,15 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_stream_that_ends_during_the_handshake_means_that_nothing_was_sent() {
+    async fn eof_during_tls_handshake_is_reported_as_unreachable() {
         let dial: Dial = Arc::new(|| {
             async { Ok(Box::new(tokio::io::join(tokio::io::empty(), tokio::io::sink())) as Box<dyn Stream>) }
                 .boxed()
         });
-        let authority = include_str!("../pki/fixtures/p256.crt").to_owned();
+        let ca_pem = include_str!("../pki/fixtures/p256.crt").to_owned();
         let key_pem = include_str!("../pki/fixtures/p256-sec1.key").to_owned();
         let credentials =
-            Credentials { ca_pem: authority.clone(), certificate_pem: authority, key_pem, next: None };
+            Credentials { ca_pem: ca_pem.clone(), certificate_pem: ca_pem, key_pem, next: None };
         let client = Client::new("orders-0", dial, &credentials).unwrap();
         assert_eq!(
             client.status().await,
@@ -402,24 +406,27 @@ mod tests {
     }
 
     #[test]
-    fn the_errors_of_libraries_become_one_sentence() {
+    fn transport_errors_get_readable_messages() {
         let manual = "peer closed connection without sending TLS close_notify: https://docs.rs/rustls";
-        assert_eq!(broken(manual), "the connection was closed");
-        assert_eq!(broken("operation timed out"), "the connection stopped responding");
-        assert_eq!(broken("nothing is listening on port 2379"), "nothing is listening on port 2379");
-        let late = Error::Ambiguous(NO_ANSWER.to_owned()).within(Duration::from_secs(7));
+        assert_eq!(describe_disconnect(manual), "the connection was closed");
+        assert_eq!(describe_disconnect("operation timed out"), "the connection stopped responding");
+        assert_eq!(
+            describe_disconnect("nothing is listening on port 2379"),
+            "nothing is listening on port 2379"
+        );
+        let late = Error::Ambiguous(NO_ANSWER.to_owned()).with_deadline(Duration::from_secs(7));
         assert_eq!(late.to_string(), "the outcome is unknown: no answer within 7 s");
     }
 
     #[test]
-    fn a_member_without_a_quorum_is_reported_as_one() {
+    fn server_timeout_is_reported_as_missing_quorum() {
         let texts = [
             (Code::DeadlineExceeded, "context deadline exceeded"),
             (Code::Unavailable, "etcdserver: request timed out"),
         ];
         for (code, text) in texts {
-            let told = answer(code, text).to_string();
-            assert_eq!(told, "the outcome is unknown: the member did not reach a quorum in time");
+            let message = error_for(code, text).to_string();
+            assert_eq!(message, "the outcome is unknown: the member did not reach a quorum in time");
         }
     }
 }

@@ -14,8 +14,8 @@ use crate::{clients::input, value::limit};
 pub(super) type Body = BoxBody<Bytes, io::Error>;
 
 pub(super) fn get(host: &str, path: &str) -> http::Result<Request<Body>> {
-    let nothing = Full::default().map_err(|never| match never {}).boxed();
-    Request::builder().uri(path).header("host", host).body(nothing)
+    let empty_body = Full::default().map_err(|never| match never {}).boxed();
+    Request::builder().uri(path).header("host", host).body(empty_body)
 }
 
 /// Sends a GET request for `path` and returns the response body.
@@ -23,7 +23,7 @@ pub(crate) async fn page(
     stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
     path: &str,
 ) -> Result<Vec<u8>, Error> {
-    page_if_found(stream, path).await?.ok_or_else(|| answered(path, StatusCode::NOT_FOUND))
+    page_if_found(stream, path).await?.ok_or_else(|| status_error(path, StatusCode::NOT_FOUND))
 }
 
 /// Like `page`, but returns `None` on a 404.
@@ -32,24 +32,24 @@ pub(super) async fn page_if_found(
     path: &str,
 ) -> Result<Option<Vec<u8>>, Error> {
     let page = async {
-        let answer = ask(stream.await, get("localhost", path)).await?;
-        match answer.status() {
+        let response = send_request(stream.await, get("localhost", path)).await?;
+        match response.status() {
             StatusCode::NOT_FOUND => return Ok(None),
-            status if !status.is_success() => return Err(answered(path, status)),
+            status if !status.is_success() => return Err(status_error(path, status)),
             _ => {}
         }
-        let page = input::body(answer.into_body(), limit::ETCD_REPLY).await;
+        let page = input::body(response.into_body(), limit::ETCD_REPLY).await;
         page.map(Some).map_err(|_| Error::Ambiguous(format!("`{path}` was cut off")))
     };
-    in_time(READ_DEADLINE, page).await
+    with_timeout(READ_DEADLINE, page).await
 }
 
-fn answered(path: &str, status: StatusCode) -> Error {
+fn status_error(path: &str, status: StatusCode) -> Error {
     Error::Unusable(format!("`{path}` answered {status}"))
 }
 
 /// Sends a single request over `stream`.
-pub(super) async fn ask(
+pub(super) async fn send_request(
     stream: io::Result<Box<dyn Stream>>,
     request: http::Result<Request<Body>>,
 ) -> Result<Response<Incoming>, Error> {
@@ -66,10 +66,10 @@ pub(super) async fn ask(
 }
 
 /// Awaits a response, and reports a timeout as `Error::Ambiguous`.
-pub(super) async fn in_time<T>(
+pub(super) async fn with_timeout<T>(
     time: Duration,
-    answer: impl Future<Output = Result<T, Error>>,
+    response: impl Future<Output = Result<T, Error>>,
 ) -> Result<T, Error> {
-    let late = || Error::Ambiguous(format!("no answer within {} s", time.as_secs()));
-    tokio::time::timeout(time, answer).await.unwrap_or_else(|_| Err(late()))
+    let timeout_error = || Error::Ambiguous(format!("no answer within {} s", time.as_secs()));
+    tokio::time::timeout(time, response).await.unwrap_or_else(|_| Err(timeout_error()))
 }

@@ -21,7 +21,7 @@ use super::{
 use crate::value::access::ROOT;
 
 /// How long a token is reused. By default, etcd expires tokens after 5 minutes.
-const KEPT: Duration = Duration::from_secs(60);
+const TOKEN_CACHE_TTL: Duration = Duration::from_secs(60);
 
 type Token = MetadataValue<Ascii>;
 
@@ -52,15 +52,17 @@ impl Login {
 
     /// Returns the cached token, or logs in to get a new one. Returns `None` if auth is disabled.
     pub async fn token(&self, channel: Channel) -> Result<Option<Token>, Error> {
-        let mut known = self.token.lock().await;
-        if let Some((token, _)) = known.as_ref().filter(|(_, since)| since.elapsed() < KEPT) {
+        let mut cached = self.token.lock().await;
+        if let Some((token, _)) =
+            cached.as_ref().filter(|(_, issued_at)| issued_at.elapsed() < TOKEN_CACHE_TTL)
+        {
             return Ok(Some(token.clone()));
         }
         let token = match self.authenticate(channel).await {
             Err(Error::RpcNotSupportedForLearner) => self.log_in_at_a_voter().await?,
             answer => answer?,
         };
-        *known = token.clone().map(|token| (token, Instant::now()));
+        *cached = token.clone().map(|token| (token, Instant::now()));
         Ok(token)
     }
 

@@ -9,14 +9,14 @@ use crate::value::key::Key;
 
 /// The minimum and maximum number of keys per page. Pages start small, because a member holds a whole page in
 /// memory and we do not know the size of the values in advance.
-const PAGE: (i64, i64) = (8, 2048);
+const KEYS_PER_PAGE: (i64, i64) = (8, 2048);
 /// If a page's values exceed this size, the next request asks for half as many keys.
-const LARGE_PAGE: usize = 2 << 20;
+const LARGE_PAGE_BYTES: usize = 2 << 20;
 /// A window is narrowed if it holds more than this many pages.
-const WINDOW: i64 = 8;
+const MAX_PAGES_PER_WINDOW: i64 = 8;
 /// With at most this many keys left, we stop using windows. Counting the keys is cheaper than making requests for
 /// empty windows.
-const FEW: i64 = 10_000;
+const MAX_KEYS_WITHOUT_WINDOW: i64 = 10_000;
 
 pub struct Pages<'a> {
     prefix: &'a Key,
@@ -25,11 +25,11 @@ pub struct Pages<'a> {
     next: Option<Vec<u8>>,
     limit: i64,
     /// The number of leading bits that all keys in the window share.
-    bits: usize,
+    window_bits: usize,
     /// How many windows in a row have fitted into one page.
-    sparse: usize,
+    sparse_windows: usize,
     /// The number of keys left to read, or `None` before the first response.
-    left: Option<i64>,
+    remaining_keys: Option<i64>,
 }
 
 impl<'a> Pages<'a> {
@@ -38,52 +38,57 @@ impl<'a> Pages<'a> {
             prefix,
             revision,
             next: Some(prefix.range().0),
-            limit: PAGE.0,
-            bits: 0,
-            sparse: 0,
-            left: None,
+            limit: KEYS_PER_PAGE.0,
+            window_bits: 0,
+            sparse_windows: 0,
+            remaining_keys: None,
         }
     }
 
     pub fn request(&self) -> Option<RangeRequest> {
         let Pages { limit, revision, .. } = *self;
         let key = self.next.clone()?;
-        Some(RangeRequest { range_end: self.end(&key), key, limit, revision, serializable: false })
+        Some(RangeRequest { range_end: self.window_end(&key), key, limit, revision, serializable: false })
     }
 
     /// Moves to the next page, and adjusts the page size and the window based on the last response.
     pub fn advance(&mut self, RangeResponse { kvs, more, count, .. }: &RangeResponse) {
         if let (Some(first), Some(last), true) = (kvs.first(), kvs.last(), more) {
-            (self.next, self.sparse) = (Some([&last.key[..], &[0]].concat()), 0);
-            if *count > WINDOW * self.limit {
-                self.bits = self.bits.max(shared_bits(&first.key, &last.key).saturating_sub(1));
+            (self.next, self.sparse_windows) = (Some([&last.key[..], &[0]].concat()), 0);
+            if *count > MAX_PAGES_PER_WINDOW * self.limit {
+                self.window_bits = self.window_bits.max(shared_bits(&first.key, &last.key).saturating_sub(1));
             }
-            let bytes: usize = kvs.iter().map(|one| one.value.len()).sum();
-            self.limit =
-                if bytes > LARGE_PAGE { self.limit / 2 } else { self.limit * 2 }.clamp(PAGE.0, PAGE.1);
+            let bytes: usize = kvs.iter().map(|kv| kv.value.len()).sum();
+            self.limit = if bytes > LARGE_PAGE_BYTES { self.limit / 2 } else { self.limit * 2 }
+                .clamp(KEYS_PER_PAGE.0, KEYS_PER_PAGE.1);
         } else {
-            self.next =
-                self.next.as_ref().map(|key| self.end(key)).filter(|end| *end != self.prefix.range().1);
-            self.sparse += 1;
-            self.bits = self.bits.saturating_sub(1 << (self.sparse / 2));
+            self.next = self
+                .next
+                .as_ref()
+                .map(|key| self.window_end(key))
+                .filter(|end| *end != self.prefix.range().1);
+            self.sparse_windows += 1;
+            self.window_bits = self.window_bits.saturating_sub(1 << (self.sparse_windows / 2));
         }
-        self.left = Some(self.left.unwrap_or(*count) - i64::try_from(kvs.len()).unwrap_or_default());
+        self.remaining_keys =
+            Some(self.remaining_keys.unwrap_or(*count) - i64::try_from(kvs.len()).unwrap_or_default());
     }
 
     /// Returns the exclusive end of the window that contains `key`.
-    fn end(&self, key: &[u8]) -> Vec<u8> {
-        if self.left <= Some(FEW) || self.bits <= 8 * self.prefix.0.len() {
+    fn window_end(&self, key: &[u8]) -> Vec<u8> {
+        if self.remaining_keys <= Some(MAX_KEYS_WITHOUT_WINDOW) || self.window_bits <= 8 * self.prefix.0.len()
+        {
             return self.prefix.range().1;
         }
-        let (mut last, length) = (key.to_vec(), self.bits.div_ceil(8));
+        let (mut last, length) = (key.to_vec(), self.window_bits.div_ceil(8));
         last.resize(length, 0);
-        last[length - 1] |= (1 << (8 * length - self.bits)) - 1;
+        last[length - 1] |= (1 << (8 * length - self.window_bits)) - 1;
         Key(last).range().1
     }
 }
 
 fn shared_bits(one: &[u8], other: &[u8]) -> usize {
-    let bytes = one.iter().zip(other).take_while(|(one, other)| one == other).count();
+    let bytes = one.iter().zip(other).take_while(|(a, b)| a == b).count();
     8 * bytes + one.get(bytes).zip(other.get(bytes)).map_or(0, |(a, b)| (a ^ b).leading_zeros() as usize)
 }
 
@@ -108,8 +113,8 @@ mod tests {
             let prefix = Key(prefix.to_vec());
             let (mut pages, mut read, mut counted, mut requests) = (Pages::of(&prefix, 1), vec![], 0, 0);
             while let Some(RangeRequest { key, range_end, limit, .. }) = pages.request() {
-                let end = keys.partition_point(|one| range_end == [0] || *one < range_end);
-                let window = &keys[keys.partition_point(|one| *one < key)..end];
+                let end = keys.partition_point(|stored| range_end == [0] || *stored < range_end);
+                let window = &keys[keys.partition_point(|stored| *stored < key)..end];
                 let sent = &window[..window.len().min(usize::try_from(limit).unwrap())];
                 let kvs =
                     sent.iter().map(|key| KeyValue { key: key.clone(), ..Default::default() }).collect();

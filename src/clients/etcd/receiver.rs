@@ -25,7 +25,7 @@ use tokio::io::{AsyncRead, AsyncReadExt};
 
 use super::{
     Dial, Error,
-    http::{ask, get, in_time},
+    http::{get, send_request, with_timeout},
     snapshot::interrupted,
 };
 use crate::{
@@ -39,15 +39,15 @@ use crate::{
     },
 };
 
-const CLUSTER: &str = "x-etcd-cluster-id";
+const CLUSTER_ID_HEADER: &str = "x-etcd-cluster-id";
 /// Part of the error that etcd returns after it has saved the whole database.
-const KEPT: &str = "mismatch member";
+const ERROR_AFTER_SAVING: &str = "mismatch member";
 /// The number of bytes to read from the file at a time.
-const PIECE: usize = 1 << 16;
+const CHUNK_BYTES: usize = 1 << 16;
 /// The timeout for fetching the cluster ID or sending a marker file.
-const HELLO: Duration = Duration::from_secs(30);
+const SMALL_REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long to wait for a response after the last chunk. On a slow network, megabytes may still be buffered.
-const DRAINING: Duration = Duration::from_secs(600);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// The fields of `raftpb.Message` that we need.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -84,7 +84,7 @@ struct Metadata {
 struct ConfState {}
 
 /// Encodes a `MsgSnap` addressed to a nonexistent member. etcd names the saved file after `index`.
-fn message(index: u64) -> Vec<u8> {
+fn encode_snapshot_message(index: u64) -> Vec<u8> {
     let metadata = Metadata { conf_state: Some(ConfState {}), index, term: 1 };
     let snapshot = Some(Snapshot { metadata: Some(metadata) });
     Message { kind: 7, to: 1, from: 2, term: 1, snapshot }.encode_to_vec()
@@ -103,14 +103,14 @@ pub async fn send_snapshot(
 ) -> Result<(), Error> {
     let cluster = cluster_id(dial).await?;
     let meter = Meter::begin("sending the snapshot", bytes);
-    let sending = post(dial, cluster, SNAPSHOT_INDEX, pieces(snapshot, meter.clone()), bytes);
+    let sending = upload_file(dial, cluster, SNAPSHOT_INDEX, chunks(snapshot, meter.clone()), bytes);
     let silence = async {
         meter.silence(SILENCE).await;
         if meter.bytes() < bytes {
             return SILENCE;
         }
-        tokio::time::sleep(DRAINING - SILENCE).await;
-        DRAINING
+        tokio::time::sleep(DRAIN_TIMEOUT - SILENCE).await;
+        DRAIN_TIMEOUT
     };
     let sent = tokio::select! {
         sent = sending => sent,
@@ -133,8 +133,9 @@ pub async fn send_snapshot(
 pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
     let began = tokio::time::Instant::now();
     loop {
-        let once = async { post(dial, cluster_id(dial).await?, mark.index(), stream::empty(), 0).await };
-        match in_time(HELLO, once).await {
+        let attempt =
+            async { upload_file(dial, cluster_id(dial).await?, mark.index(), stream::empty(), 0).await };
+        match with_timeout(SMALL_REQUEST_TIMEOUT, attempt).await {
             Err(_) if mark == Mark::Arrived && began.elapsed() < SILENCE => {
                 tokio::time::sleep(Duration::from_secs(1)).await;
             }
@@ -144,59 +145,59 @@ pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
 }
 
 async fn cluster_id(dial: &Dial) -> Result<HeaderValue, Error> {
-    let hello = async { ask(dial().await, get("receiver", "/members")).await };
-    let answer = in_time(HELLO, hello).await.map_err(|error| match error {
+    let request = async { send_request(dial().await, get("receiver", "/members")).await };
+    let response = with_timeout(SMALL_REQUEST_TIMEOUT, request).await.map_err(|error| match error {
         Error::Ambiguous(reason) => Error::Unreachable(reason),
         other => other,
     })?;
-    let cluster = answer.headers().get(CLUSTER).cloned();
+    let cluster = response.headers().get(CLUSTER_ID_HEADER).cloned();
     cluster.ok_or_else(|| Error::Unusable("the receiver has no cluster ID".to_owned()))
 }
 
 /// Uploads a file of size `bytes`, which etcd names after `index`.
-async fn post(
+async fn upload_file(
     dial: &Dial,
     cluster: HeaderValue,
     index: u64,
     file: impl futures::Stream<Item = io::Result<Frame<Bytes>>> + Send + Sync + 'static,
     bytes: u64,
 ) -> Result<(), Error> {
-    let message = message(index);
+    let message = encode_snapshot_message(index);
     let length = u64::try_from(message.len()).unwrap_or_default();
     let head = Bytes::from([length.to_be_bytes().as_slice(), &message].concat());
-    let all = u64::try_from(head.len()).unwrap_or_default() + bytes;
-    let pieces = stream::iter([Ok(Frame::data(head))]).chain(file);
+    let content_length = u64::try_from(head.len()).unwrap_or_default() + bytes;
+    let chunks = stream::iter([Ok(Frame::data(head))]).chain(file);
     let request = Request::builder()
         .method(Method::POST)
         .uri("/raft/snapshot")
         .header("host", "receiver")
-        .header(CLUSTER, cluster)
+        .header(CLUSTER_ID_HEADER, cluster)
         .header("x-server-from", "2")
         .header("x-server-version", "3.6.0")
         .header("x-min-cluster-version", "3.0.0")
-        .header("content-length", all)
-        .body(BodyExt::boxed(StreamBody::new(pieces)));
-    let answer = ask(dial().await, request).await?;
-    let status = answer.status();
-    let body = match input::body(answer.into_body(), limit::ETCD_REPLY).await {
+        .header("content-length", content_length)
+        .body(BodyExt::boxed(StreamBody::new(chunks)));
+    let response = send_request(dial().await, request).await?;
+    let status = response.status();
+    let body = match input::body(response.into_body(), limit::ETCD_REPLY).await {
         Err(Cut::Exceeded(exceeded)) => exceeded.to_string(),
         read => String::from_utf8_lossy(&read.unwrap_or_default()).trim().to_owned(),
     };
-    if status == StatusCode::NO_CONTENT || body.contains(KEPT) {
+    if status == StatusCode::NO_CONTENT || body.contains(ERROR_AFTER_SAVING) {
         return Ok(());
     }
     Err(Error::Ambiguous(format!("the receiver answered {status}: {body}")))
 }
 
-fn pieces(
+fn chunks(
     file: impl AsyncRead + Unpin + Send + Sync + 'static,
     meter: Arc<Meter>,
 ) -> impl futures::Stream<Item = io::Result<Frame<Bytes>>> + Send + Sync {
     stream::try_unfold((file, meter), |(mut file, meter)| async move {
-        let mut piece = BytesMut::with_capacity(PIECE);
-        let read = file.read_buf(&mut piece).await?;
+        let mut chunk = BytesMut::with_capacity(CHUNK_BYTES);
+        let read = file.read_buf(&mut chunk).await?;
         meter.add(read);
-        Ok((read > 0).then(|| (Frame::data(piece.freeze()), (file, meter))))
+        Ok((read > 0).then(|| (Frame::data(chunk.freeze()), (file, meter))))
     })
 }
 
@@ -206,8 +207,9 @@ mod tests {
 
     /// The expected bytes match what a real leader sends, apart from the member IDs.
     #[test]
-    fn the_message_is_one_that_etcd_can_read() {
-        let hex: String = message(SNAPSHOT_INDEX).iter().map(|byte| format!("{byte:02x}")).collect();
+    fn snapshot_message_matches_the_raft_wire_format() {
+        let hex: String =
+            encode_snapshot_message(SNAPSHOT_INDEX).iter().map(|byte| format!("{byte:02x}")).collect();
         assert_eq!(hex, "08071001180220014a10120e0a0010ffffffffffffffff7f1801");
     }
 }

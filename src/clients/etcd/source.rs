@@ -25,7 +25,7 @@ mod endpoint;
 mod habits;
 mod trust;
 
-use endpoint::{Endpoint, Variables, variable};
+use endpoint::{Endpoint, TlsSettings, non_empty_env};
 
 /// The source cluster, with a client for each endpoint.
 pub struct Source {
@@ -50,13 +50,13 @@ impl Source {
     /// Reads the `ETCDCTL_*` variables. If `ETCDCTL_ENDPOINTS` is unset, the source has no endpoints. We do not
     /// fall back on etcdctl's default, which could be an unrelated etcd on this machine.
     pub fn from_environment() -> Result<Self, String> {
-        let Some(all) = variable("ETCDCTL_ENDPOINTS") else {
+        let Some(all) = non_empty_env("ETCDCTL_ENDPOINTS") else {
             return Ok(Source { endpoints: Vec::new(), ca_pem: None });
         };
-        let (variables, all) =
-            (Variables::read()?, all.split(',').map(str::trim).filter(|url| !url.is_empty()));
-        let endpoints = all.map(|url| Endpoint::at(url, &variables)).collect::<Result<_, _>>()?;
-        Ok(Source { endpoints, ca_pem: variables.ca_pem })
+        let (tls_settings, all) =
+            (TlsSettings::read()?, all.split(',').map(str::trim).filter(|url| !url.is_empty()));
+        let endpoints = all.map(|url| Endpoint::at(url, &tls_settings)).collect::<Result<_, _>>()?;
+        Ok(Source { endpoints, ca_pem: tls_settings.ca_pem })
     }
 
     /// Returns true if any endpoint is configured.
@@ -84,10 +84,10 @@ impl Source {
             status.as_ref().is_ok_and(|status| status.role == Role::Voter)
         };
         let Some(voter) = endpoints.iter().position(is_voter).map(|index| &self.endpoints[index]) else {
-            let why = |(url, status): (String, Result<Status, String>)| {
+            let describe_failure = |(url, status): (String, Result<Status, String>)| {
                 format!("{url}: {}", status.err().unwrap_or_else(|| "it is a learner".to_owned()))
             };
-            return Err(endpoints.into_iter().next().map_or_else(|| UNNAMED.to_owned(), why));
+            return Err(endpoints.into_iter().next().map_or_else(|| UNNAMED.to_owned(), describe_failure));
         };
         let (client, shows) = (&voter.client, self.endpoints.iter().map(Endpoint::shows).min());
         let key = format!(
@@ -95,7 +95,7 @@ impl Source {
             journal.namespace.as_deref().unwrap_or_default(),
             journal.name
         );
-        let (list, alarms, auth, journal, system) = tokio::try_join!(
+        let (list, alarms, auth, journal, kube_system) = tokio::try_join!(
             client.members(true),
             client.alarms(),
             client.auth_before_3_5(),
@@ -103,14 +103,15 @@ impl Source {
             client.get("/registry/namespaces/kube-system", true)
         )
         .map_err(|error| format!("{}: {error}", voter.url))?;
-        let is_ours = system.zip(uid).map(|(found, uid)| String::from_utf8_lossy(&found.value).contains(uid));
+        let has_our_uid =
+            kube_system.zip(uid).map(|(found, uid)| String::from_utf8_lossy(&found.value).contains(uid));
         let habits = match limits.zip(shows).filter(|_| alarms.is_empty()) {
             Some((limits, shows)) => Some(habits::of(client, shows, self.ca_pem.as_deref(), limits).await),
             None => None,
         };
         let members = || list.members.iter();
         Ok(SourceReading {
-            split: self.split(&endpoints).await,
+            split: self.conflicting_endpoints(&endpoints).await,
             endpoints,
             members: members().map(|member| (member.id, member.name.clone())).collect(),
             learners: members()
@@ -118,12 +119,12 @@ impl Source {
                 .map(|member| member.id)
                 .collect(),
             client_urls: members()
-                .filter_map(|one| Some((one.id, one.client_urls.first()?.clone())))
+                .filter_map(|member| Some((member.id, member.client_urls.first()?.clone())))
                 .collect(),
             alarms,
             has_auth: auth.enabled,
             auth,
-            stores_kubernetes: journal.is_some() || is_ours == Some(true),
+            stores_kubernetes: journal.is_some() || has_our_uid == Some(true),
             is_unverified: self.endpoints.iter().any(Endpoint::is_unverified),
             habits,
         })
@@ -131,14 +132,14 @@ impl Source {
 
     /// Returns the endpoints that report the same member ID but hold different data. Unrelated servers get the same
     /// ID if they use the default name and URLs.
-    async fn split(&self, statuses: &[(String, Result<Status, String>)]) -> BTreeSet<String> {
+    async fn conflicting_endpoints(&self, statuses: &[(String, Result<Status, String>)]) -> BTreeSet<String> {
         let id = |index: usize| statuses[index].1.as_ref().ok().map(|status| status.member_id);
         let mut split = BTreeSet::new();
         for (later, other) in self.endpoints.iter().enumerate() {
             for (earlier, one) in self.endpoints[..later].iter().enumerate() {
                 if id(earlier).is_some()
                     && id(earlier) == id(later)
-                    && differ(&one.client, &other.client).await == Ok(true)
+                    && are_different_servers(&one.client, &other.client).await == Ok(true)
                 {
                     split.extend([one.url.clone(), other.url.clone()]);
                 }
@@ -150,19 +151,19 @@ impl Source {
     /// Finds the first member of `cluster_id` that serves a linearizable read. Returns its client and the current
     /// revision.
     pub async fn member(&self, cluster_id: Id) -> Result<(&Client, i64), Error> {
-        let mut why = Error::Unusable(UNNAMED.to_owned());
+        let mut last_error = Error::Unusable(UNNAMED.to_owned());
         for Endpoint { client, .. } in &self.endpoints {
             match client.revision().await {
                 Ok((id, revision)) if id == cluster_id => return Ok((client, revision)),
-                other => why = other.err().unwrap_or(Error::ClusterIdMismatch),
+                other => last_error = other.err().unwrap_or(Error::ClusterIdMismatch),
             }
         }
-        Err(why)
+        Err(last_error)
     }
 
     /// Returns the URLs of the endpoints that still respond.
     pub async fn running(&self) -> Vec<String> {
-        let ask = async |endpoint: &Endpoint| answer(endpoint).await.map(|_| endpoint.url.clone());
+        let ask = async |endpoint: &Endpoint| anonymous_status(endpoint).await.map(|_| endpoint.url.clone());
         join_all(self.endpoints.iter().map(ask)).await.into_iter().flatten().collect()
     }
 
@@ -170,7 +171,7 @@ impl Source {
     /// and there is no quorum, the member ID is only available from the metrics.
     pub async fn answerers(&self) -> Vec<Answerer> {
         let ask = async |endpoint: &Endpoint| {
-            let status = match answer(endpoint).await? {
+            let status = match anonymous_status(endpoint).await? {
                 Ok(status) => Some(status),
                 Err(_) => endpoint.client.status().await.ok(),
             };
@@ -181,7 +182,7 @@ impl Source {
             Some(Answerer {
                 endpoint: endpoint.url.clone(),
                 member_id,
-                cluster_id: status.map(|it| it.cluster_id),
+                cluster_id: status.map(|status| status.cluster_id),
             })
         };
         join_all(self.endpoints.iter().map(ask)).await.into_iter().flatten().collect()
@@ -211,7 +212,13 @@ impl Source {
         let is_fenced = refuses_writes(client).await?;
         // `AuthStatus` crashes members older than 3.5. All members have the same minor version, so checking one is
         // enough.
-        let auth = if client.status().await?.version.parse().is_ok_and(|it: Version| !it.is_before_3_5()) {
+        let auth = if client
+            .status()
+            .await?
+            .version
+            .parse()
+            .is_ok_and(|version: Version| !version.is_before_3_5())
+        {
             let call = async |channel, request| AuthClient::new(channel).auth_status(request).await;
             let status = client.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?;
             format!("{} {}", status.enabled, status.auth_revision)
@@ -243,14 +250,14 @@ async fn hash(Endpoint { client, .. }: &Endpoint, revision: i64) -> Result<DataH
 }
 
 /// Requests the status without logging in. Returns `None` if the endpoint does not respond.
-async fn answer(endpoint: &Endpoint) -> Option<Result<Status, Error>> {
+async fn anonymous_status(endpoint: &Endpoint) -> Option<Result<Status, Error>> {
     let status = endpoint.anonymous().status().await;
     (!matches!(status, Err(Error::Unreachable(_) | Error::Ambiguous(_)))).then_some(status)
 }
 
 /// Returns true if two endpoints are definitely different servers. Concurrent writes cannot cause a false positive:
 /// a single server's revision never decreases, and both hashes are taken at the same revision.
-async fn differ(one: &Client, other: &Client) -> Result<bool, Error> {
+async fn are_different_servers(one: &Client, other: &Client) -> Result<bool, Error> {
     let revisions =
         [one.status().await?.revision, other.status().await?.revision, one.status().await?.revision];
     if !revisions.is_sorted() {

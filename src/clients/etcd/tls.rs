@@ -32,14 +32,14 @@ use crate::{
 
 mod anyone;
 
-pub(super) use anyone::Anyone;
+pub(super) use anyone::AcceptAnyServer;
 
 /// How long to wait for a member to reject our certificate. A member that accepts it may send nothing until it
 /// receives a request.
-const PATIENCE: Duration = Duration::from_secs(2);
+const REJECTION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The server name (SNI) for probe handshakes. It identifies us when the member logs the rejected connection.
-const CHECK: &str = "check-by-etcdctl-stack.invalid";
+const PROBE_SERVER_NAME: &str = "check-by-etcdctl-stack.invalid";
 
 /// The information that a member sends in a TLS handshake. None of it is secret.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -61,33 +61,35 @@ pub struct Hello {
 /// [`Error::Unreachable`] if the port cannot be reached, [`Error::Unusable`] if the
 /// credentials cannot be used.
 pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hello, Error> {
-    let Some(own) = credentials.map(certified).transpose()? else { return handshake(dial, None).await };
-    match handshake(dial, Some(CertifiedKey::new(own.cert.clone(), Arc::new(Unsigned)))).await? {
+    let Some(identity) = credentials.map(client_identity).transpose()? else {
+        return handshake(dial, None).await;
+    };
+    match handshake(dial, Some(CertifiedKey::new(identity.cert.clone(), Arc::new(FakeSigningKey)))).await? {
         // etcd releases built with an old Go send this alert for a bad signature too, so retry with the real key.
-        Hello { refused: Some(Refused::Other), .. } => handshake(dial, Some(own)).await,
-        heard => Ok(heard),
+        Hello { refused: Some(Refused::Other), .. } => handshake(dial, Some(identity)).await,
+        last_hello => Ok(last_hello),
     }
 }
 
-async fn handshake(dial: &Dial, own: Option<CertifiedKey>) -> Result<Hello, Error> {
-    let presents = own.is_some();
-    let tls = Tls::with(CHECK, None, own)?;
+async fn handshake(dial: &Dial, identity: Option<CertifiedKey>) -> Result<Hello, Error> {
+    let has_identity = identity.is_some();
+    let tls = Tls::with(PROBE_SERVER_NAME, None, identity)?;
     let stream = dial().await.map_err(|error| Error::Unreachable(error.to_string()))?;
     // In TLS 1.3, a rejected client certificate only shows up on the first read after the handshake.
     let answer = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
-        Ok(Ok(mut stream)) => tokio::time::timeout(PATIENCE, stream.read(&mut [0])).await,
+        Ok(Ok(mut stream)) => tokio::time::timeout(REJECTION_TIMEOUT, stream.read(&mut [0])).await,
         failed => failed.map(|failed| failed.map(|_| 0)),
     };
-    let heard = tls.heard();
+    let last_hello = tls.last_hello();
     match answer {
-        Err(_) if heard.presents.is_none() => {
+        Err(_) if last_hello.presents.is_none() => {
             Err(Error::Unreachable("no answer to a TLS handshake".to_owned()))
         }
-        Ok(Err(error)) if heard.presents.is_none() && in_tls(&error).is_none() => {
+        Ok(Err(error)) if last_hello.presents.is_none() && as_tls_error(&error).is_none() => {
             Err(Error::Unreachable(error.to_string()))
         }
-        Ok(Err(error)) if presents => Ok(Hello { refused: refusal(&error), ..heard }),
-        Ok(_) | Err(_) => Ok(heard),
+        Ok(Err(error)) if has_identity => Ok(Hello { refused: rejection_reason(&error), ..last_hello }),
+        Ok(_) | Err(_) => Ok(last_hello),
     }
 }
 
@@ -97,11 +99,11 @@ async fn handshake(dial: &Dial, own: Option<CertifiedKey>) -> Result<Hello, Erro
 /// After a successful handshake on the peer port, the member would resolve every name in the certificate, causing
 /// hundreds of DNS queries per plan.
 #[derive(Debug)]
-struct Unsigned;
+struct FakeSigningKey;
 
-impl SigningKey for Unsigned {
+impl SigningKey for FakeSigningKey {
     fn choose_scheme(&self, _: &[SignatureScheme]) -> Option<Box<dyn Signer>> {
-        Some(Box::new(Unsigned))
+        Some(Box::new(FakeSigningKey))
     }
 
     fn algorithm(&self) -> SignatureAlgorithm {
@@ -109,7 +111,7 @@ impl SigningKey for Unsigned {
     }
 }
 
-impl Signer for Unsigned {
+impl Signer for FakeSigningKey {
     fn sign(&self, _: &[u8]) -> Result<Vec<u8>, rustls::Error> {
         Ok(vec![0])
     }
@@ -120,14 +122,14 @@ impl Signer for Unsigned {
 }
 
 /// Returns the underlying TLS error, or `None` if the connection itself failed.
-fn in_tls(error: &io::Error) -> Option<&rustls::Error> {
+fn as_tls_error(error: &io::Error) -> Option<&rustls::Error> {
     error.get_ref()?.downcast_ref()
 }
 
 /// Returns why the member rejected our certificate. Returns `None` for other failures, such as a bad signature or a
 /// client address that the certificate does not list.
-fn refusal(error: &io::Error) -> Option<Refused> {
-    match in_tls(error)? {
+fn rejection_reason(error: &io::Error) -> Option<Refused> {
+    match as_tls_error(error)? {
         rustls::Error::AlertReceived(alert) => match alert {
             AlertDescription::UnknownCA => Some(Refused::Authority),
             AlertDescription::CertificateExpired => Some(Refused::Expired),
@@ -143,7 +145,7 @@ fn refusal(error: &io::Error) -> Option<Refused> {
 pub(super) struct Tls {
     connector: TlsConnector,
     name: ServerName<'static>,
-    ear: Arc<HandshakeRecorder>,
+    recorder: Arc<HandshakeRecorder>,
 }
 
 impl fmt::Debug for Tls {
@@ -156,39 +158,44 @@ impl Tls {
     /// Creates a mutual TLS connector. The member's certificate must be valid for `server_name`, and signed by a CA
     /// in `credentials`.
     pub fn new(server_name: &str, credentials: &Credentials) -> Result<Tls, Error> {
-        Tls::with(server_name, Some(&credentials.ca_pem), Some(certified(credentials)?))
+        Tls::with(server_name, Some(&credentials.ca_pem), Some(client_identity(credentials)?))
     }
 
     /// Creates a connector that trusts `ca_pem`. If that is `None`, any server certificate is accepted.
     pub(super) fn with(
         server_name: &str,
         ca_pem: Option<&str>,
-        own: Option<CertifiedKey>,
+        identity: Option<CertifiedKey>,
     ) -> Result<Tls, Error> {
-        let verifier = ca_pem.map_or_else(|| Ok(Arc::new(Anyone) as _), |pem| signed_by(roots(pem)?))?;
-        Tls::verifying(server_name, verifier, own)
+        let verifier =
+            ca_pem.map_or_else(|| Ok(Arc::new(AcceptAnyServer) as _), |pem| ca_verifier(roots(pem)?))?;
+        Tls::verifying(server_name, verifier, identity)
     }
 
     pub(super) fn verifying(
         server_name: &str,
         verifier: Arc<dyn ServerCertVerifier>,
-        own: Option<CertifiedKey>,
+        identity: Option<CertifiedKey>,
     ) -> Result<Tls, Error> {
-        let ear = Arc::new(HandshakeRecorder { own: own.map(Arc::new), verifier, heard: Mutex::default() });
+        let recorder = Arc::new(HandshakeRecorder {
+            identity: identity.map(Arc::new),
+            verifier,
+            last_hello: Mutex::default(),
+        });
         let mut config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
             .map_err(unusable)?
             .dangerous()
-            .with_custom_certificate_verifier(ear.clone())
-            .with_client_cert_resolver(ear.clone());
+            .with_custom_certificate_verifier(recorder.clone())
+            .with_client_cert_resolver(recorder.clone());
         config.alpn_protocols = vec![b"h2".to_vec()];
         let name = ServerName::try_from(server_name.to_owned()).map_err(unusable)?;
-        Ok(Tls { connector: TlsConnector::from(Arc::new(config)), name, ear })
+        Ok(Tls { connector: TlsConnector::from(Arc::new(config)), name, recorder })
     }
 
     /// Clears the record of the last handshake, and performs a new one that offers HTTP/2.
     pub async fn connect(&self, stream: Box<dyn Stream>) -> io::Result<TlsStream<Box<dyn Stream>>> {
-        self.ear.record(|hello| *hello = Hello::default());
+        self.recorder.record(|hello| *hello = Hello::default());
         self.connector.connect(self.name.clone(), stream).await
     }
 
@@ -198,17 +205,17 @@ impl Tls {
     }
 
     /// Returns what the member sent in the last handshake.
-    pub fn heard(&self) -> Hello {
-        self.ear.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    pub fn last_hello(&self) -> Hello {
+        self.recorder.last_hello.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
-fn certified(credentials: &Credentials) -> Result<CertifiedKey, Error> {
+fn client_identity(credentials: &Credentials) -> Result<CertifiedKey, Error> {
     pki::identity(credentials.certificate_pem.as_bytes(), credentials.key_pem.as_bytes()).map_err(unusable)
 }
 
 /// Builds a verifier that accepts certificates signed by any CA in `roots`.
-pub(super) fn signed_by(roots: RootCertStore) -> Result<Arc<dyn ServerCertVerifier>, Error> {
+pub(super) fn ca_verifier(roots: RootCertStore) -> Result<Arc<dyn ServerCertVerifier>, Error> {
     let provider = Arc::new(ring::default_provider());
     Ok(WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build().map_err(unusable)?)
 }
@@ -232,21 +239,21 @@ fn unusable(error: impl fmt::Display) -> Error {
 /// Hooks into rustls to record the server's certificate and the CAs that it accepts.
 #[derive(Debug)]
 struct HandshakeRecorder {
-    own: Option<Arc<CertifiedKey>>,
+    identity: Option<Arc<CertifiedKey>>,
     verifier: Arc<dyn ServerCertVerifier>,
-    heard: Mutex<Hello>,
+    last_hello: Mutex<Hello>,
 }
 
 impl HandshakeRecorder {
-    fn record(&self, what: impl FnOnce(&mut Hello)) {
-        what(&mut self.heard.lock().unwrap_or_else(PoisonError::into_inner));
+    fn record(&self, update: impl FnOnce(&mut Hello)) {
+        update(&mut self.last_hello.lock().unwrap_or_else(PoisonError::into_inner));
     }
 }
 
 impl ResolvesClientCert for HandshakeRecorder {
-    fn resolve(&self, authorities: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        self.record(|hello| hello.accepts = Some(authorities.iter().map(|name| name.to_vec()).collect()));
-        self.own.clone()
+    fn resolve(&self, ca_names: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
+        self.record(|hello| hello.accepts = Some(ca_names.iter().map(|name| name.to_vec()).collect()));
+        self.identity.clone()
     }
 
     fn has_certs(&self) -> bool {
@@ -296,10 +303,9 @@ mod tests {
 
     #[test]
     fn invalid_credentials_are_reported_before_dialling() {
-        let authority = include_str!("../pki/fixtures/p256.crt").to_owned();
+        let ca_pem = include_str!("../pki/fixtures/p256.crt").to_owned();
         let key = include_str!("../pki/fixtures/p256-sec1.key").to_owned();
-        let good =
-            Credentials { ca_pem: authority.clone(), certificate_pem: authority, key_pem: key, next: None };
+        let good = Credentials { ca_pem: ca_pem.clone(), certificate_pem: ca_pem, key_pem: key, next: None };
         let attempt = |credentials: &Credentials| {
             let tls = Tls::new("orders-0", credentials);
             tls.map(drop).map_err(|error| error.to_string())

@@ -16,7 +16,7 @@ use tonic::{Code, Streaming};
 
 use super::{
     CONNECT_TIMEOUT, Client, Error, READ_DEADLINE, SILENCE,
-    http::in_time,
+    http::with_timeout,
     keys::{Record, most},
     proto::{self, watch_client::WatchClient},
 };
@@ -26,7 +26,7 @@ use crate::value::{
 };
 
 /// How often to send a progress request on an idle watch. etcd ignores these while the watch is catching up.
-const ASK_AGAIN: Duration = Duration::from_millis(100);
+const PROGRESS_REQUEST_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A put or a delete.
 #[derive(Clone, Debug, PartialEq)]
@@ -75,7 +75,7 @@ pub enum Ended {
 /// An open watch, with a dedicated connection.
 pub struct Watch {
     requests: mpsc::Sender<proto::WatchRequest>,
-    answers: Streaming<proto::WatchResponse>,
+    responses: Streaming<proto::WatchResponse>,
     limit: Limit,
 }
 
@@ -96,7 +96,7 @@ impl Client {
         let opened = async { client.watch(request).await.map_err(Error::from) };
         Ok(Watch {
             requests,
-            answers: in_time(CONNECT_TIMEOUT + READ_DEADLINE, opened).await?.into_inner(),
+            responses: with_timeout(CONNECT_TIMEOUT + READ_DEADLINE, opened).await?.into_inner(),
             limit,
         })
     }
@@ -117,8 +117,8 @@ impl Client {
             let reached = match watch.soon().await? {
                 Watched::Reached(revision) => revision,
                 Watched::Changes(changes) => {
-                    let last = changes.last().map_or(0, |one| one.record.revision);
-                    changes.into_iter().filter(|one| one.record.revision <= to).for_each(&mut each);
+                    let last = changes.last().map_or(0, |change| change.record.revision);
+                    changes.into_iter().filter(|change| change.record.revision <= to).for_each(&mut each);
                     last
                 }
             };
@@ -134,17 +134,19 @@ impl Watch {
     pub async fn next(&mut self) -> Result<Watched, Ended> {
         let ended = |why: String| Ended::Failed(Error::Unreachable(why));
         loop {
-            let answer = self.answers.message().await.map_err(|status| match status.code() {
+            let response = self.responses.message().await.map_err(|status| match status.code() {
                 Code::OutOfRange if status.message().contains("too large") => Ended::TooLarge(self.limit),
                 _ => Ended::Failed(status.into()),
             })?;
             let proto::WatchResponse { header, created, canceled, compact_revision, cancel_reason, events } =
-                answer.ok_or_else(|| ended("it has closed the watch".to_owned()))?;
+                response.ok_or_else(|| ended("it has closed the watch".to_owned()))?;
             match () {
                 () if compact_revision > 0 => return Err(Ended::Compacted(compact_revision)),
                 () if canceled => return Err(Error::Refused(cancel_reason).into()),
                 () if created => continue,
-                () if events.is_empty() => return Ok(Watched::Reached(header.map_or(0, |it| it.revision))),
+                () if events.is_empty() => {
+                    return Ok(Watched::Reached(header.map_or(0, |header| header.revision)));
+                }
                 () => {}
             }
             let changes = events.into_iter().map(|event| Written::decode(event.is_delete, event.kv.into()));
@@ -158,7 +160,7 @@ impl Watch {
     pub async fn soon(&mut self) -> Result<Watched, Ended> {
         let began = Instant::now();
         while began.elapsed() < SILENCE {
-            if let Ok(next) = timeout(ASK_AGAIN, self.next()).await {
+            if let Ok(next) = timeout(PROGRESS_REQUEST_INTERVAL, self.next()).await {
                 return next;
             }
             let progress_request = Some(proto::WatchProgressRequest {});

@@ -12,7 +12,7 @@ use crate::{
             Client, Error,
             channel::Route,
             login::Login,
-            tls::{Anyone, Tls},
+            tls::{AcceptAnyServer, Tls},
         },
         input, pki,
     },
@@ -28,7 +28,7 @@ pub struct Endpoint {
 }
 
 /// The TLS settings from the environment, shared by all endpoints.
-pub struct Variables {
+pub struct TlsSettings {
     pub ca_pem: Option<String>,
     certificate_and_key: Option<(String, String)>,
     skips_verification: bool,
@@ -36,18 +36,18 @@ pub struct Variables {
     prefers_tls: bool,
 }
 
-pub fn variable(name: &str) -> Option<String> {
+pub fn non_empty_env(name: &str) -> Option<String> {
     env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-fn file(name: &str) -> Result<Option<String>, String> {
-    let read = variable(name).map(|path| input::text(path, limit::CREDENTIAL)).transpose();
+fn read_file_from_env(name: &str) -> Result<Option<String>, String> {
+    let read = non_empty_env(name).map(|path| input::text(path, limit::CREDENTIAL)).transpose();
     read.map_err(|error| format!("the file in {name} cannot be read: {error}"))
 }
 
 /// Reads a boolean variable, accepting the same spellings as Go's `strconv.ParseBool`.
-fn switch(name: &str) -> Result<Option<bool>, String> {
-    match variable(name).as_deref() {
+fn bool_from_env(name: &str) -> Result<Option<bool>, String> {
+    match non_empty_env(name).as_deref() {
         None => Ok(None),
         Some("1" | "t" | "T" | "true" | "True" | "TRUE") => Ok(Some(true)),
         Some("0" | "f" | "F" | "false" | "False" | "FALSE") => Ok(Some(false)),
@@ -55,37 +55,43 @@ fn switch(name: &str) -> Result<Option<bool>, String> {
     }
 }
 
-fn login() -> Result<Option<Login>, String> {
-    let Some(user) = variable("ETCDCTL_USER") else { return Ok(None) };
-    let password = variable("ETCDCTL_PASSWORD");
-    let both = password.as_deref().map(|password| (user.as_str(), password)).or(user.split_once(':'));
-    let (user, password) = both.ok_or("ETCDCTL_USER has no password, and ETCDCTL_PASSWORD is not set")?;
+fn login_from_env() -> Result<Option<Login>, String> {
+    let Some(user) = non_empty_env("ETCDCTL_USER") else { return Ok(None) };
+    let password = non_empty_env("ETCDCTL_PASSWORD");
+    let user_and_password =
+        password.as_deref().map(|password| (user.as_str(), password)).or(user.split_once(':'));
+    let (user, password) =
+        user_and_password.ok_or("ETCDCTL_USER has no password, and ETCDCTL_PASSWORD is not set")?;
     Ok(Some(Login::of(user, password.to_owned())))
 }
 
-impl Variables {
+impl TlsSettings {
     pub fn read() -> Result<Self, String> {
-        let (ca_pem, certificate, key) =
-            (file("ETCDCTL_CACERT")?, file("ETCDCTL_CERT")?, file("ETCDCTL_KEY")?);
+        let (ca_pem, certificate, key) = (
+            read_file_from_env("ETCDCTL_CACERT")?,
+            read_file_from_env("ETCDCTL_CERT")?,
+            read_file_from_env("ETCDCTL_KEY")?,
+        );
         if certificate.is_some() != key.is_some() {
             return Err("only one of ETCDCTL_CERT and ETCDCTL_KEY is set".to_owned());
         }
-        let skips_verification = switch("ETCDCTL_INSECURE_SKIP_TLS_VERIFY")? == Some(true);
-        let prefers_tls = switch("ETCDCTL_INSECURE_TRANSPORT")? == Some(false)
+        let skips_verification = bool_from_env("ETCDCTL_INSECURE_SKIP_TLS_VERIFY")? == Some(true);
+        let prefers_tls = bool_from_env("ETCDCTL_INSECURE_TRANSPORT")? == Some(false)
             || skips_verification
             || ca_pem.is_some()
             || certificate.is_some();
-        Ok(Variables { ca_pem, certificate_and_key: certificate.zip(key), skips_verification, prefers_tls })
+        Ok(TlsSettings { ca_pem, certificate_and_key: certificate.zip(key), skips_verification, prefers_tls })
     }
 
     fn tls(&self, host: &str) -> Result<(Tls, Option<Arc<Trust>>), Error> {
-        let name = variable("ESTACK_SOURCE_NAME").unwrap_or_else(|| host.trim_matches(['[', ']']).to_owned());
+        let name =
+            non_empty_env("ESTACK_SOURCE_NAME").unwrap_or_else(|| host.trim_matches(['[', ']']).to_owned());
         let own =
             self.certificate_and_key.as_ref().map(|(own, key)| pki::identity(own.as_bytes(), key.as_bytes()));
         let own =
             own.transpose().map_err(|why| Error::Unusable(format!("ETCDCTL_CERT and ETCDCTL_KEY: {why}")))?;
         if self.skips_verification {
-            return Ok((Tls::verifying(&name, Arc::new(Anyone), own)?, None));
+            return Ok((Tls::verifying(&name, Arc::new(AcceptAnyServer), own)?, None));
         }
         let trust = Arc::new(Trust::of(self.ca_pem.as_deref())?);
         Ok((Tls::verifying(&name, trust.clone(), own)?, Some(trust)))
@@ -93,21 +99,25 @@ impl Variables {
 }
 
 impl Endpoint {
-    pub fn at(named: &str, variables: &Variables) -> Result<Self, String> {
+    pub fn at(raw_url: &str, tls_settings: &TlsSettings) -> Result<Self, String> {
         let is_tcp = |url: &Uri| url.scheme_str().is_none_or(|scheme| ["http", "https"].contains(&scheme));
-        let url = named
+        let url = raw_url
             .parse::<Uri>()
             .ok()
-            .filter(|url| url.host().is_some() && is_tcp(url) && !named.contains('@'));
+            .filter(|url| url.host().is_some() && is_tcp(url) && !raw_url.contains('@'));
         let url =
             url.ok_or("ETCDCTL_ENDPOINTS has something other than https://HOST:PORT or http://HOST:PORT")?;
         let host = url.host().unwrap_or_default();
-        let has_tls = url.scheme_str().map_or(variables.prefers_tls, |scheme| scheme == "https");
+        let has_tls = url.scheme_str().map_or(tls_settings.prefers_tls, |scheme| scheme == "https");
         let (tls, trust) =
-            has_tls.then(|| variables.tls(host)).transpose().map_err(|why| why.to_string())?.unzip();
+            has_tls.then(|| tls_settings.tls(host)).transpose().map_err(|why| why.to_string())?.unzip();
         let dial = dial_tcp(format!("{host}:{}", url.port_u16().unwrap_or(2379)));
         let route = Route::new(host, dial, tls).map_err(|error| error.to_string())?;
-        Ok(Endpoint { url: named.to_owned(), client: Client::over(route, login()?), trust: trust.flatten() })
+        Ok(Endpoint {
+            url: raw_url.to_owned(),
+            client: Client::over(route, login_from_env()?),
+            trust: trust.flatten(),
+        })
     }
 
     /// Returns a client that does not log in, because logging in needs a quorum.
@@ -135,8 +145,8 @@ impl Endpoint {
         // If this alert arrives before the server's certificate, no cipher or key type could be agreed on.
         let has_nothing_in_common =
             text.contains("HandshakeFailure") && self.client.hello().presents.is_none();
-        match self.trust.as_ref().and_then(|trust| trust.objection()) {
-            Some(objection) => objection,
+        match self.trust.as_ref().and_then(|trust| trust.rejection_reason()) {
+            Some(rejection_reason) => rejection_reason,
             None if has_nothing_in_common => {
                 "it has no cipher or key type in common with this tool, as with ECDSA P-521 under TLS 1.2: give it a \
                  certificate with RSA or ECDSA P-256, and allow a cipher suite with ECDHE and GCM"

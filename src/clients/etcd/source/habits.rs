@@ -19,9 +19,9 @@ use crate::{
 };
 
 /// etcd adds this to `--max-request-bytes` to get the gRPC message size limit, which also applies to reads.
-const OVERHEAD: u64 = 512 << 10;
+const GRPC_OVERHEAD_BYTES: u64 = 512 << 10;
 /// Size limits above this are not worth probing. etcd itself warns about limits above 10 MiB.
-const LARGEST: u64 = 16 << 20;
+const MAX_PROBED_BYTES: u64 = 16 << 20;
 
 pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: RequestLimits) -> Habits {
     let (takes_larger_requests, takes_more_operations, metrics, has_v2_keys) = tokio::join!(
@@ -33,7 +33,7 @@ pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: Req
     let authorities = pki::authorities(ca_pem.unwrap_or_default().as_bytes());
     Habits {
         shows,
-        authorities: authorities.into_iter().map(|one| one.key_sha256).collect(),
+        authorities: authorities.into_iter().map(|ca| ca.key_sha256).collect(),
         takes_larger_requests,
         takes_more_operations,
         quota: metrics.ok().and_then(|page| vitals::quota(&page)),
@@ -42,8 +42,10 @@ pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: Req
 }
 
 async fn takes_more_bytes(client: &Client, limit: u64) -> Option<bool> {
-    let bytes = usize::try_from(Some(limit).filter(|limit| *limit <= LARGEST)? + OVERHEAD + 1).ok()?;
-    accepted(client.get(vec![0; bytes], false).await, "larger than max")
+    let bytes =
+        usize::try_from(Some(limit).filter(|limit| *limit <= MAX_PROBED_BYTES)? + GRPC_OVERHEAD_BYTES + 1)
+            .ok()?;
+    was_accepted(client.get(vec![0; bytes], false).await, "larger than max")
 }
 
 /// Probes `--max-txn-ops`. The transaction contains only comparisons, so it writes nothing.
@@ -52,12 +54,12 @@ async fn takes_more_operations(client: &Client, limit: usize) -> Option<bool> {
     let count = Some(limit).filter(|limit| *limit < 100_000)? + 1;
     let message = proto::TxnRequest { compare: vec![compare; count], success: Vec::new() };
     let call = async |channel, request| KvClient::new(channel).txn(request).await;
-    accepted(client.ask(READ_DEADLINE, message, call).await, "too many operations")
+    was_accepted(client.ask(READ_DEADLINE, message, call).await, "too many operations")
 }
 
 /// Returns whether etcd accepted a probe, or `None` if the probe failed for an unrelated reason. `refusal` is a
 /// substring of etcd's error for exceeding the limit.
-fn accepted<T>(answer: Result<T, Error>, refusal: &str) -> Option<bool> {
+fn was_accepted<T>(answer: Result<T, Error>, refusal: &str) -> Option<bool> {
     match answer {
         Ok(_) => Some(true),
         Err(Error::Other { message, .. }) if message.contains(refusal) => Some(false),

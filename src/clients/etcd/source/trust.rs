@@ -15,30 +15,30 @@ use rustls_pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject as _
 use crate::clients::{
     etcd::{
         Error,
-        tls::{Anyone, roots, signed_by},
+        tls::{AcceptAnyServer, ca_verifier, roots},
     },
     pki,
 };
 
-const WITHOUT_THE_CHECK: &str =
+const SKIP_VERIFY_HINT: &str =
     "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true does without the check, if you trust the network to the source";
-const KEY_TYPE: &str = "its certificate has a type of key that this tool cannot verify, such as the ECDSA P-521 of \
+const KEY_TYPE_HINT: &str = "its certificate has a type of key that this tool cannot verify, such as the ECDSA P-521 of \
                         `etcd --auto-tls`, or RSA below 2048 bits";
 
 /// The certificate verifier for one endpoint.
 #[derive(Debug)]
 pub struct Trust {
     /// The trusted CA certificates. As in Go, a server may also present one of these as its own certificate.
-    listed: Vec<CertificateDer<'static>>,
-    chains: Arc<dyn ServerCertVerifier>,
+    trusted_certificates: Vec<CertificateDer<'static>>,
+    chain_verifier: Arc<dyn ServerCertVerifier>,
     /// Why verification failed in the last handshake, if the cause is known.
-    objection: Mutex<Option<&'static str>>,
+    rejection_reason: Mutex<Option<&'static str>>,
 }
 
 impl Trust {
     /// Trusts the CAs in `ca_pem`, or the system's CAs if it is `None`.
     pub fn of(ca_pem: Option<&str>) -> Result<Self, Error> {
-        let (listed, roots) = match ca_pem {
+        let (trusted_certificates, roots) = match ca_pem {
             Some(pem) => (CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect(), roots(pem)?),
             None => {
                 let (all, mut roots) =
@@ -50,27 +50,32 @@ impl Trust {
         if roots.is_empty() {
             return Err(Error::Unusable("this machine trusts no CA: set ETCDCTL_CACERT".to_owned()));
         }
-        Ok(Trust { listed, chains: signed_by(roots)?, objection: Mutex::default() })
+        Ok(Trust {
+            trusted_certificates,
+            chain_verifier: ca_verifier(roots)?,
+            rejection_reason: Mutex::default(),
+        })
     }
 
     /// Explains why verification failed in the last handshake, and suggests a fix.
-    pub fn objection(&self) -> Option<String> {
-        let why = (*self.objection.lock().unwrap_or_else(PoisonError::into_inner))?;
-        Some(format!("{why}. {WITHOUT_THE_CHECK}"))
+    pub fn rejection_reason(&self) -> Option<String> {
+        let why = (*self.rejection_reason.lock().unwrap_or_else(PoisonError::into_inner))?;
+        Some(format!("{why}. {SKIP_VERIFY_HINT}"))
     }
 
-    fn noting<T>(
+    fn record_result<T>(
         &self,
         checked: Result<T, rustls::Error>,
         why: fn(&rustls::Error) -> Option<&'static str>,
     ) -> Result<T, rustls::Error> {
-        *self.objection.lock().unwrap_or_else(PoisonError::into_inner) = checked.as_ref().err().and_then(why);
+        *self.rejection_reason.lock().unwrap_or_else(PoisonError::into_inner) =
+            checked.as_ref().err().and_then(why);
         checked
     }
 }
 
 /// Checks the name and validity period of a certificate that is itself in the trust store.
-fn verify_listed(
+fn verify_directly_trusted(
     certificate: &CertificateDer<'_>,
     name: &ServerName<'_>,
     now: UnixTime,
@@ -83,29 +88,32 @@ fn verify_listed(
     Ok(ServerCertVerified::assertion())
 }
 
-fn in_plain_words(error: &rustls::Error) -> Option<&'static str> {
-    use CertificateError as Is;
+fn explain_certificate_error(error: &rustls::Error) -> Option<&'static str> {
+    use CertificateError as Cause;
     let rustls::Error::InvalidCertificate(error) = error else { return None };
     // Some causes have no rustls variant of their own, so we match on the debug output.
-    let is = |name: &str| format!("{error:?}").contains(name);
+    let mentions = |name: &str| format!("{error:?}").contains(name);
     Some(match error {
-        Is::UnknownIssuer | Is::BadSignature => {
+        Cause::UnknownIssuer | Cause::BadSignature => {
             "its certificate is from a CA that is not trusted: set ETCDCTL_CACERT to that CA"
         }
-        Is::NotValidForNameContext { presented, .. } if presented.is_empty() => {
+        Cause::NotValidForNameContext { presented, .. } if presented.is_empty() => {
             "its certificate has no subject alternative name, and a common name does not count"
         }
-        Is::NotValidForName | Is::NotValidForNameContext { .. } => {
+        Cause::NotValidForName | Cause::NotValidForNameContext { .. } => {
             "its certificate is not for this host: set ESTACK_SOURCE_NAME to one of the names in it"
         }
-        Is::Expired | Is::ExpiredContext { .. } | Is::NotValidYet | Is::NotValidYetContext { .. } => {
-            "its certificate has expired, or is not valid yet"
+        Cause::Expired
+        | Cause::ExpiredContext { .. }
+        | Cause::NotValidYet
+        | Cause::NotValidYetContext { .. } => "its certificate has expired, or is not valid yet",
+        _ if mentions("UnsupportedCertVersion") => {
+            "its certificate is X.509 version 1, which cannot name a host"
         }
-        _ if is("UnsupportedCertVersion") => "its certificate is X.509 version 1, which cannot name a host",
-        _ if is("CaUsedAsEndEntity") => {
+        _ if mentions("CaUsedAsEndEntity") => {
             "its certificate is that of a CA: add that very certificate to ETCDCTL_CACERT"
         }
-        _ if is("UnsupportedSignatureAlgorithm") => {
+        _ if mentions("UnsupportedSignatureAlgorithm") => {
             "its certificate is signed in a way that this tool cannot verify, such as with SHA-1 or ECDSA P-521"
         }
         _ => return None,
@@ -121,12 +129,12 @@ impl ServerCertVerifier for Trust {
         ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        let checked = if self.listed.iter().any(|one| one == certificate) {
-            verify_listed(certificate, name, now)
+        let checked = if self.trusted_certificates.iter().any(|trusted| trusted == certificate) {
+            verify_directly_trusted(certificate, name, now)
         } else {
-            self.chains.verify_server_cert(certificate, intermediates, name, ocsp, now)
+            self.chain_verifier.verify_server_cert(certificate, intermediates, name, ocsp, now)
         };
-        self.noting(checked, in_plain_words)
+        self.record_result(checked, explain_certificate_error)
     }
 
     fn verify_tls12_signature(
@@ -135,7 +143,9 @@ impl ServerCertVerifier for Trust {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        self.noting(self.chains.verify_tls12_signature(message, certificate, signed), |_| Some(KEY_TYPE))
+        self.record_result(self.chain_verifier.verify_tls12_signature(message, certificate, signed), |_| {
+            Some(KEY_TYPE_HINT)
+        })
     }
 
     fn verify_tls13_signature(
@@ -144,12 +154,14 @@ impl ServerCertVerifier for Trust {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        self.noting(self.chains.verify_tls13_signature(message, certificate, signed), |_| Some(KEY_TYPE))
+        self.record_result(self.chain_verifier.verify_tls13_signature(message, certificate, signed), |_| {
+            Some(KEY_TYPE_HINT)
+        })
     }
 
     /// Advertises more schemes than we can verify, so that the server sends its certificate and we can explain what
     /// is wrong with it.
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        Anyone.supported_verify_schemes()
+        AcceptAnyServer.supported_verify_schemes()
     }
 }

@@ -10,9 +10,9 @@ use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 /// Skips verification of both the certificate and the handshake signature. A signature from an unverified
 /// certificate proves nothing, and skipping it allows X.509 versions and key types that rustls cannot read.
 #[derive(Debug)]
-pub struct Anyone;
+pub struct AcceptAnyServer;
 
-impl ServerCertVerifier for Anyone {
+impl ServerCertVerifier for AcceptAnyServer {
     fn verify_server_cert(
         &self,
         _: &CertificateDer<'_>,
