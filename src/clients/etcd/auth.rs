@@ -76,45 +76,45 @@ impl Client {
     }
 
     async fn send_auth_change(&self, change: &Change, password: &str) -> Result<(), Error> {
-        let (name, password) = (String::clone, password.to_owned());
+        let password = password.to_owned();
         match change {
             Change::AddRole { role } => {
                 let call = async |channel, request| AuthClient::new(channel).role_add(request).await;
-                let message = proto::AuthRoleAddRequest { name: name(role) };
+                let message = proto::AuthRoleAddRequest { name: role.clone() };
                 self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::Grant { role, keys, access } => self.grant(role, keys, *access).await,
             Change::Revoke { role, keys } => self.revoke(role, keys).await,
             Change::DeleteRole { role } => {
                 let call = async |channel, request| AuthClient::new(channel).role_delete(request).await;
-                let message = proto::AuthRoleDeleteRequest { role: name(role) };
+                let message = proto::AuthRoleDeleteRequest { role: role.clone() };
                 self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::AddUser { user, password_secret } => {
                 let call = async |channel, request| AuthClient::new(channel).user_add(request).await;
                 let options = Some(proto::UserAddOptions { no_password: password_secret.is_none() });
-                let message = proto::AuthUserAddRequest { name: name(user), password, options };
+                let message = proto::AuthUserAddRequest { name: user.clone(), password, options };
                 self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::GiveRole { user, role } => {
                 let call = async |channel, request| AuthClient::new(channel).user_grant_role(request).await;
-                let message = proto::AuthUserGrantRoleRequest { user: name(user), role: name(role) };
+                let message = proto::AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
                 self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::TakeRole { user, role } => {
                 let call = async |channel, request| AuthClient::new(channel).user_revoke_role(request).await;
-                let message = proto::AuthUserRevokeRoleRequest { name: name(user), role: name(role) };
+                let message = proto::AuthUserRevokeRoleRequest { name: user.clone(), role: role.clone() };
                 self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::ChangePassword { user, .. } => {
                 let call =
                     async |channel, request| AuthClient::new(channel).user_change_password(request).await;
-                let message = proto::AuthUserChangePasswordRequest { name: name(user), password };
+                let message = proto::AuthUserChangePasswordRequest { name: user.clone(), password };
                 self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::DeleteUser { user } => {
                 let call = async |channel, request| AuthClient::new(channel).user_delete(request).await;
-                let message = proto::AuthUserDeleteRequest { name: name(user) };
+                let message = proto::AuthUserDeleteRequest { name: user.clone() };
                 self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::Enable => {
@@ -150,7 +150,8 @@ impl Client {
             Access::Write => Type::Write,
             Access::Readwrite => Type::Readwrite,
         };
-        let (key, range_end) = (keys.start.clone(), keys.end.clone());
+        let key = keys.start.clone();
+        let range_end = keys.end.clone();
         let perm = Some(proto::Permission { perm_type: perm_type.into(), key, range_end });
         let message = proto::AuthRoleGrantPermissionRequest { name: role.to_owned(), perm };
         let call = async |channel, request| AuthClient::new(channel).role_grant_permission(request).await;

@@ -53,8 +53,8 @@ impl Login {
     /// Returns the cached token, or logs in to get a new one. Returns `None` if auth is disabled.
     pub async fn token(&self, channel: Channel) -> Result<Option<Token>, Error> {
         let mut cached = self.token.lock().await;
-        if let Some((token, _)) =
-            cached.as_ref().filter(|(_, issued_at)| issued_at.elapsed() < TOKEN_CACHE_TTL)
+        if let Some((token, issued_at)) = cached.as_ref()
+            && issued_at.elapsed() < TOKEN_CACHE_TTL
         {
             return Ok(Some(token.clone()));
         }

@@ -7,9 +7,10 @@
 use super::proto::{RangeRequest, RangeResponse};
 use crate::value::key::Key;
 
-/// The minimum and maximum number of keys per page. Pages start small, because a member holds a whole page in
-/// memory and we do not know the size of the values in advance.
-const KEYS_PER_PAGE: (i64, i64) = (8, 2048);
+/// Pages start small, because a member holds a whole page in memory and we do not know the size of the values
+/// in advance.
+const MIN_KEYS_PER_PAGE: i64 = 8;
+const MAX_KEYS_PER_PAGE: i64 = 2048;
 /// If a page's values exceed this size, the next request asks for half as many keys.
 const LARGE_PAGE_BYTES: usize = 2 << 20;
 /// A window is narrowed if it holds more than this many pages.
@@ -38,7 +39,7 @@ impl<'a> Pages<'a> {
             prefix,
             revision,
             next: Some(prefix.range().0),
-            limit: KEYS_PER_PAGE.0,
+            limit: MIN_KEYS_PER_PAGE,
             window_bits: 0,
             sparse_windows: 0,
             remaining_keys: None,
@@ -53,14 +54,18 @@ impl<'a> Pages<'a> {
 
     /// Moves to the next page, and adjusts the page size and the window based on the last response.
     pub fn advance(&mut self, RangeResponse { kvs, more, count, .. }: &RangeResponse) {
-        if let (Some(first), Some(last), true) = (kvs.first(), kvs.last(), more) {
-            (self.next, self.sparse_windows) = (Some([&last.key[..], &[0]].concat()), 0);
+        if let Some(first) = kvs.first()
+            && let Some(last) = kvs.last()
+            && *more
+        {
+            self.next = Some([&last.key[..], &[0]].concat());
+            self.sparse_windows = 0;
             if *count > MAX_PAGES_PER_WINDOW * self.limit {
                 self.window_bits = self.window_bits.max(shared_bits(&first.key, &last.key).saturating_sub(1));
             }
             let bytes: usize = kvs.iter().map(|kv| kv.value.len()).sum();
-            self.limit = if bytes > LARGE_PAGE_BYTES { self.limit / 2 } else { self.limit * 2 }
-                .clamp(KEYS_PER_PAGE.0, KEYS_PER_PAGE.1);
+            let limit = if bytes > LARGE_PAGE_BYTES { self.limit / 2 } else { self.limit * 2 };
+            self.limit = limit.clamp(MIN_KEYS_PER_PAGE, MAX_KEYS_PER_PAGE);
         } else {
             self.next = self
                 .next
@@ -80,7 +85,8 @@ impl<'a> Pages<'a> {
         {
             return self.prefix.range().1;
         }
-        let (mut last, length) = (key.to_vec(), self.window_bits.div_ceil(8));
+        let mut last = key.to_vec();
+        let length = self.window_bits.div_ceil(8);
         last.resize(length, 0);
         last[length - 1] |= (1 << (8 * length - self.window_bits)) - 1;
         Key(last).range().1
@@ -111,7 +117,10 @@ mod tests {
             keys.extend([b"/".to_vec(), b"/p0".to_vec(), b"b".to_vec()]);
             keys.sort();
             let prefix = Key(prefix.to_vec());
-            let (mut pages, mut read, mut counted, mut requests) = (Pages::of(&prefix, 1), vec![], 0, 0);
+            let mut pages = Pages::of(&prefix, 1);
+            let mut read = vec![];
+            let mut counted: usize = 0;
+            let mut requests = 0;
             while let Some(RangeRequest { key, range_end, limit, .. }) = pages.request() {
                 let end = keys.partition_point(|stored| range_end == [0] || *stored < range_end);
                 let window = &keys[keys.partition_point(|stored| *stored < key)..end];
@@ -121,7 +130,8 @@ mod tests {
                 let count = i64::try_from(window.len()).unwrap();
                 pages.advance(&RangeResponse { header: None, kvs, more: count > limit, count });
                 read.extend(sent);
-                (counted, requests) = (counted + window.len(), requests + 1);
+                counted += window.len();
+                requests += 1;
             }
             assert!(keys.iter().filter(|key| key.starts_with(&prefix.0)).eq(read), "{prefix}");
             assert!(counted < 8 * keys.len() && requests < 250, "{prefix}: {counted}, {requests}");

@@ -92,7 +92,11 @@ impl Download {
 
     async fn next_chunk(&mut self) -> Result<Option<Vec<u8>>, Error> {
         match tokio::time::timeout(self.idle_timeout, self.next_non_empty_chunk()).await {
-            Ok(Ok(None)) => self.require_complete().inspect(|()| self.meter.finish()).map(|()| None),
+            Ok(Ok(None)) => {
+                self.require_complete()?;
+                self.meter.finish();
+                Ok(None)
+            }
             Ok(Ok(chunk)) => Ok(chunk),
             Ok(Err(status)) => Err(interrupted(self.meter.bytes(), Error::from(status))),
             Err(_) => Err(stall_error(self.meter.bytes(), self.idle_timeout)),

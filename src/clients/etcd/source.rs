@@ -53,9 +53,9 @@ impl Source {
         let Some(all) = non_empty_env("ETCDCTL_ENDPOINTS") else {
             return Ok(Source { endpoints: Vec::new(), ca_pem: None });
         };
-        let (tls_settings, all) =
-            (TlsSettings::read()?, all.split(',').map(str::trim).filter(|url| !url.is_empty()));
-        let endpoints = all.map(|url| Endpoint::at(url, &tls_settings)).collect::<Result<_, _>>()?;
+        let tls_settings = TlsSettings::read()?;
+        let urls = all.split(',').map(str::trim).filter(|url| !url.is_empty());
+        let endpoints = urls.map(|url| Endpoint::at(url, &tls_settings)).collect::<Result<_, _>>()?;
         Ok(Source { endpoints, ca_pem: tls_settings.ca_pem })
     }
 
@@ -89,7 +89,8 @@ impl Source {
             };
             return Err(endpoints.into_iter().next().map_or_else(|| UNNAMED.to_owned(), describe_failure));
         };
-        let (client, shows) = (&voter.client, self.endpoints.iter().map(Endpoint::shows).min());
+        let client = &voter.client;
+        let shows = self.endpoints.iter().map(Endpoint::shows).min();
         let key = format!(
             "/registry/configmaps/{}/{}",
             journal.namespace.as_deref().unwrap_or_default(),
@@ -105,9 +106,11 @@ impl Source {
         .map_err(|error| format!("{}: {error}", voter.url))?;
         let has_our_uid =
             kube_system.zip(uid).map(|(found, uid)| String::from_utf8_lossy(&found.value).contains(uid));
-        let habits = match limits.zip(shows).filter(|_| alarms.is_empty()) {
-            Some((limits, shows)) => Some(habits::of(client, shows, self.ca_pem.as_deref(), limits).await),
-            None => None,
+        let habits = match limits.zip(shows) {
+            Some((limits, shows)) if alarms.is_empty() => {
+                Some(habits::of(client, shows, self.ca_pem.as_deref(), limits).await)
+            }
+            _ => None,
         };
         let members = || list.members.iter();
         Ok(SourceReading {
@@ -196,13 +199,16 @@ impl Source {
         if !is_raised || !refuses_writes(client).await? {
             client.disarm(&fence.alarm()).await?;
         }
+        if !is_raised {
+            return Ok(());
+        }
         let message = proto::AlarmRequest {
             action: proto::alarm_request::AlarmAction::Activate.into(),
             member_id: fence.member_id.0,
             alarm: proto::AlarmType::Corrupt.into(),
         };
         let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
-        if is_raised { client.ask(CHANGE_DEADLINE, message, call).await.map(drop) } else { Ok(()) }
+        client.ask(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     /// Returns the source's revision, a fingerprint of its auth state, and whether the fence blocks writes. The
@@ -212,13 +218,8 @@ impl Source {
         let is_fenced = refuses_writes(client).await?;
         // `AuthStatus` crashes members older than 3.5. All members have the same minor version, so checking one is
         // enough.
-        let auth = if client
-            .status()
-            .await?
-            .version
-            .parse()
-            .is_ok_and(|version: Version| !version.is_before_3_5())
-        {
+        let version = client.status().await?.version;
+        let auth = if version.parse::<Version>().is_ok_and(|version| !version.is_before_3_5()) {
             let call = async |channel, request| AuthClient::new(channel).auth_status(request).await;
             let status = client.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?;
             format!("{} {}", status.enabled, status.auth_revision)
@@ -251,8 +252,10 @@ async fn hash(Endpoint { client, .. }: &Endpoint, revision: i64) -> Result<DataH
 
 /// Requests the status without logging in. Returns `None` if the endpoint does not respond.
 async fn anonymous_status(endpoint: &Endpoint) -> Option<Result<Status, Error>> {
-    let status = endpoint.anonymous().status().await;
-    (!matches!(status, Err(Error::Unreachable(_) | Error::Ambiguous(_)))).then_some(status)
+    match endpoint.anonymous().status().await {
+        Err(Error::Unreachable(_) | Error::Ambiguous(_)) => None,
+        response => Some(response),
+    }
 }
 
 /// Returns true if two endpoints are definitely different servers. Concurrent writes cannot cause a false positive:

@@ -45,9 +45,10 @@ impl Written {
 
     /// Returns the record as etcd stores it in its database, where a tombstone contains only the key.
     pub fn stored(&self) -> Bytes {
-        match self.is_delete {
-            true => Record { key: self.record.key.clone(), ..Record::default() }.encode_to_vec().into(),
-            false => self.encoded.clone(),
+        if self.is_delete {
+            Record { key: self.record.key.clone(), ..Record::default() }.encode_to_vec().into()
+        } else {
+            self.encoded.clone()
         }
     }
 }
@@ -140,14 +141,17 @@ impl Watch {
             })?;
             let proto::WatchResponse { header, created, canceled, compact_revision, cancel_reason, events } =
                 response.ok_or_else(|| ended("it has closed the watch".to_owned()))?;
-            match () {
-                () if compact_revision > 0 => return Err(Ended::Compacted(compact_revision)),
-                () if canceled => return Err(Error::Refused(cancel_reason).into()),
-                () if created => continue,
-                () if events.is_empty() => {
-                    return Ok(Watched::Reached(header.map_or(0, |header| header.revision)));
-                }
-                () => {}
+            if compact_revision > 0 {
+                return Err(Ended::Compacted(compact_revision));
+            }
+            if canceled {
+                return Err(Error::Refused(cancel_reason).into());
+            }
+            if created {
+                continue;
+            }
+            if events.is_empty() {
+                return Ok(Watched::Reached(header.map_or(0, |header| header.revision)));
             }
             let changes = events.into_iter().map(|event| Written::decode(event.is_delete, event.kv.into()));
             let changes = changes.collect::<Option<_>>().map(Watched::Changes);

@@ -67,11 +67,9 @@ fn login_from_env() -> Result<Option<Login>, String> {
 
 impl TlsSettings {
     pub fn read() -> Result<Self, String> {
-        let (ca_pem, certificate, key) = (
-            read_file_from_env("ETCDCTL_CACERT")?,
-            read_file_from_env("ETCDCTL_CERT")?,
-            read_file_from_env("ETCDCTL_KEY")?,
-        );
+        let ca_pem = read_file_from_env("ETCDCTL_CACERT")?;
+        let certificate = read_file_from_env("ETCDCTL_CERT")?;
+        let key = read_file_from_env("ETCDCTL_KEY")?;
         if certificate.is_some() != key.is_some() {
             return Err("only one of ETCDCTL_CERT and ETCDCTL_KEY is set".to_owned());
         }
@@ -109,15 +107,15 @@ impl Endpoint {
             url.ok_or("ETCDCTL_ENDPOINTS has something other than https://HOST:PORT or http://HOST:PORT")?;
         let host = url.host().unwrap_or_default();
         let has_tls = url.scheme_str().map_or(tls_settings.prefers_tls, |scheme| scheme == "https");
-        let (tls, trust) =
-            has_tls.then(|| tls_settings.tls(host)).transpose().map_err(|why| why.to_string())?.unzip();
+        let (tls, trust) = if has_tls {
+            let (tls, trust) = tls_settings.tls(host).map_err(|error| error.to_string())?;
+            (Some(tls), trust)
+        } else {
+            (None, None)
+        };
         let dial = dial_tcp(format!("{host}:{}", url.port_u16().unwrap_or(2379)));
         let route = Route::new(host, dial, tls).map_err(|error| error.to_string())?;
-        Ok(Endpoint {
-            url: raw_url.to_owned(),
-            client: Client::over(route, login_from_env()?),
-            trust: trust.flatten(),
-        })
+        Ok(Endpoint { url: raw_url.to_owned(), client: Client::over(route, login_from_env()?), trust })
     }
 
     /// Returns a client that does not log in, because logging in needs a quorum.

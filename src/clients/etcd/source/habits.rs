@@ -42,16 +42,20 @@ pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: Req
 }
 
 async fn takes_more_bytes(client: &Client, limit: u64) -> Option<bool> {
-    let bytes =
-        usize::try_from(Some(limit).filter(|limit| *limit <= MAX_PROBED_BYTES)? + GRPC_OVERHEAD_BYTES + 1)
-            .ok()?;
+    if limit > MAX_PROBED_BYTES {
+        return None;
+    }
+    let bytes = usize::try_from(limit + GRPC_OVERHEAD_BYTES + 1).ok()?;
     was_accepted(client.get(vec![0; bytes], false).await, "larger than max")
 }
 
 /// Probes `--max-txn-ops`. The transaction contains only comparisons, so it writes nothing.
 async fn takes_more_operations(client: &Client, limit: usize) -> Option<bool> {
     let compare = proto::Compare { key: vec![0], ..proto::Compare::default() };
-    let count = Some(limit).filter(|limit| *limit < 100_000)? + 1;
+    if limit >= 100_000 {
+        return None;
+    }
+    let count = limit + 1;
     let message = proto::TxnRequest { compare: vec![compare; count], success: Vec::new() };
     let call = async |channel, request| KvClient::new(channel).txn(request).await;
     was_accepted(client.ask(READ_DEADLINE, message, call).await, "too many operations")

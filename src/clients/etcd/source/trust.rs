@@ -22,8 +22,8 @@ use crate::clients::{
 
 const SKIP_VERIFY_HINT: &str =
     "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true does without the check, if you trust the network to the source";
-const KEY_TYPE_HINT: &str = "its certificate has a type of key that this tool cannot verify, such as the ECDSA P-521 of \
-                        `etcd --auto-tls`, or RSA below 2048 bits";
+const KEY_TYPE_HINT: &str = "its certificate has a type of key that this tool cannot verify, such as the ECDSA \
+                             P-521 of `etcd --auto-tls`, or RSA below 2048 bits";
 
 /// The certificate verifier for one endpoint.
 #[derive(Debug)]
@@ -41,8 +41,8 @@ impl Trust {
         let (trusted_certificates, roots) = match ca_pem {
             Some(pem) => (CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect(), roots(pem)?),
             None => {
-                let (all, mut roots) =
-                    (rustls_native_certs::load_native_certs().certs, RootCertStore::empty());
+                let all = rustls_native_certs::load_native_certs().certs;
+                let mut roots = RootCertStore::empty();
                 roots.add_parsable_certificates(all.iter().cloned());
                 (all, roots)
             }
