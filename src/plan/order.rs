@@ -63,11 +63,11 @@ pub struct StepsAround {
 pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: &[Moved]) -> Vec<Step> {
     let StepsAround { peer_urls, upgrade, budget } = around;
     let mut steps = Vec::new();
-    steps.extend(namespace(inputs));
+    steps.extend(namespace_step(inputs));
     steps.extend(protect::claims(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
     // When migrating from another cluster, Secrets that applications already use must wait until it has stopped.
-    let waiting = match applications::after_the_stop(moves.iter().map(|one| &one.step)) {
+    let waiting = match applications::after_the_stop(moves.iter().map(|moved| &moved.step)) {
         Some(_) => applications::secrets_in_use(inputs.desired, inputs.live),
         None => Vec::new(),
     };
@@ -75,16 +75,17 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(adopting::adoptions(inputs, now));
     steps.extend(labelling::claims(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
-    steps.extend(certificates(inputs, now));
+    steps.extend(certificates_step(inputs, now));
     steps.extend(upgrade.first.iter().cloned());
     steps.extend(peer_urls.first);
-    steps.extend(objects(inputs, &budget, now));
+    steps.extend(objects_step(inputs, &budget, now));
     steps.extend(upgrade.second.clone());
     // Only the peer Service is recreated here. The client Service is handled with the membership steps.
     steps.extend(recreating::service(inputs, &inputs.desired.peer_service));
-    steps.extend(membership(inputs, &access.gives, &budget, moves));
+    steps.extend(membership_steps(inputs, &access.gives, &budget, moves));
     if let Some(at) = applications::after_the_stop(&steps) {
-        let written = certificates(inputs, later).into_iter().chain(objects(inputs, &budget, later));
+        let written =
+            certificates_step(inputs, later).into_iter().chain(objects_step(inputs, &budget, later));
         steps.splice(at..at, adopting::adoptions(inputs, later).into_iter().chain(written));
     }
     steps.extend(peer_urls.last);
@@ -94,34 +95,39 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(dating::after(inputs, &steps));
     steps.extend(pruning::prune(inputs));
     upgrade.prepare(&mut steps, &inputs.desired.names.stateful_set());
-    expect_what_earlier_steps_made(&mut steps);
+    update_expected_objects(&mut steps);
     steps
 }
 
 /// Returns the steps of a repair. Unlike `steps`, this never creates the namespace, or adopts or prunes objects.
 pub fn of_a_repair(inputs: &Inputs<'_>, budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
-    let moved =
-        (0..).zip(moves).flat_map(|(index, one)| budget.with_budget_steps(inputs, index, one.step.clone()));
-    certificates(inputs, |_| true).into_iter().chain(objects(inputs, budget, |_| true)).chain(moved).collect()
+    let move_steps = (0..)
+        .zip(moves)
+        .flat_map(|(index, moved)| budget.with_budget_steps(inputs, index, moved.step.clone()));
+    certificates_step(inputs, |_| true)
+        .into_iter()
+        .chain(objects_step(inputs, budget, |_| true))
+        .chain(move_steps)
+        .collect()
 }
 
 /// Updates each action's `expects` to account for the objects that earlier actions create or delete.
-fn expect_what_earlier_steps_made(steps: &mut [Step]) {
-    let mut made: BTreeMap<ObjectKey, bool> = BTreeMap::new();
+fn update_expected_objects(steps: &mut [Step]) {
+    let mut exists_after: BTreeMap<ObjectKey, bool> = BTreeMap::new();
     for action in steps.iter_mut().flat_map(|step| &mut step.actions) {
         match action {
             Action::Orphan { key, .. } | Action::Delete { key, .. } => {
-                made.insert(key.clone(), false);
+                exists_after.insert(key.clone(), false);
             }
             Action::Apply { object, expects, .. }
             | Action::Issue { object, expects, .. }
             | Action::StopMembers { object, expects, .. } => {
-                let is_made = made.get(&object.key).copied();
-                match (is_made, &*expects) {
+                let exists = exists_after.get(&object.key).copied();
+                match (exists, &*expects) {
                     (Some(true), _) => *expects = Expects::MadeBefore,
                     (Some(false), _) | (None, Expects::Absent) => {
                         *expects = Expects::Absent;
-                        made.insert(object.key.clone(), true);
+                        exists_after.insert(object.key.clone(), true);
                     }
                     (None, _) => {}
                 }
@@ -131,7 +137,7 @@ fn expect_what_earlier_steps_made(steps: &mut [Step]) {
     }
 }
 
-fn namespace(inputs: &Inputs<'_>) -> Option<Step> {
+fn namespace_step(inputs: &Inputs<'_>) -> Option<Step> {
     let object = inputs.desired.namespace.clone();
     let missing = inputs.live.objects.get(&object.key).is_some_and(Lookup::is_absent);
     missing.then(|| {
@@ -143,13 +149,13 @@ fn namespace(inputs: &Inputs<'_>) -> Option<Step> {
 }
 
 /// Builds the step that issues the certificates that are due, limited to the Secrets that the predicate selects.
-fn certificates(inputs: &Inputs<'_>, is_among: impl Fn(&ObjectKey) -> bool) -> Option<Step> {
+fn certificates_step(inputs: &Inputs<'_>, is_selected: impl Fn(&ObjectKey) -> bool) -> Option<Step> {
     let mut issues = inputs.issues.clone();
-    issues.retain(|key, _| is_among(key));
+    issues.retain(|key, _| is_selected(key));
     let issued = |secret: &SecretRequest| {
         let key = &secret.object.key;
         let reason = issues.get(key)?.clone();
-        let writes = writes(inputs, secret, &reason);
+        let writes = choose_secret_write(inputs, secret, &reason);
         let mut secret = secret.clone();
         if let (Writes::Next, IssueReason::Rotation(name)) = (writes, &reason) {
             secret.request.subject.clone_from(name);
@@ -162,12 +168,12 @@ fn certificates(inputs: &Inputs<'_>, is_among: impl Fn(&ObjectKey) -> bool) -> O
     let recreated = recreated.filter(|key| issues.contains_key(key) && inputs.recreated.contains_key(key));
     let unchanged = recreated.map(|key| same_managers(inputs, key));
     (!issues.is_empty())
-        .then(|| Step::new(title_of_certificates(inputs.desired, &issues), actions).requires(unchanged))
+        .then(|| Step::new(certificates_title(inputs.desired, &issues), actions).requires(unchanged))
 }
 
 /// Decides what to write into a certificate's Secret. During a CA rotation, a renewed certificate is signed by
 /// the same CA as before.
-fn writes(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &IssueReason) -> Writes {
+fn choose_secret_write(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &IssueReason) -> Writes {
     let key = &secret.object.key;
     let is_new = inputs.live.object(key).is_none() || inputs.recreated.contains_key(key);
     let next = secret.authority.as_ref().and_then(|authority| rotation::next(inputs.live, authority));
@@ -180,7 +186,7 @@ fn writes(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &IssueReason) -> 
     }
 }
 
-fn title_of_certificates(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> String {
+fn certificates_title(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> String {
     let authorities = Side::BOTH.map(|side| desired.names.authority(side));
     let created = authorities.iter().filter_map(|key| match issues.get(key)? {
         IssueReason::Rotation(name) => Some(format!("`{name}`")),
@@ -201,11 +207,15 @@ fn title_of_certificates(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueRe
 ///
 /// The StatefulSet, the bootstrap ConfigMap and normally the client Service are only updated here. They are
 /// created with the membership steps.
-fn objects(inputs: &Inputs<'_>, budget: &Schedule, is_among: impl Fn(&ObjectKey) -> bool) -> Option<Step> {
+fn objects_step(
+    inputs: &Inputs<'_>,
+    budget: &Schedule,
+    is_selected: impl Fn(&ObjectKey) -> bool,
+) -> Option<Step> {
     let Desired { names, .. } = inputs.desired;
-    let by_moves = |key: &ObjectKey| {
+    let is_applied_later = |key: &ObjectKey| {
         let made_by_moves = [names.stateful_set(), names.bootstrap()].contains(key)
-            || *key == names.client_service() && opens_late(inputs);
+            || *key == names.client_service() && is_client_service_deferred(inputs);
         adopting::waits(inputs, key)
             || dating::dated_rule(inputs).is_some_and(|rule| rule.key == *key)
             || *key == names.streamer(Kind::Deployment)
@@ -215,16 +225,16 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule, is_among: impl Fn(&ObjectKey)
         *key != inputs.desired.namespace.key
             && inputs.changed.contains(key)
             && !inputs.issues.contains_key(key)
-            && !by_moves(key)
+            && !is_applied_later(key)
             && inputs.recreated.get(key).is_none_or(|recreated| recreated.in_place)
     };
     let action = |object: &Object| match object.key == names.budget() {
         true => budget.first(inputs),
         false => is_due(&object.key).then(|| apply(inputs, &as_between_moves(inputs, object), Vec::new())),
     };
-    let objects = inputs.desired.objects().into_iter().filter(|object| is_among(&object.key));
+    let objects = inputs.desired.objects().into_iter().filter(|object| is_selected(&object.key));
     let actions: Vec<Action> = objects.filter_map(action).collect();
-    let keys: Vec<String> = actions.iter().filter_map(applied).map(ToString::to_string).collect();
+    let keys: Vec<String> = actions.iter().filter_map(applied_key).map(ToString::to_string).collect();
     (!actions.is_empty()).then(|| Step::new(format!("apply {}", keys.join(", ")), actions))
 }
 
@@ -235,24 +245,26 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule, is_among: impl Fn(&ObjectKey)
 fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
     let Some(object) = &inputs.desired.streamer else { return };
     let service = inputs.desired.names.client_service();
-    let is_new =
-        inputs.live.object(&service).is_none() && opens_late(inputs) && !inputs.desired.stack.hibernate;
-    let serves =
-        steps.iter().position(|step| is_new && step.actions.iter().any(|one| applied(one) == Some(&service)));
-    serves.iter().for_each(|at| steps[*at].before.push(Precondition::StreamerStarted));
+    let is_new = inputs.live.object(&service).is_none()
+        && is_client_service_deferred(inputs)
+        && !inputs.desired.stack.hibernate;
+    let service_index = steps
+        .iter()
+        .position(|step| is_new && step.actions.iter().any(|action| applied_key(action) == Some(&service)));
+    service_index.iter().for_each(|at| steps[*at].before.push(Precondition::StreamerStarted));
     if inputs.changed.contains(&object.key) {
         let step = Step::new(format!("apply {}", object.key), vec![apply(inputs, object, Vec::new())]);
-        steps.insert(serves.unwrap_or(steps.len()), step);
+        steps.insert(service_index.unwrap_or(steps.len()), step);
     }
 }
 
 /// Returns true if a new client Service must wait until the cluster is sealed. The exception is a migration from
 /// another cluster, where clients are pointed at the Service before any member starts.
-fn opens_late(inputs: &Inputs<'_>) -> bool {
+fn is_client_service_deferred(inputs: &Inputs<'_>) -> bool {
     inputs.intended.moves_in().is_none()
 }
 
-fn applied(action: &Action) -> Option<&ObjectKey> {
+fn applied_key(action: &Action) -> Option<&ObjectKey> {
     match action {
         Action::Apply { object, .. } => Some(&object.key),
         _ => None,
@@ -260,9 +272,10 @@ fn applied(action: &Action) -> Option<&ObjectKey> {
 }
 
 /// Returns the membership steps, interleaved with access grants, budget updates and the client Service's creation.
-fn membership(inputs: &Inputs<'_>, gives: &[Step], budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
+fn membership_steps(inputs: &Inputs<'_>, grants: &[Step], budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
     let client = inputs.desired.names.client_service();
-    let absent = inputs.live.objects.get(&client).is_none_or(Lookup::is_absent) && opens_late(inputs);
+    let absent =
+        inputs.live.objects.get(&client).is_none_or(Lookup::is_absent) && is_client_service_deferred(inputs);
     let waits = adopting::waits(inputs, &client);
     let mut client_missing = absent || waits || inputs.recreated.contains_key(&client);
     let verb = if absent || !waits { "create" } else { "apply" };
@@ -274,40 +287,40 @@ fn membership(inputs: &Inputs<'_>, gives: &[Step], budget: &Schedule, moves: &[M
     };
     let mut steps = Vec::new();
     if !client_missing {
-        steps.extend(gives.iter().cloned());
+        steps.extend(grants.iter().cloned());
     }
-    let mut serve = |steps: &mut Vec<Step>, state: &State| {
+    let mut add_client_service_if_ready = |steps: &mut Vec<Step>, state: &State| {
         if client_missing && state.recorded && state.window == Some(Window::Sealed) {
             client_missing = false;
-            steps.extend(gives.iter().cloned());
+            steps.extend(grants.iter().cloned());
             steps.extend(adopting::adoption(inputs, &inputs.desired.client_service));
-            steps.push(client_service(inputs, &format!("{verb} {client}{tail}")));
+            steps.push(client_service_step(inputs, &format!("{verb} {client}{tail}")));
         }
     };
     if let Some(first) = moves.first() {
-        serve(&mut steps, &first.before);
+        add_client_service_if_ready(&mut steps, &first.before);
     }
-    for (index, one) in moves.iter().enumerate() {
-        steps.extend(budget.with_budget_steps(inputs, index, one.step.clone()));
-        serve(&mut steps, &one.after);
+    for (index, moved) in moves.iter().enumerate() {
+        steps.extend(budget.with_budget_steps(inputs, index, moved.step.clone()));
+        add_client_service_if_ready(&mut steps, &moved.after);
     }
     // A plan has no membership steps if the members need no changes or if their state is unknown.
-    if moves.is_empty() && client_missing && sealed(inputs) {
-        steps.extend(gives.iter().cloned());
-        steps.push(client_service(inputs, &format!("create {client}")));
+    if moves.is_empty() && client_missing && is_sealed(inputs) {
+        steps.extend(grants.iter().cloned());
+        steps.push(client_service_step(inputs, &format!("create {client}")));
     }
     steps
 }
 
 /// Builds the step that applies or recreates the client Service. `title` is ignored if the Service is recreated.
-fn client_service(inputs: &Inputs<'_>, title: &str) -> Step {
+fn client_service_step(inputs: &Inputs<'_>, title: &str) -> Step {
     let service = &inputs.desired.client_service;
-    let made = || Step::new(title, vec![apply(inputs, service, Vec::new())]);
-    recreating::service(inputs, service).unwrap_or_else(made)
+    let create_step = || Step::new(title, vec![apply(inputs, service, Vec::new())]);
+    recreating::service(inputs, service).unwrap_or_else(create_step)
 }
 
 /// Returns true if the live bootstrap ConfigMap lets no member start without data.
-fn sealed(inputs: &Inputs<'_>) -> bool {
+fn is_sealed(inputs: &Inputs<'_>) -> bool {
     let names = &inputs.desired.names;
     let live = inputs.live.object(&names.bootstrap());
     live.and_then(|live| Window::read(names, live)) == Some(Window::Sealed)

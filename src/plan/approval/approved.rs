@@ -63,7 +63,7 @@ impl Approval {
             return None;
         }
         let Intent { end, delete, skip_snapshot, stop_first, verify, restore, .. } = intent.clone();
-        let restore = restore.filter(|typed| is_elsewhere(typed, run));
+        let restore = restore.filter(|requested| has_different_snapshot_path(requested, run));
         Some(Intent { end, delete, skip_snapshot, stop_first, verify, restore, ..Intent::default() })
     }
 
@@ -93,26 +93,28 @@ impl Approval {
         if let Some(run) = before.filter(|run| plan.is_empty() && run.digest.starts_with(&self.digest)) {
             return Ok(run.digest.clone());
         }
-        let is_this = |run: &&Run| {
+        let is_approved_run = |run: &&Run| {
             let unfinished = run.finished_at.is_none() || plan.is_empty();
             // No operation may be added or dropped after the approval.
-            let asked =
+            let has_same_operations =
                 plan.intended.is_same(&run.intended) || (plan.is_empty() && self.repeats(intent, run));
             unfinished
-                && asked
+                && has_same_operations
                 && run.digest.starts_with(&self.digest)
                 && is_left_of(run, plan, intent.skip_snapshot)
         };
-        let run =
-            journal.and_then(|journal| journal.run.as_ref()).filter(is_this).ok_or(NotApproved::Changed)?;
+        let run = journal
+            .and_then(|journal| journal.run.as_ref())
+            .filter(is_approved_run)
+            .ok_or(NotApproved::Changed)?;
         let new = not_ours(plan).into_iter().filter(|(hash, _)| !run.not_ours.contains(hash));
         let new: Vec<String> = new.map(|(_, message)| message).collect();
         if plan.is_empty() || new.is_empty() { Ok(run.digest.clone()) } else { Err(NotApproved::Added(new)) }
     }
 
     /// Returns true if the command-line flags request the same operations as `run`. Always true for a saved plan.
-    fn repeats(&self, typed: &Intent, run: &Run) -> bool {
-        self.saved.is_some() || typed.repeats(&run.intended)
+    fn repeats(&self, requested: &Intent, run: &Run) -> bool {
+        self.saved.is_some() || requested.repeats(&run.intended)
     }
 }
 
@@ -124,15 +126,16 @@ pub fn carried_out<'a>(
 ) -> Option<(&'a str, Timestamp)> {
     let last = journal.run.iter().map(|run| (&run.digest, &run.who, run.started_at, run.finished_at));
     let before = journal.history.iter().map(|run| (&run.digest, &run.who, run.started_at, run.finished_at));
-    let is_this = |(its, _, started, finished): &(&String, &String, Timestamp, Option<Timestamp>)| {
-        *its == digest && finished.is_some() && after.is_none_or(|last| *started > last)
-    };
-    last.chain(before).find(is_this).map(|(_, who, started, _)| (who.as_str(), started))
+    let is_approved_run =
+        |(run_digest, _, started, finished): &(&String, &String, Timestamp, Option<Timestamp>)| {
+            *run_digest == digest && finished.is_some() && after.is_none_or(|last| *started > last)
+        };
+    last.chain(before).find(is_approved_run).map(|(_, who, started, _)| (who.as_str(), started))
 }
 
 /// Returns true if the user gave a different snapshot path from the one that `run` recorded.
-fn is_elsewhere(typed: &Restore, run: &Run) -> bool {
-    match (typed, run.intended.restore.as_ref().map(|restored| &restored.source)) {
+fn has_different_snapshot_path(requested: &Restore, run: &Run) -> bool {
+    match (requested, run.intended.restore.as_ref().map(|restored| &restored.source)) {
         (Restore::Snapshot { path, .. }, Some(Source::Snapshot { path: recorded, .. })) => path != recorded,
         _ => false,
     }

@@ -48,41 +48,44 @@ pub struct Basis {
 pub fn basis(plan: &Plan, desired: &Desired, observed: &Observed) -> Basis {
     let imported = desired.names.imported();
     let keys = || observed.live.objects.keys();
-    let goes = plan.steps.iter().flat_map(|step| &step.actions).filter_map(identity);
+    let affected_identities = plan.steps.iter().flat_map(|step| &step.actions).filter_map(affected_identity);
     let foreign = |key: &ObjectKey| {
-        let of_it = plan.foreign.iter().filter(|foreign| foreign.key == *key);
-        let set: Vec<Value> = of_it.map(set_by_others).collect();
+        let on_object = plan.foreign.iter().filter(|foreign| foreign.key == *key);
+        let set: Vec<Value> = on_object.map(foreign_field_input).collect();
         (!set.is_empty()).then(|| (key.clone(), sha256(&json!(set))))
     };
     Basis {
         semantics: PLAN_SEMANTICS,
         stack: sha256(&json!(desired.stack)),
-        asked_for: sha256(&asked_for(&plan.intended, &observed.live)),
-        cluster: sha256(&cluster(observed)),
-        objects: keys().chain(&imported).map(|key| (key.clone(), sha256(&object(observed, key)))).collect(),
-        claims: observed.live.claims.found().into_iter().flatten().map(claim).collect(),
+        asked_for: sha256(&operations_input(&plan.intended, &observed.live)),
+        cluster: sha256(&cluster_identity(observed)),
+        objects: keys()
+            .chain(&imported)
+            .map(|key| (key.clone(), sha256(&object_input(observed, key))))
+            .collect(),
+        claims: observed.live.claims.found().into_iter().flatten().map(pvc_entry).collect(),
         foreign: keys().filter_map(foreign).collect(),
-        members: sha256(&members(&observed.members)),
+        members: sha256(&membership_input(&observed.members)),
         steps: sha256(&json!({
             "actions": action_hashes(&plan.steps),
-            "goes": goes.collect::<Vec<_>>(),
-            "dry_runs": dry_runs(plan),
+            "goes": affected_identities.collect::<Vec<_>>(),
+            "dry_runs": dry_run_checks(plan),
         })),
     }
 }
 
-fn claim(Claim { name, uid, terminating, .. }: &Claim) -> (String, String) {
-    let goes = if *terminating { ", being deleted" } else { "" };
-    (name.clone(), format!("uid {uid}{goes}"))
+fn pvc_entry(Claim { name, uid, terminating, .. }: &Claim) -> (String, String) {
+    let suffix = if *terminating { ", being deleted" } else { "" };
+    (name.clone(), format!("uid {uid}{suffix}"))
 }
 
 /// Returns an object's live state together with its dry-run result.
-fn object(observed: &Observed, key: &ObjectKey) -> Value {
+fn object_input(observed: &Observed, key: &ObjectKey) -> Value {
     let object = observed.live.object(key);
     json!({
         "uid": object.and_then(|object| object.uid()),
         "live": object.map(|object| change::stable(&object.body)),
-        "proposed": observed.proposals.get(key).map(proposed),
+        "proposed": observed.proposals.get(key).map(dry_run_input),
         "secret": observed.live.secrets.get(key),
     })
 }
@@ -92,28 +95,28 @@ fn object(observed: &Observed, key: &ObjectKey) -> Value {
 /// The UIDs of the pods to restart are left out, because a pod that is recreated in the meantime should still be
 /// restarted. The start time of the latest run, if it finished, takes their place, so that one approval covers
 /// only one restart.
-fn asked_for(intended: &Intended, live: &Live) -> Value {
+fn operations_input(intended: &Intended, live: &Live) -> Value {
     let mut value = json!(intended);
     let runs = live.journal.found().into_iter().flat_map(|journal| &journal.run);
     let last = runs.filter(|run| run.finished_at.is_some()).map(|run| run.started_at).next();
     let since = if intended.restart.is_empty() { None } else { last };
     value["restart"] = json!([intended.restart.keys().collect::<Vec<_>>(), since]);
     // The snapshot may have a different path on another machine.
-    for place in ["/restore/source/snapshot", "/put_back/origin/snapshot"] {
-        value.pointer_mut(place).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
+    for pointer in ["/restore/source/snapshot", "/put_back/origin/snapshot"] {
+        value.pointer_mut(pointer).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
     }
     value
 }
 
 /// Identifies a foreign field, its value and its manager. The time of the write is left out.
-fn set_by_others(foreign: &Foreign) -> Value {
+fn foreign_field_input(foreign: &Foreign) -> Value {
     let Foreign { uid, field, manager, fingerprint, .. } = foreign;
     json!([uid, field, manager, fingerprint])
 }
 
 /// Identifies what an action deletes or adopts, so that the approval does not cover a different object or member
 /// with the same name.
-fn identity(action: &Action) -> Option<Value> {
+fn affected_identity(action: &Action) -> Option<Value> {
     match action {
         Action::RemoveMember { id, peer_url, .. } => Some(json!([peer_url, id])),
         Action::DeleteClaim { claim, uid, .. } => Some(json!([claim, uid])),
@@ -127,7 +130,7 @@ fn identity(action: &Action) -> Option<Value> {
 }
 
 /// Returns the namespace's UID or, if the namespace does not exist yet, the Kubernetes cluster's UID.
-fn cluster(observed: &Observed) -> Value {
+fn cluster_identity(observed: &Observed) -> Value {
     let namespaces = observed.live.objects.iter().filter(|(key, _)| key.namespace.is_none());
     let uid = namespaces.filter_map(|(_, lookup)| lookup.found()?.uid()).next();
     match (uid, &observed.live.target.cluster_uid) {
@@ -139,18 +142,18 @@ fn cluster(observed: &Observed) -> Value {
 
 /// Returns the results of the pod and PVC dry runs, as the plan shows them. The response bodies are left out,
 /// because the reviewer never sees them and webhooks can make arbitrary changes to pods.
-fn dry_runs(plan: &Plan) -> Vec<Value> {
+fn dry_run_checks(plan: &Plan) -> Vec<Value> {
     let shown = plan.checks.iter().filter(|check| Check::DRY_RUNS.contains(&check.name.as_str()));
     shown.map(|check| json!([check.name, check.outcome, check.detail])).collect()
 }
 
-fn proposed(proposal: &Proposal) -> Value {
+fn dry_run_input(proposal: &Proposal) -> Value {
     match proposal {
         Proposal::Accepted { object, warnings } => {
             json!({ "object": change::stable(&object.body), "warnings": warnings })
         }
         Proposal::Conflict { conflicts, forced } => {
-            json!({ "conflicts": conflicts, "forced": proposed(forced) })
+            json!({ "conflicts": conflicts, "forced": dry_run_input(forced) })
         }
         Proposal::Exists => json!("exists"),
         Proposal::Rejected { message, fields } => json!({ "rejected": message, "fields": fields }),
@@ -159,7 +162,7 @@ fn proposed(proposal: &Proposal) -> Value {
     }
 }
 
-fn members(members: &Members) -> Value {
+fn membership_input(members: &Members) -> Value {
     match members {
         Members::Read(reading) => {
             let membership = &reading.membership;

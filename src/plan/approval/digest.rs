@@ -80,15 +80,15 @@ impl fmt::Display for Part {
 }
 
 /// The number of leading digits that bind an approval.
-const BINDING: usize = 32;
+const BINDING_DIGITS: usize = 32;
 
-const OF_A_PART: usize = 4;
+const DIGITS_PER_PART: usize = 4;
 
 impl Digest {
     /// Computes the digest of a plan from its basis.
     pub fn of(basis: &Basis) -> Self {
-        let parts = Part::ALL.iter().map(|part| sha256(&part.of(basis))[..OF_A_PART].to_owned());
-        Digest(sha256(&json!(basis))[..BINDING].to_owned() + &parts.collect::<String>())
+        let parts = Part::ALL.iter().map(|part| sha256(&part.of(basis))[..DIGITS_PER_PART].to_owned());
+        Digest(sha256(&json!(basis))[..BINDING_DIGITS].to_owned() + &parts.collect::<String>())
     }
 
     /// Formats the first eight digits for display, as in `7f3a-91c2`. This is too short to bind an approval in
@@ -105,8 +105,8 @@ impl Digest {
     /// it lacks are not compared.
     pub fn differs(&self, other: &str) -> Vec<Part> {
         let part = |digest: &str, index: usize| {
-            let from = BINDING + index * OF_A_PART;
-            digest.get(from..from + OF_A_PART).map(str::to_owned)
+            let from = BINDING_DIGITS + index * DIGITS_PER_PART;
+            digest.get(from..from + DIGITS_PER_PART).map(str::to_owned)
         };
         let differs =
             |index: usize| matches!((part(&self.0, index), part(other, index)), (Some(a), Some(b)) if a != b);
@@ -119,14 +119,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_digest_says_in_which_part_another_differs() {
-        let one = Basis { stack: "a".into(), ..Basis::default() };
-        let other = Basis { stack: "b".into(), members: "c".into(), ..Basis::default() };
-        let (one, other) = (Digest::of(&one), Digest::of(&other));
-        assert_eq!((one.0.len(), one.differs(&one.0)), (64, Vec::new()));
-        assert_ne!(one.0[..32], other.0[..32]);
-        assert_eq!(one.differs(&other.0), [Part::Stack, Part::Members]);
-        assert_eq!(one.differs(&other.0[..40]), [Part::Stack]);
-        assert_eq!(one.differs("7f3a91c2"), Vec::new());
+    fn comparing_digests_reports_the_changed_parts() {
+        let approved = Basis { stack: "a".into(), ..Basis::default() };
+        let changed = Basis { stack: "b".into(), members: "c".into(), ..Basis::default() };
+        let (approved, changed) = (Digest::of(&approved), Digest::of(&changed));
+        assert_eq!((approved.0.len(), approved.differs(&approved.0)), (64, Vec::new()));
+        assert_ne!(approved.0[..32], changed.0[..32]);
+        assert_eq!(approved.differs(&changed.0), [Part::Stack, Part::Members]);
+        assert_eq!(approved.differs(&changed.0[..40]), [Part::Stack]);
+        assert_eq!(approved.differs("7f3a91c2"), Vec::new());
     }
 }

@@ -23,7 +23,7 @@ use crate::{
 /// the leader.
 pub fn action_hashes(steps: &[Step]) -> Vec<String> {
     let mut hashes: Vec<String> = steps.iter().flat_map(|step| &step.actions).map(action_hash).collect();
-    hashes.chunk_by_mut(|a, b| is_restart(a) && is_restart(b)).for_each(<[String]>::sort);
+    hashes.chunk_by_mut(|a, b| is_restart_or_defrag(a) && is_restart_or_defrag(b)).for_each(<[String]>::sort);
     hashes
 }
 
@@ -33,12 +33,12 @@ pub fn action_hashes(steps: &[Step]) -> Vec<String> {
 /// on how many voters remain.
 pub fn resumes(approved: &[String], left: &[String]) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
-    let mut ahead = approved.iter().filter(|hash| !is_restart(hash));
+    let mut unmatched = approved.iter().filter(|hash| !is_restart_or_defrag(hash));
     left.iter().all(|hash| match hash {
         // A resumed run needs no approval to save another snapshot or to read the volumes again.
-        _ if *hash == snapshot || hash == READ => true,
-        _ if is_restart(hash) || hash.starts_with(BUDGET) => approved.contains(hash),
-        _ => ahead.any(|approved| approved == hash),
+        _ if *hash == snapshot || hash == READ_VOLUMES_HASH => true,
+        _ if is_restart_or_defrag(hash) || hash.starts_with(BUDGET_PREFIX) => approved.contains(hash),
+        _ => unmatched.any(|approved| approved == hash),
     })
 }
 
@@ -50,15 +50,15 @@ pub fn resumes(approved: &[String], left: &[String]) -> bool {
 pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
     let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))
-        && [&plan.steps, &before_saving(run, &plan.steps)]
+        && [&plan.steps, &without_saved_checksum(run, &plan.steps)]
             .iter()
-            .any(|it| resumes(&run.actions, &action_hashes(it)))
+            .any(|steps| resumes(&run.actions, &action_hashes(steps)))
         && removed(&plan.steps).all(|id| run.removed.contains(&id))
 }
 
 /// Clears the checksum from each `PutKeysBack` action that reads the snapshot saved by `run`. The checksum was
 /// not yet known when the plan was approved.
-fn before_saving(run: &Run, steps: &[Step]) -> Vec<Step> {
+fn without_saved_checksum(run: &Run, steps: &[Step]) -> Vec<Step> {
     let mut steps = steps.to_vec();
     for action in steps.iter_mut().flat_map(|step| &mut step.actions) {
         if let Action::PutKeysBack { keys: PutBack { origin: Origin::Snapshot { sha256, .. }, .. }, .. } =
@@ -79,7 +79,7 @@ pub(crate) fn destroys_other(earlier: (&[Step], &Intended), now: (&[Step], &Inte
         || replaced(now.1).is_some_and(|folder| Some(folder) != replaced(earlier.1))
 }
 
-fn named(key: &ObjectKey) -> String {
+fn kind_and_name(key: &ObjectKey) -> String {
     format!("{}/{}", key.kind, key.name)
 }
 
@@ -92,14 +92,14 @@ pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
         let Foreign { key, field, manager, fingerprint, .. } = foreign;
         (
             json!([key.to_string(), field, manager, fingerprint]),
-            format!("{} {field}, set by {manager}", named(key)),
+            format!("{} {field}, set by {manager}", kind_and_name(key)),
         )
     });
     let admitted = plan.changes.iter().flat_map(|change| {
         let by_admission = change.fields.iter().filter(|field| field.source == Source::Admission);
         by_admission.map(move |FieldChange { path, after, .. }| {
             let key = &change.key;
-            (json!([key.to_string(), path, after]), format!("{} {path}, by admission", named(key)))
+            (json!([key.to_string(), path, after]), format!("{} {path}, by admission", kind_and_name(key)))
         })
     });
     set.chain(admitted).map(|(field, message)| (sha256(&field), message)).collect()
@@ -108,7 +108,8 @@ pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
 /// Returns true if `run` was approved with a snapshot that it has not saved yet.
 pub fn owes_snapshot(run: &Run) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
-    run.snapshot.is_none() && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE))
+    run.snapshot.is_none()
+        && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE_PREFIX))
 }
 
 /// Returns the IDs of the members that `steps` remove.
@@ -120,62 +121,62 @@ pub fn removed(steps: &[Step]) -> impl Iterator<Item = Id> {
 }
 
 /// Prefixes the hash of a restart or a defragmentation.
-const RESTART: &str = "restart:";
+const RESTART_PREFIX: &str = "restart:";
 
 /// Prefixes the hash of an action that applies the PodDisruptionBudget.
-const BUDGET: &str = "budget:";
+const BUDGET_PREFIX: &str = "budget:";
 
 /// Prefixes the hash of an action that saves the data of members that have lost quorum.
-const RESCUE: &str = "rescue:";
+const RESCUE_PREFIX: &str = "rescue:";
 
 /// Replaces the hash of every `ReadVolumes` action, because the volumes to read depend on which members respond.
-const READ: &str = "rescue:volumes";
+const READ_VOLUMES_HASH: &str = "rescue:volumes";
 
-fn is_restart(hash: &str) -> bool {
-    hash.starts_with(RESTART)
+fn is_restart_or_defrag(hash: &str) -> bool {
+    hash.starts_with(RESTART_PREFIX)
 }
 
 /// Hashes an action, leaving out the values that may change between the approved plan and a resumed plan.
 fn action_hash(action: &Action) -> String {
     let mut value = json!(action);
     if let Some(fields) = value.as_object_mut() {
-        for field in may_differ(action) {
+        for field in unhashed_fields(action) {
             fields.remove(*field);
         }
     }
     // The snapshot may have a different path on another machine.
-    for place in ["/snapshot", "/keys/origin/snapshot"] {
-        value.pointer_mut(place).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
+    for pointer in ["/snapshot", "/keys/origin/snapshot"] {
+        value.pointer_mut(pointer).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
     }
     // The revision bump depends on which backups this machine can read, so hash a fixed value instead.
     if let Some(Value::Array(arguments)) = value.pointer_mut("/pod/body/spec/containers/0/args") {
-        let jumps = arguments
+        let bump_flags = arguments
             .iter_mut()
-            .filter(|one| one.as_str().is_some_and(|it| it.starts_with("--bump-revision=")));
-        jumps.for_each(|jump| *jump = json!("--bump-revision=1000000000"));
+            .filter(|argument| argument.as_str().is_some_and(|text| text.starts_with("--bump-revision=")));
+        bump_flags.for_each(|flag| *flag = json!("--bump-revision=1000000000"));
     }
     for object in ["object", "claim"] {
         let Some(body) = value.get_mut(object).and_then(|object| object.get_mut("body")) else { continue };
-        forget(body, "/metadata/annotations", CLUSTER_ID);
-        forget(body, "/data", "initial-cluster-token");
-        forget(body, "/data", "data-folder");
-        forget(body, "/data", LOG_FOLDER);
-        forget(body, "/spec", "minAvailable");
+        remove_key(body, "/metadata/annotations", CLUSTER_ID);
+        remove_key(body, "/data", "initial-cluster-token");
+        remove_key(body, "/data", "data-folder");
+        remove_key(body, "/data", LOG_FOLDER);
+        remove_key(body, "/spec", "minAvailable");
     }
     let hash = sha256(&value);
     match action {
-        Action::Restart { .. } | Action::Defragment { .. } => format!("{RESTART}{hash}"),
-        Action::SaveSurvivors { .. } => format!("{RESCUE}{hash}"),
-        Action::ReadVolumes { .. } => READ.to_owned(),
+        Action::Restart { .. } | Action::Defragment { .. } => format!("{RESTART_PREFIX}{hash}"),
+        Action::SaveSurvivors { .. } => format!("{RESCUE_PREFIX}{hash}"),
+        Action::ReadVolumes { .. } => READ_VOLUMES_HASH.to_owned(),
         Action::Apply { object, .. } if object.key.kind == Kind::PodDisruptionBudget => {
-            format!("{BUDGET}{hash}")
+            format!("{BUDGET_PREFIX}{hash}")
         }
         _ => hash,
     }
 }
 
 /// Returns the fields of `action` that may differ between the approved plan and a resumed plan.
-fn may_differ(action: &Action) -> &'static [&'static str] {
+fn unhashed_fields(action: &Action) -> &'static [&'static str] {
     match action {
         // `writes` depends on whether the Secret holds a certificate, which can change during the run.
         Action::Issue { writes: Writes::First | Writes::Another, .. } => {
@@ -237,7 +238,7 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
 }
 
 /// Removes `key` from the map at the JSON pointer `parent`, and removes the map too if it is then empty.
-fn forget(body: &mut Value, parent: &str, key: &str) {
+fn remove_key(body: &mut Value, parent: &str, key: &str) {
     let Some(fields) = body.pointer_mut(parent).and_then(Value::as_object_mut) else { return };
     fields.remove(key);
     if fields.is_empty()
@@ -266,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn an_action_is_known_again_once_its_holes_are_filled() {
+    fn hash_ignores_values_filled_in_at_run_time() {
         let planned = apply(json!({ "a": "b" }), None, Expects::Absent, vec![Fill::NewToken]);
         let annotations = json!({ CLUSTER_ID: "1f" });
         let resumed = apply(
@@ -279,14 +280,14 @@ mod tests {
     }
 
     #[test]
-    fn another_content_is_another_action() {
-        let one = apply(json!({ "a": "b" }), None, Expects::Absent, vec![]);
+    fn hash_changes_with_the_applied_data() {
+        let original = apply(json!({ "a": "b" }), None, Expects::Absent, vec![]);
         let other = apply(json!({ "a": "c" }), None, Expects::Absent, vec![]);
-        assert_ne!(action_hash(&one), action_hash(&other));
+        assert_ne!(action_hash(&original), action_hash(&other));
     }
 
     #[test]
-    fn a_field_counts_unless_it_is_listed_for_its_action() {
+    fn restart_hash_depends_only_on_which_member_restarts() {
         let restart = |field: &str, value: Value| {
             let mut action = json!({ "do": "restart", "ordinal": 1, "name": "orders-1", "pod_uid": "a", "why": "outdated", "hand_over": [0] });
             action[field] = value;
@@ -301,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_that_was_made_anew_is_another_one_to_delete() {
+    fn pvc_deletion_hash_changes_with_the_uid() {
         let delete = |uid: &str| {
             action_hash(&Action::DeleteClaim { ordinal: 3, claim: "data-orders-3".into(), uid: uid.into() })
         };
@@ -309,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_another_run_has_carried_out_would_destroy_its_result() {
+    fn detects_a_new_plan_that_destroys_a_different_member_or_directory() {
         let replaces = |id: u64| {
             let (name, peer_url) = ("orders-1".into(), "https://orders-1:2380".into());
             [Step::new(
@@ -330,16 +331,16 @@ mod tests {
     }
 
     #[test]
-    fn what_is_left_is_in_the_order_that_was_approved_and_no_more() {
-        let restart = |name: &str| format!("{RESTART}{name}");
+    fn resume_rejects_unapproved_actions_and_lets_restarts_change_order() {
+        let restart = |name: &str| format!("{RESTART_PREFIX}{name}");
         let all = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let snapshot = action_hash(&Action::Snapshot);
         let approved = [all(&["a", "b", "c"]), vec![restart("0"), restart("1")]].concat();
-        let holds = |left: Vec<String>| resumes(&approved, &left);
-        assert!(holds(Vec::new()) && holds(all(&["c"])) && holds(all(&["a", "c"])));
-        assert!(holds(vec![snapshot, "b".into(), restart("1")]));
-        assert!(holds(vec![restart("1"), restart("0")]));
-        assert!(!holds(all(&["b", "a"])) && !holds(all(&["c", "c"])) && !holds(all(&["d"])));
-        assert!(!holds(vec![restart("2")]));
+        let can_resume = |left: Vec<String>| resumes(&approved, &left);
+        assert!(can_resume(Vec::new()) && can_resume(all(&["c"])) && can_resume(all(&["a", "c"])));
+        assert!(can_resume(vec![snapshot, "b".into(), restart("1")]));
+        assert!(can_resume(vec![restart("1"), restart("0")]));
+        assert!(!can_resume(all(&["b", "a"])) && !can_resume(all(&["c", "c"])) && !can_resume(all(&["d"])));
+        assert!(!can_resume(vec![restart("2")]));
     }
 }

@@ -22,12 +22,12 @@ use crate::{
 
 /// Predicts the dry-run result for every object. Returns `None` if any object needs a real dry run.
 pub fn as_applied(desired: &Desired, live: &Live) -> Option<BTreeMap<ObjectKey, Proposal>> {
-    let answer = |sent: Object| Some((sent.key.clone(), answer(&sent, live)?));
+    let predict = |sent: Object| Some((sent.key.clone(), predict_dry_run(&sent, live)?));
     // A hibernating cluster has fewer pods than members, but no pod or PVC is about to be created.
-    let is_next = |sent: &Object| matches!(sent.key.kind, Kind::Pod | Kind::PersistentVolumeClaim);
-    let asked =
-        questions(desired, live).into_iter().filter(|sent| !(desired.stack.hibernate && is_next(sent)));
-    asked.map(answer).collect()
+    let is_pod_or_pvc = |sent: &Object| matches!(sent.key.kind, Kind::Pod | Kind::PersistentVolumeClaim);
+    let to_dry_run =
+        questions(desired, live).into_iter().filter(|sent| !(desired.stack.hibernate && is_pod_or_pvc(sent)));
+    to_dry_run.map(predict).collect()
 }
 
 /// Returns true if the peer Secret was last written before any member pod was created. The members must then
@@ -36,14 +36,14 @@ pub fn peers_are_as_mounted(desired: &Desired, live: &Live) -> bool {
     let (Some(secret), Some(pods)) = (live.object(&desired.names.peer_secret()), live.pods.found()) else {
         return false;
     };
-    pods.iter().all(|pod| pod.created.is_some_and(|created| is_older(&secret.body, created)))
+    pods.iter().all(|pod| pod.created.is_some_and(|created| secret_predates_pod(&secret.body, created)))
 }
 
 /// Returns true if every write to the Secret happened before the pod was created.
 ///
 /// Timestamps have a resolution of one second. In a tie, only the write that created the Secret counts as
 /// earlier, because the pod cannot start without it.
-fn is_older(secret: &Value, pod_created: Timestamp) -> bool {
+fn secret_predates_pod(secret: &Value, pod_created: Timestamp) -> bool {
     let time = |text: Option<&str>| text?.parse::<Timestamp>().ok();
     let created = time(secret["metadata"]["creationTimestamp"].as_str());
     let is_before =
@@ -52,7 +52,7 @@ fn is_older(secret: &Value, pod_created: Timestamp) -> bool {
         && field::owners(secret).iter().all(|owner| time(owner.time.as_deref()).is_some_and(is_before))
 }
 
-fn answer(wanted: &Object, live: &Live) -> Option<Proposal> {
+fn predict_dry_run(wanted: &Object, live: &Live) -> Option<Proposal> {
     let found = live.object(&wanted.key)?;
     let owners = field::owners(&found.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us());
@@ -65,30 +65,32 @@ fn answer(wanted: &Object, live: &Live) -> Option<Proposal> {
 fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
     // A Secret's data is always sent back unchanged, so it needs no comparison.
     let data = Path::of(&["data"]);
-    let is_sent = |path: &&Path| wanted.key.kind != Kind::Secret || !path.is_within(&data);
-    let owned = applied.leaves().filter(is_sent);
+    let is_compared = |path: &&Path| wanted.key.kind != Kind::Secret || !path.is_within(&data);
+    let owned = applied.leaves().filter(is_compared);
     let owned = owned.map(|path| path.pointer(&wanted.body).filter(|_| is_still_wanted(path, wanted, live)));
     let Some(owned) = owned.collect::<Option<BTreeSet<String>>>() else { return false };
     let mut leaves = Vec::new();
-    collect(&wanted.body, String::new(), &mut leaves);
-    leaves
-        .iter()
-        .all(|leaf| NAMES.contains(&leaf.as_str()) || prefixes(leaf).any(|part| owned.contains(part)))
+    collect_leaf_pointers(&wanted.body, String::new(), &mut leaves);
+    leaves.iter().all(|leaf| {
+        IDENTITY_FIELDS.contains(&leaf.as_str()) || prefixes(leaf).any(|part| owned.contains(part))
+    })
 }
 
 /// The fields that identify an object. Every apply sends them, but no field manager owns them.
-const NAMES: [&str; 4] = ["/apiVersion", "/kind", "/metadata/name", "/metadata/namespace"];
+const IDENTITY_FIELDS: [&str; 4] = ["/apiVersion", "/kind", "/metadata/name", "/metadata/namespace"];
 
-fn collect(value: &Value, at: String, leaves: &mut Vec<String>) {
+fn collect_leaf_pointers(value: &Value, at: String, leaves: &mut Vec<String>) {
     match value {
         Value::Object(fields) if !fields.is_empty() => {
-            fields.iter().for_each(|(name, value)| collect(value, format!("{at}/{}", token(name)), leaves));
+            fields.iter().for_each(|(name, value)| {
+                collect_leaf_pointers(value, format!("{at}/{}", token(name)), leaves)
+            });
         }
         Value::Array(items) if !items.is_empty() => {
             items
                 .iter()
                 .enumerate()
-                .for_each(|(index, value)| collect(value, format!("{at}/{index}"), leaves));
+                .for_each(|(index, value)| collect_leaf_pointers(value, format!("{at}/{index}"), leaves));
         }
         _ => leaves.push(at),
     }
@@ -96,7 +98,7 @@ fn collect(value: &Value, at: String, leaves: &mut Vec<String>) {
 
 /// Yields a JSON pointer and all of its ancestors.
 fn prefixes(pointer: &str) -> impl Iterator<Item = &str> {
-    std::iter::successors(Some(pointer), |part| part.rsplit_once('/').map(|(around, _)| around))
+    std::iter::successors(Some(pointer), |part| part.rsplit_once('/').map(|(parent, _)| parent))
 }
 
 #[cfg(test)]
@@ -132,43 +134,43 @@ mod tests {
         body
     }
 
-    fn holds(wanted: Value, live: Value) -> bool {
+    fn is_unchanged(wanted: Value, live: Value) -> bool {
         let live = object(live);
         let owners = field::owners(&live.body);
         is_as_applied(&object(wanted), &live, &owners[0])
     }
 
     #[test]
-    fn what_was_applied_and_is_there_needs_no_question() {
-        assert!(holds(wanted(), applied()));
+    fn unchanged_object_needs_no_dry_run() {
+        assert!(is_unchanged(wanted(), applied()));
     }
 
     #[test]
-    fn a_secret_is_older_than_a_pod_only_if_every_write_to_it_is() {
+    fn secret_predates_pod_only_if_all_writes_came_first() {
         let at = |second: u8| format!("2026-01-01T00:00:0{second}Z");
-        let is_older = |created: u8, writes: &[u8]| {
+        let secret_predates_pod = |created: u8, writes: &[u8]| {
             let writes: Vec<Value> = writes.iter().map(|second| json!({ "time": at(*second) })).collect();
             let secret = json!({ "metadata": { "creationTimestamp": at(created), "managedFields": writes } });
-            is_older(&secret, at(5).parse().unwrap())
+            secret_predates_pod(&secret, at(5).parse().unwrap())
         };
-        assert!(is_older(1, &[1, 4]) && is_older(5, &[5]));
-        assert!(!is_older(1, &[1, 5]) && !is_older(1, &[6, 1]));
+        assert!(secret_predates_pod(1, &[1, 4]) && secret_predates_pod(5, &[5]));
+        assert!(!secret_predates_pod(1, &[1, 5]) && !secret_predates_pod(1, &[6, 1]));
         // A Secret restored from a backup keeps the write times of the original.
-        assert!(!is_older(6, &[1]));
+        assert!(!secret_predates_pod(6, &[1]));
     }
 
     #[test]
-    fn a_field_more_or_less_or_another_value_is_asked_about() {
+    fn added_removed_or_changed_field_needs_a_dry_run() {
         let with = |mut body: Value, pointer: &str, value: Value| {
             *body.pointer_mut(pointer).expect("a place") = value;
             body
         };
         // The stack file adds or removes a label.
-        assert!(!holds(with(wanted(), "/metadata/labels", json!({ "a": "b", "c": "d" })), applied()));
-        assert!(!holds(with(wanted(), "/metadata/labels", json!({})), applied()));
+        assert!(!is_unchanged(with(wanted(), "/metadata/labels", json!({ "a": "b", "c": "d" })), applied()));
+        assert!(!is_unchanged(with(wanted(), "/metadata/labels", json!({})), applied()));
         // The value differs in the file, or in the cluster.
-        assert!(!holds(with(wanted(), "/metadata/labels/a", json!("c")), applied()));
-        assert!(!holds(wanted(), with(applied(), "/metadata/labels/a", json!("c"))));
-        assert!(!holds(wanted(), with(applied(), "/spec/ports", json!([]))));
+        assert!(!is_unchanged(with(wanted(), "/metadata/labels/a", json!("c")), applied()));
+        assert!(!is_unchanged(wanted(), with(applied(), "/metadata/labels/a", json!("c"))));
+        assert!(!is_unchanged(wanted(), with(applied(), "/spec/ports", json!([]))));
     }
 }

@@ -26,8 +26,8 @@ pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
         let replicas = found.and_then(Object::replicas);
         let sized = replicas.map_or_else(|| object.clone(), |replicas| with_replicas(object, replicas));
         let recorded = recorded_cluster(desired, live).ok().flatten();
-        let until_then = found.and_then(|found| dormant_cluster_id(live, found));
-        return with_cluster_id(sized, until_then.or(recorded));
+        let dormant_id = found.and_then(|found| dormant_cluster_id(live, found));
+        return with_cluster_id(sized, dormant_id.or(recorded));
     }
     if object.key == names.bootstrap() {
         let open = found.and_then(|found| Window::read(names, found)).unwrap_or(Window::Sealed);

@@ -45,26 +45,26 @@ pub fn add_to_plan(
             continue;
         };
         if unchanged.contains(key)
-            && let Some(note) = issued_by_moves(desired, steps, key)
+            && let Some(note) = certificate_note(desired, steps, key)
         {
             let notes = vec![note];
-            changes.push(Change { notes, ..without_changes(found) });
-            unchanged.retain(|one| one != key);
+            changes.push(Change { notes, ..empty_update(found) });
+            unchanged.retain(|other_key| other_key != key);
             continue;
         }
-        let asked = settled(desired, live, wanted);
-        let Some(sent) = Sent::of(steps, &asked) else { continue };
+        let dry_run_object = settled(desired, live, wanted);
+        let Some(sent) = StepChanges::of(steps, &dry_run_object) else { continue };
         let planned = changes.iter().position(|change| change.key == *key);
-        let one = planned.map_or_else(|| without_changes(found), |index| changes.remove(index));
-        changes.push(sent.added_to(one, found, defaults));
-        unchanged.retain(|one| one != key);
+        let base = planned.map_or_else(|| empty_update(found), |index| changes.remove(index));
+        changes.push(sent.merge_into(base, found, defaults));
+        unchanged.retain(|other_key| other_key != key);
     }
     let order: Vec<&ObjectKey> = desired.objects().into_iter().map(|object| &object.key).collect();
     changes.sort_by_key(|change| order.iter().position(|key| **key == change.key).unwrap_or(order.len()));
 }
 
 /// If a step issues a certificate into the Secret `key`, returns a note that describes it.
-fn issued_by_moves(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Option<String> {
+fn certificate_note(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Option<String> {
     let secret = desired.secrets.iter().find(|secret| secret.object.key == *key)?;
     steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
         Action::Issue { object, .. } if object.key != *key => None,
@@ -76,13 +76,13 @@ fn issued_by_moves(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Option
     })
 }
 
-fn without_changes(found: &Object) -> Change {
+fn empty_update(found: &Object) -> Change {
     let (before, after) = (Some(found.body.clone()), found.body.clone());
     Change { confidence: Confidence::Verified, before, after, ..Change::new(&found.key, Verb::Update) }
 }
 
 /// How the bodies that the steps apply to an object differ from the body that was dry-run.
-struct Sent<'a> {
+struct StepChanges<'a> {
     /// The paths of the fields that differ in at least one step.
     paths: BTreeSet<String>,
     /// The values that still differ in the last apply, keyed by JSON pointer.
@@ -91,53 +91,55 @@ struct Sent<'a> {
     body: &'a Value,
 }
 
-impl<'a> Sent<'a> {
-    fn of(steps: &'a [Step], asked: &Object) -> Option<Self> {
+impl<'a> StepChanges<'a> {
+    fn of(steps: &'a [Step], dry_run_object: &Object) -> Option<Self> {
         let actions = steps.iter().flat_map(|step| &step.actions);
         let bodies = actions.filter_map(|action| match action {
-            Action::Apply { object, .. } if object.key == asked.key => Some(&object.body),
+            Action::Apply { object, .. } if object.key == dry_run_object.key => Some(&object.body),
             _ => None,
         });
         let bodies: Vec<&Value> = bodies.collect();
-        let kind = asked.key.kind;
+        let kind = dry_run_object.key.kind;
         let differing = |body: &Value| {
-            let all = change::differences(&asked.body, body).into_iter();
+            let all = change::differences(&dry_run_object.body, body).into_iter();
             // Immutable fields are reported where the object is recreated.
-            all.filter(|one| !never_changes(kind, &one.path)).collect::<Vec<_>>()
+            all.filter(|difference| !never_changes(kind, &difference.path)).collect::<Vec<_>>()
         };
         let paths: BTreeSet<String> =
-            bodies.iter().flat_map(|body| differing(body)).map(|one| one.path).collect();
+            bodies.iter().flat_map(|body| differing(body)).map(|difference| difference.path).collect();
         let body = *bodies.last()?;
-        let last = differing(body).into_iter().filter_map(|one| one.after);
+        let last = differing(body).into_iter().filter_map(|difference| difference.after);
         let last = last.map(|part| (part.pointer, part.value)).collect();
-        (!paths.is_empty()).then_some(Sent { paths, last, body })
+        (!paths.is_empty()).then_some(StepChanges { paths, last, body })
     }
 
     /// Merges these differences into the change that the dry run predicted.
-    fn added_to(self, one: Change, found: &Object, defaults: Defaults) -> Change {
-        let Sent { paths, last, body } = self;
+    fn merge_into(self, base: Change, found: &Object, defaults: Defaults) -> Change {
+        let StepChanges { paths, last, body } = self;
         // If the PodDisruptionBudget is only raised temporarily, the dry run still describes its final state.
-        let is_budget = one.key.kind == Kind::PodDisruptionBudget;
-        let confidence = if is_budget && last.is_empty() { one.confidence } else { Confidence::Predicted };
-        let mut after = one.after;
+        let is_budget = base.key.kind == Kind::PodDisruptionBudget;
+        let confidence = if is_budget && last.is_empty() { base.confidence } else { Confidence::Predicted };
+        let mut after = base.after;
         for (pointer, value) in last {
             after.pointer_mut(&pointer).into_iter().for_each(|field| *field = value.clone());
         }
-        let sides = Sides { kind: one.key.kind, before: &found.body, after: &after, sent: body, defaults };
-        let is_moved = |path: &String| paths.contains(path);
-        let mut fields = one.fields;
-        fields.retain(|field| !is_moved(&field.path));
-        let moved = source::differences(&sides).into_iter().filter(|field| is_moved(&field.path));
+        let sides = Sides { kind: base.key.kind, before: &found.body, after: &after, sent: body, defaults };
+        let is_changed_by_steps = |path: &String| paths.contains(path);
+        let mut fields = base.fields;
+        fields.retain(|field| !is_changed_by_steps(&field.path));
+        let moved = source::differences(&sides).into_iter().filter(|field| is_changed_by_steps(&field.path));
         fields.extend(moved.map(|field| FieldChange { source: Source::Stack, ..field }));
         fields.sort_by(|a, b| a.path.cmp(&b.path));
-        let mut notes = one.notes;
-        notes.extend((fields.is_empty() || is_budget).then(|| hidden_change_note(one.key.kind).to_owned()));
-        Change { after, wanted: body.clone(), fields, notes, confidence, ..one }
+        let mut notes = base.notes;
+        notes.extend(
+            (fields.is_empty() || is_budget).then(|| temporary_change_note(base.key.kind).to_owned()),
+        );
+        Change { after, wanted: body.clone(), fields, notes, confidence, ..base }
     }
 }
 
 /// Describes a temporary change that the field diff does not show.
-fn hidden_change_note(kind: Kind) -> &'static str {
+fn temporary_change_note(kind: Kind) -> &'static str {
     match kind {
         Kind::ConfigMap => "lets one member join at a time, and is sealed again after each",
         Kind::PodDisruptionBudget => "allows fewer evictions until members have left",

@@ -40,7 +40,7 @@ pub fn questions(desired: &Desired, live: &Live) -> Vec<Object> {
 fn is_recreated(live: &Live, object: &Object) -> bool {
     let found = live.object(&object.key);
     let unchangeable = found.map(|found| immutable::unchangeable(object, found)).unwrap_or_default();
-    unchangeable.iter().any(|one| one.way == immutable::WayOut::Recreate)
+    unchangeable.iter().any(|field| field.way == immutable::WayOut::Recreate)
         || found.is_some_and(|found| immutable::is_replaced(object, found))
 }
 
@@ -52,9 +52,9 @@ pub fn next_pod(desired: &Desired, live: &Live) -> Option<Object> {
     match live.objects.get(&desired.names.stateful_set())? {
         Lookup::Absent => {
             let missing = |ordinal: &usize| live.pod(&desired.names.member(*ordinal)).is_none();
-            members(desired).find(missing).map(|ordinal| desired.pod_of(ordinal))
+            member_ordinals(desired).find(missing).map(|ordinal| desired.pod_of(ordinal))
         }
-        Lookup::Found(set) if grows(desired, set) || has_another_template(desired, set) => {
+        Lookup::Found(set) if is_scaling_up(desired, set) || has_template_changes(desired, set) => {
             Some(desired.pod_of(replicas(set)))
         }
         Lookup::Found(_) | Lookup::Failed(_) => None,
@@ -79,9 +79,9 @@ pub fn next_claim(desired: &Desired, live: &Live) -> Option<Object> {
     match live.objects.get(&desired.names.stateful_set())? {
         Lookup::Absent => {
             let missing = |ordinal: &usize| live.claim(&desired.names.claim(*ordinal).name).is_none();
-            members(desired).find(missing).and_then(|ordinal| desired.claim_of(ordinal))
+            member_ordinals(desired).find(missing).and_then(|ordinal| desired.claim_of(ordinal))
         }
-        Lookup::Found(set) if grows(desired, set) => desired.claim_of(replicas(set)),
+        Lookup::Found(set) if is_scaling_up(desired, set) => desired.claim_of(replicas(set)),
         Lookup::Found(_) | Lookup::Failed(_) => None,
     }
 }
@@ -95,19 +95,19 @@ pub fn next_backup_pod(desired: &Desired, live: &Live) -> Option<Object> {
     (live.object(&key).map(disk) != Some(disk(wanted))).then(|| scheduled_pod(wanted, &desired.names))
 }
 
-fn members(desired: &Desired) -> Range<usize> {
+fn member_ordinals(desired: &Desired) -> Range<usize> {
     0..usize::from(desired.stack.members)
 }
 
-fn grows(desired: &Desired, set: &Object) -> bool {
+fn is_scaling_up(desired: &Desired, set: &Object) -> bool {
     usize::from(desired.stack.members) > replicas(set)
 }
 
-fn has_another_template(desired: &Desired, set: &Object) -> bool {
-    let (wanted, within) = (&desired.stateful_set, Path::of(&["spec", "template"]));
+fn has_template_changes(desired: &Desired, set: &Object) -> bool {
+    let (wanted, template_path) = (&desired.stateful_set, Path::of(&["spec", "template"]));
     let owners = field::owners(&set.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
     // The first condition finds added and changed fields. The second also finds removed fields.
     !change::is_kept(&wanted.body["spec"]["template"], &set.body["spec"]["template"])
-        || ours.any(|path| path.is_within(&within) && !is_still_wanted(path, wanted, set))
+        || ours.any(|path| path.is_within(&template_path) && !is_still_wanted(path, wanted, set))
 }

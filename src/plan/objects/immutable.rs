@@ -53,7 +53,7 @@ pub struct Unchangeable {
     pub way: WayOut,
 }
 
-const OF_A_STATEFUL_SET: [(&str, WayOut); 4] = [
+const IMMUTABLE_STATEFUL_SET_FIELDS: [(&str, WayOut); 4] = [
     ("volumeClaimTemplates", WayOut::AroundPods),
     ("podManagementPolicy", WayOut::AroundPods),
     (
@@ -69,11 +69,12 @@ const OF_A_STATEFUL_SET: [(&str, WayOut); 4] = [
 /// Returns every immutable field that differs between `wanted` and `live`.
 pub fn unchangeable(wanted: &Object, live: &Object) -> Vec<Unchangeable> {
     match wanted.key.kind {
-        Kind::StatefulSet => {
-            OF_A_STATEFUL_SET.iter().flat_map(|row| stateful_set_fields(wanted, live, *row)).collect()
-        }
-        Kind::Service => headless(wanted, live).into_iter().collect(),
-        Kind::Secret => other_type(wanted, live).into_iter().collect(),
+        Kind::StatefulSet => IMMUTABLE_STATEFUL_SET_FIELDS
+            .iter()
+            .flat_map(|row| stateful_set_field_changes(wanted, live, *row))
+            .collect(),
+        Kind::Service => headless_change(wanted, live).into_iter().collect(),
+        Kind::Secret => secret_type_change(wanted, live).into_iter().collect(),
         _ => Vec::new(),
     }
 }
@@ -81,7 +82,9 @@ pub fn unchangeable(wanted: &Object, live: &Object) -> Vec<Unchangeable> {
 /// Returns true if `path` is an immutable field or lies inside one.
 pub fn never_changes(kind: Kind, path: &str) -> bool {
     match kind {
-        Kind::StatefulSet => OF_A_STATEFUL_SET.iter().any(|(field, _)| is_in(path, &format!("spec.{field}"))),
+        Kind::StatefulSet => {
+            IMMUTABLE_STATEFUL_SET_FIELDS.iter().any(|(field, _)| is_in(path, &format!("spec.{field}")))
+        }
         Kind::Service => is_in(path, "spec.clusterIP"),
         Kind::Secret => is_in(path, "type"),
         _ => false,
@@ -95,41 +98,50 @@ pub fn is_replaced(wanted: &Object, live: &Object) -> bool {
     is_theirs && !unchangeable(wanted, live).is_empty()
 }
 
-fn stateful_set_fields(wanted: &Object, live: &Object, (field, way): (&str, WayOut)) -> Vec<Unchangeable> {
+fn stateful_set_field_changes(
+    wanted: &Object,
+    live: &Object,
+    (field, way): (&str, WayOut),
+) -> Vec<Unchangeable> {
     // When we adopt another tool's StatefulSet, we find its pods with the new selector, so the selector may change.
     let way = if field == "selector" && live.label(STACK_LABEL).is_none() { WayOut::AroundPods } else { way };
-    let part =
-        |object: &Object| plain(object.body.pointer(&format!("/spec/{field}")).cloned().unwrap_or_default());
+    let part = |object: &Object| {
+        normalize_pvc_templates(object.body.pointer(&format!("/spec/{field}")).cloned().unwrap_or_default())
+    };
     let (mut before, mut after) = (part(live), part(wanted));
     // Compare the PVC template's labels and annotations separately. Removing one from the stack file is a
     // change, whereas the comparison below assumes that extra live fields come from admission.
-    let [had, has] = [&mut before, &mut after].map(|claims| {
+    let [live_metadata, wanted_metadata] = [&mut before, &mut after].map(|claims| {
         let claim = claims.get_mut(0)?;
         let metadata = ClaimMetadata::of(claim);
         ClaimMetadata::default().put_on(claim);
         Some((claim["metadata"]["name"].as_str()?.to_owned(), metadata))
     });
-    let relabelled =
-        had.zip(has).filter(|(had, has)| had.1 != has.1).map(|((name, had), (_, has))| Unchangeable {
+    let relabelled = live_metadata
+        .zip(wanted_metadata)
+        .filter(|(live_metadata, wanted_metadata)| live_metadata.1 != wanted_metadata.1)
+        .map(|((name, live_metadata), (_, wanted_metadata))| Unchangeable {
             path: format!("spec.{field}[{name}].metadata"),
-            before: Some(json!(had)),
-            after: Some(json!(has)),
+            before: Some(json!(live_metadata)),
+            after: Some(json!(wanted_metadata)),
             way,
         });
-    let had_none = live.label(STACK_LABEL).is_none() && before.is_null();
+    let is_unset_by_other_tool = live.label(STACK_LABEL).is_none() && before.is_null();
     let way = match () {
-        () if had_none || same_names(field, &before, &after) => way,
-        () if before.is_null() || after.is_null() => OTHER_STORAGE,
-        () => OTHER_CLAIMS,
+        () if is_unset_by_other_tool || has_same_pvc_names(field, &before, &after) => way,
+        () if before.is_null() || after.is_null() => REFUSE_STORAGE_SWITCH,
+        () => REFUSE_PVC_RENAME,
     };
-    let place = |value: Value| json!({ "spec": { field: value } });
-    let same_claims = way == WayOut::AroundPods;
-    change::differences(&place(before), &place(after))
+    let wrap_in_spec = |value: Value| json!({ "spec": { field: value } });
+    let keeps_pvcs = way == WayOut::AroundPods;
+    change::differences(&wrap_in_spec(before), &wrap_in_spec(after))
         .into_iter()
-        .filter(|one| one.after.is_some() || !same_claims || one.path.ends_with(CLASS))
+        .filter(|difference| {
+            difference.after.is_some() || !keeps_pvcs || difference.path.ends_with(STORAGE_CLASS_PATH)
+        })
         // Earlier releases did not annotate the PVC template. We annotate each PVC rather than recreate the
         // StatefulSet for that.
-        .filter(|one| !same_claims || !one.path.contains("].metadata.annotations"))
+        .filter(|difference| !keeps_pvcs || !difference.path.contains("].metadata.annotations"))
         .map(|Difference { path, before, after }| {
             let value = |part: Option<Part>| part.map(|part| part.value);
             Unchangeable { path, before: value(before), after: value(after), way }
@@ -140,16 +152,16 @@ fn stateful_set_fields(wanted: &Object, live: &Object, (field, way): (&str, WayO
 
 /// The only field in a PVC template's spec that the stack file may omit. Any other field that only the live
 /// template has was added by admission, which would add it again.
-const CLASS: &str = ".spec.storageClassName";
+const STORAGE_CLASS_PATH: &str = ".spec.storageClassName";
 
 /// A PVC template cannot be renamed, because its name determines the names of the PVCs.
-const OTHER_CLAIMS: WayOut =
+const REFUSE_PVC_RENAME: WayOut =
     WayOut::Refuse("its pods use the PVCs with these names, and could not be adopted with other names");
 
 /// A cluster cannot switch between storing its data on PVCs and storing it in the pods.
-const OTHER_STORAGE: WayOut = WayOut::Refuse("the members would start without their data");
+const REFUSE_STORAGE_SWITCH: WayOut = WayOut::Refuse("the members would start without their data");
 
-fn same_names(field: &str, before: &Value, after: &Value) -> bool {
+fn has_same_pvc_names(field: &str, before: &Value, after: &Value) -> bool {
     let names = |value: &Value| -> Vec<Value> {
         value.as_array().into_iter().flatten().map(|claim| claim["metadata"]["name"].clone()).collect()
     };
@@ -157,8 +169,8 @@ fn same_names(field: &str, before: &Value, after: &Value) -> bool {
 }
 
 /// Strips server-populated fields from PVC templates, and puts their storage sizes in canonical form.
-fn plain(value: Value) -> Value {
-    let mut value = bare(value);
+fn normalize_pvc_templates(value: Value) -> Value {
+    let mut value = without_server_fields(value);
     for claim in value.as_array_mut().into_iter().flatten() {
         if let Some(size) = claim.pointer_mut("/spec/resources/requests/storage")
             && let Some(parsed) = size.as_str().and_then(|text| text.parse::<Quantity>().ok())
@@ -170,7 +182,7 @@ fn plain(value: Value) -> Value {
 }
 
 /// Strips server-populated fields from PVC templates.
-fn bare(mut value: Value) -> Value {
+fn without_server_fields(mut value: Value) -> Value {
     for claim in value.as_array_mut().into_iter().flatten() {
         if let Some(fields) = claim.as_object_mut() {
             fields.remove("status");
@@ -184,11 +196,11 @@ fn bare(mut value: Value) -> Value {
 
 /// Detects a Service that is headless but should not be, or the reverse. A dry run misses the first case,
 /// because omitting `clusterIP` from an apply leaves it unchanged.
-fn headless(wanted: &Object, live: &Object) -> Option<Unchangeable> {
+fn headless_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     let address = |object: &Object| object.body.pointer("/spec/clusterIP").cloned();
     let is_headless = |object: &Object| address(object) == Some(json!("None"));
-    let is_elsewhere = live.body.pointer("/spec/type") == Some(&json!("ExternalName"));
-    (is_headless(wanted) != is_headless(live) && !is_elsewhere).then(|| Unchangeable {
+    let is_external_name = live.body.pointer("/spec/type") == Some(&json!("ExternalName"));
+    (is_headless(wanted) != is_headless(live) && !is_external_name).then(|| Unchangeable {
         path: "spec.clusterIP".to_owned(),
         before: address(live),
         after: address(wanted),
@@ -196,7 +208,7 @@ fn headless(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     })
 }
 
-fn other_type(wanted: &Object, live: &Object) -> Option<Unchangeable> {
+fn secret_type_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     let (before, after) = (Some(live.body.get("type")?.clone()), Some(wanted.body.get("type")?.clone()));
     (before != after).then(|| Unchangeable { path: "type".to_owned(), before, after, way: WayOut::Recreate })
 }
@@ -212,11 +224,11 @@ pub fn frozen(live: &Object) -> Option<Unchangeable> {
 /// Copies the live values of a StatefulSet's immutable fields into `object`, so that the API server accepts it.
 /// Even an equivalent value, such as `8Gi` for `8192Mi`, is replaced. Other kinds are returned unchanged.
 pub fn with_kept(object: &Object, live: &Object) -> Object {
-    let mut asked = object.clone();
+    let mut adjusted = object.clone();
     if object.key.kind != Kind::StatefulSet {
-        return asked;
+        return adjusted;
     }
-    for (field, _) in OF_A_STATEFUL_SET {
+    for (field, _) in IMMUTABLE_STATEFUL_SET_FIELDS {
         let part = |object: &Object| object.body.pointer(&format!("/spec/{field}")).cloned();
         // `volumeClaimTemplates` is an atomic list. If another manager owns it, even omitting a server-populated
         // field would cause a conflict.
@@ -224,23 +236,28 @@ pub fn with_kept(object: &Object, live: &Object) -> Object {
         let is_shared = || {
             owners_where(&live.body, |owner| !owner.is_us()).iter().any(|owner| owner.fields.contains(&path))
         };
-        let differs = |value: &Value| Some(bare(value.clone())) != part(object).map(bare);
+        let differs = |value: &Value| {
+            Some(without_server_fields(value.clone())) != part(object).map(without_server_fields)
+        };
         if let Some(value) = part(live).filter(|value| differs(value) || is_shared()) {
-            asked.body["spec"][field] = value;
+            adjusted.body["spec"][field] = value;
         }
     }
-    asked
+    adjusted
 }
 
 /// Undoes `with_kept` on the dry-run result `stored`. The immutable fields get their desired values, and the PVC
 /// templates keep whatever admission added.
 pub fn without_kept(stored: &Value, wanted: &Object) -> Value {
     let mut after = stored.clone();
-    for (field, _) in OF_A_STATEFUL_SET {
+    for (field, _) in IMMUTABLE_STATEFUL_SET_FIELDS {
         let Some(value) = wanted.body.pointer(&format!("/spec/{field}")) else { continue };
         match (after["spec"][field].as_array_mut(), value.as_array()) {
             (Some(stored), Some(wanted)) if stored.len() == wanted.len() => {
-                stored.iter_mut().zip(wanted).for_each(|(stored, wanted)| claim_as_wanted(stored, wanted));
+                stored
+                    .iter_mut()
+                    .zip(wanted)
+                    .for_each(|(stored, wanted)| overlay_pvc_template(stored, wanted));
             }
             _ => after["spec"][field] = value.clone(),
         }
@@ -248,7 +265,7 @@ pub fn without_kept(stored: &Value, wanted: &Object) -> Value {
     after
 }
 
-fn claim_as_wanted(stored: &mut Value, wanted: &Value) {
+fn overlay_pvc_template(stored: &mut Value, wanted: &Value) {
     if wanted.pointer("/spec/storageClassName").is_none()
         && let Some(spec) = stored.get_mut("spec").and_then(Value::as_object_mut)
     {
@@ -271,38 +288,38 @@ fn overlay(stored: &mut Value, wanted: &Value) {
 
 /// Returns a reason to block the plan for the first field whose change is refused, if any.
 pub fn refused(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked> {
-    let (one, why) = unchangeable.iter().find_map(|one| match one.way {
-        WayOut::Refuse(why) => Some((one, why)),
+    let (field, why) = unchangeable.iter().find_map(|field| match field.way {
+        WayOut::Refuse(why) => Some((field, why)),
         WayOut::AroundPods | WayOut::Recreate => None,
     })?;
-    let Unchangeable { path, before, after, way: _ } = one;
+    let Unchangeable { path, before, after, way: _ } = field;
     let reason = format!("`{path}` of `{key}` can never change: {why}");
     let help = "restore the old value, or create another stack and move the data";
-    let facts = [Fact::new("you want", text(after)), Fact::new("now", text(before))];
+    let facts = [Fact::new("you want", display_value(after)), Fact::new("now", display_value(before))];
     Some(Blocked::because(Code::Immutable, reason, help).with_facts(facts))
 }
 
 /// Summarizes the changes for a step title, as in `storage size 8Gi -> 16Gi`.
 pub fn summary(unchangeable: &[Unchangeable]) -> String {
-    let one = |one: &Unchangeable| {
-        let name = named(&one.path);
-        let simple = |value: &Option<Value>| {
+    let describe = |field: &Unchangeable| {
+        let name = display_field_name(&field.path);
+        let is_scalar = |value: &Option<Value>| {
             value.as_ref().is_none_or(|value| !value.is_object() && !value.is_array())
         };
-        if simple(&one.before) && simple(&one.after) {
-            format!("{name} {} -> {}", text(&one.before), text(&one.after))
+        if is_scalar(&field.before) && is_scalar(&field.after) {
+            format!("{name} {} -> {}", display_value(&field.before), display_value(&field.after))
         } else {
             name
         }
     };
-    unchangeable.iter().map(one).collect::<Vec<_>>().join(", ")
+    unchangeable.iter().map(describe).collect::<Vec<_>>().join(", ")
 }
 
-fn text(value: &Option<Value>) -> String {
+fn display_value(value: &Option<Value>) -> String {
     value.as_ref().map_or_else(|| "none".to_owned(), words)
 }
 
-fn named(path: &str) -> String {
+fn display_field_name(path: &str) -> String {
     let claim = path.strip_prefix("spec.volumeClaimTemplates[").and_then(|rest| rest.split_once("]."));
     match claim.map(|(_, rest)| rest) {
         Some("spec.resources.requests.storage") => "storage size".to_owned(),
@@ -331,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_template_differs_by_value_and_not_by_what_the_server_adds() {
+    fn pvc_template_comparison_ignores_notation_and_server_fields() {
         let live = stateful_set("8192Mi", json!({ "status": { "phase": "Pending" } }));
         let same = stateful_set("8Gi", json!({}));
         assert_eq!(unchangeable(&same, &live), Vec::new());
@@ -350,7 +367,7 @@ mod tests {
     }
 
     #[test]
-    fn a_class_that_the_file_no_longer_names_differs_too() {
+    fn removing_the_storage_class_is_a_change() {
         let wanted = stateful_set("8Gi", json!({}));
         let mut live = wanted.clone();
         live.body["spec"]["volumeClaimTemplates"][0]["spec"]["storageClassName"] = json!("fast");
@@ -358,7 +375,7 @@ mod tests {
     }
 
     #[test]
-    fn what_pods_are_found_by_is_refused_with_the_reason() {
+    fn changing_the_service_name_or_pvc_name_is_blocked() {
         let wanted = stateful_set("8Gi", json!({}));
         let live = stateful_set("8Gi", json!({ "spec": { "serviceName": "other" } }));
         let blocked = refused(&wanted.key, &unchangeable(&wanted, &live)).unwrap();
@@ -367,13 +384,13 @@ mod tests {
             "{blocked:?}"
         );
         assert_eq!(blocked.facts[1].text, "other");
-        let mut named = wanted.clone();
-        named.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"] = json!("wal");
-        assert!(refused(&wanted.key, &unchangeable(&wanted, &named)).is_some());
+        let mut renamed = wanted.clone();
+        renamed.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"] = json!("wal");
+        assert!(refused(&wanted.key, &unchangeable(&wanted, &renamed)).is_some());
     }
 
     #[test]
-    fn a_service_is_headless_or_not_for_ever() {
+    fn switching_a_service_to_or_from_headless_is_detected() {
         let service = |spec: Value| object(Kind::Service, json!({ "spec": spec }));
         let (headless, plain) =
             (service(json!({ "clusterIP": "None" })), service(json!({ "clusterIP": "10.0.0.1" })));
@@ -384,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn a_secret_keeps_its_type() {
+    fn changing_a_secret_type_is_detected() {
         let secret = |kind: &str| object(Kind::Secret, json!({ "type": kind }));
         assert_eq!(
             summary(&unchangeable(&secret("Opaque"), &secret("kubernetes.io/tls"))),

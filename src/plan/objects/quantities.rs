@@ -13,8 +13,8 @@ pub fn respell(wanted: &mut Value, live: &Value) {
         (Value::Object(wanted), Value::Object(live)) => {
             for (name, wanted) in wanted {
                 match live.get(name) {
-                    Some(live) if name == "resources" => amounts(wanted, live),
-                    Some(live) if name == "sizeLimit" => amount(wanted, live),
+                    Some(live) if name == "resources" => respell_resources(wanted, live),
+                    Some(live) if name == "sizeLimit" => respell_quantity(wanted, live),
                     Some(live) => respell(wanted, live),
                     None => {}
                 }
@@ -39,19 +39,19 @@ fn name(item: &Value) -> Option<&Value> {
     item.get("name").or_else(|| item.pointer("/metadata/name"))
 }
 
-fn amounts(wanted: &mut Value, live: &Value) {
+fn respell_resources(wanted: &mut Value, live: &Value) {
     for kind in ["requests", "limits"] {
         let tables = (wanted.get_mut(kind).and_then(Value::as_object_mut), live.get(kind));
         let (Some(wanted), Some(live)) = tables else { continue };
         for (name, wanted) in wanted {
             if let Some(live) = live.get(name) {
-                amount(wanted, live);
+                respell_quantity(wanted, live);
             }
         }
     }
 }
 
-fn amount(wanted: &mut Value, live: &Value) {
+fn respell_quantity(wanted: &mut Value, live: &Value) {
     if Quantity::are_equal(wanted, live) {
         *wanted = live.clone();
     }

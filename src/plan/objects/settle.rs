@@ -48,14 +48,15 @@ pub fn settle_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
 /// Returns the members' pod template, or `None` if this tool did not create it. If the StatefulSet has been
 /// deleted, uses the newest ControllerRevision that still has a pod.
 fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> {
-    let of_pods = || {
+    let from_revisions = || {
         let (pods, revisions) = (live.pods.found()?, live.revisions.found()?);
-        let used =
-            revisions.iter().filter(|one| pods.iter().any(|pod| pod.revision.as_ref() == Some(&one.name)));
-        used.max_by_key(|one| one.number).map(|one| &one.template)
+        let used = revisions
+            .iter()
+            .filter(|revision| pods.iter().any(|pod| pod.revision.as_ref() == Some(&revision.name)));
+        used.max_by_key(|revision| revision.number).map(|revision| &revision.template)
     };
     let set = live.object(&desired.names.stateful_set());
-    let template = set.map_or_else(of_pods, |set| set.body.pointer("/spec/template"))?;
+    let template = set.map_or_else(from_revisions, |set| set.body.pointer("/spec/template"))?;
     template["metadata"]["labels"].get(STACK_LABEL).map(|_| template)
 }
 
@@ -72,8 +73,8 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     for object in settled.objects_mut() {
         if let Some(found) = live.object(&object.key) {
             desired::stay_kept_from_helm(object, found);
-            leave(&tolerate, object, found);
-            leave_protection(object, found);
+            remove_tolerated_fields(&tolerate, object, found);
+            respect_foreign_protection(object, found);
             quantities::respell(&mut object.body, &found.body);
         }
     }
@@ -87,7 +88,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
 
 /// Leaves an Argo CD protection annotation alone if another manager has already set it to different options,
 /// unless the stack file overrides our default value.
-fn leave_protection(object: &mut Object, live: &Object) {
+fn respect_foreign_protection(object: &mut Object, live: &Object) {
     if live.label(STACK_LABEL).is_none() {
         return;
     }
@@ -102,11 +103,11 @@ fn leave_protection(object: &mut Object, live: &Object) {
 }
 
 /// Removes the fields that `ownership.tolerate` leaves to other managers, if those managers currently own them.
-fn leave(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
+fn remove_tolerated_fields(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
     let owners = LazyCell::new(|| field::owners(&live.body));
-    for one in tolerate.iter().filter(|one| one.is_of(&object.key)) {
-        let owner = owners.iter().filter(|owner| owner.manager == one.manager && !owner.is_us());
-        let path = owner.flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(&one.field));
+    for tolerated in tolerate.iter().filter(|tolerated| tolerated.is_of(&object.key)) {
+        let owner = owners.iter().filter(|owner| owner.manager == tolerated.manager && !owner.is_us());
+        let path = owner.flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(&tolerated.field));
         if let Some(path) = path {
             path.remove(&mut object.body);
         }
@@ -116,15 +117,16 @@ fn leave(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
 /// Returns the fields that the stack would set if they were not left to other managers. Recreating the object
 /// would lose them.
 pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
-    let whole = desired::desired(&desired.stack);
-    let Some(wanted) = whole.objects().into_iter().find(|object| object.key == live.key) else {
+    let unadjusted = desired::desired(&desired.stack);
+    let Some(wanted) = unadjusted.objects().into_iter().find(|object| object.key == live.key) else {
         return Vec::new();
     };
     let owners = field::owners_where(&live.body, |owner| !owner.is_us());
-    let is_left = |one: &&Owned| {
-        let owner = owners.iter().filter(|owner| owner.manager == one.manager);
-        let mut paths = owner.flat_map(|owner| &owner.fields).filter(|path| path.is_shown_as(&one.field));
-        one.is_of(&live.key) && paths.any(|path| path.get(&wanted.body).is_some())
+    let is_left = |tolerated: &&Owned| {
+        let owner = owners.iter().filter(|owner| owner.manager == tolerated.manager);
+        let mut paths =
+            owner.flat_map(|owner| &owner.fields).filter(|path| path.is_shown_as(&tolerated.field));
+        tolerated.is_of(&live.key) && paths.any(|path| path.get(&wanted.body).is_some())
     };
     desired.stack.ownership.tolerate.iter().filter(is_left).cloned().collect()
 }

@@ -18,14 +18,15 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let members = journal.map_or(0, |journal| journal.members.len());
     let chosen = journal.and_then(|journal| journal.guard.size);
     // Scaling down stops pods before their members can be removed, so the remaining pods must form a quorum.
-    let asked = set.filter(|set| chosen.is_some() && !scalers(set).is_empty()).map(replicas);
+    let requested = set.filter(|set| chosen.is_some() && !scalers(set).is_empty()).map(replicas);
     let is_ready = |ordinal: &usize| {
         let name = desired.names.member(*ordinal);
         live.pods.found().into_iter().flatten().any(|pod| pod.name == name && pod.ready)
     };
-    let asked =
-        asked.filter(|asked| *asked >= members || (0..*asked).filter(is_ready).count() >= quorum(members));
-    let has = match chosen {
+    let requested = requested.filter(|requested| {
+        *requested >= members || (0..*requested).filter(is_ready).count() >= quorum(members)
+    });
+    let current_size = match chosen {
         // If someone scales again during a scale-down, the members not yet removed may be running, so keep them.
         Some(size) if set.is_some_and(|set| !scalers(set).is_empty()) => members.max(size.into()),
         Some(size) => size.into(),
@@ -33,8 +34,9 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
         None => members,
     };
     let listed = || sizes.iter().copied();
-    let size = listed().find(|size| Some(usize::from(*size)) == asked);
-    let size = size.or_else(|| listed().find(|size| usize::from(*size) >= has)).or(listed().next_back());
+    let size = listed().find(|size| Some(usize::from(*size)) == requested);
+    let size =
+        size.or_else(|| listed().find(|size| usize::from(*size) >= current_size)).or(listed().next_back());
     match size.filter(|size| *size != desired.stack.members) {
         Some(members) => {
             let mut stack = desired.stack.clone();

@@ -11,9 +11,9 @@ use crate::{
 pub const FROM: [Version; 2] = [Version::new(3, 5, 32), Version::new(3, 6, 11)];
 
 /// Returns the release to upgrade to next, or `None` if that would already be in the target's minor version.
-fn next(runs: Version, wanted: Version) -> Option<Version> {
-    let is_too_old = FROM.iter().any(|floor| floor.minor == runs.minor && runs < *floor);
-    let minor = runs.minor + u16::from(!is_too_old);
+fn next_intermediate_version(running: Version, wanted: Version) -> Option<Version> {
+    let is_too_old = FROM.iter().any(|floor| floor.minor == running.minor && running < *floor);
+    let minor = running.minor + u16::from(!is_too_old);
     Version::newest(&format!("3.{minor}")).filter(|_| minor < wanted.minor)
 }
 
@@ -24,22 +24,25 @@ fn next(runs: Version, wanted: Version) -> Option<Version> {
 /// version must support the flags in `extra_args`.
 pub fn between(desired: &Desired, live: &Live) -> Option<Vec<Version>> {
     let (stack, pods) = (&desired.stack, live.pods.found()?);
-    let is_plain = stack.image.digest.is_none() && stack.image.tag == format!("v{}", stack.version);
-    let restarts = !desired.names.data_in_pods && !stack.hibernate && pods.iter().any(|pod| pod.ready);
-    live.object(&desired.names.stateful_set())?.label(STACK_LABEL).filter(|_| is_plain && restarts)?;
-    let of_pods = pods.iter().filter_map(|pod| Version::of_image(pod.image.as_deref()?));
-    let oldest = of_pods.chain(live.version_before()).min().filter(|oldest| oldest.supported())?;
-    next(oldest, stack.version)?;
-    let template =
-        running_version(desired, live).filter(|one| oldest <= *one && one.minor < stack.version.minor)?;
-    let all = std::iter::successors(Some(template), |runs| next(*runs, stack.version));
-    let all: Vec<Version> = all.filter(|one| *one > oldest).collect();
-    let knows_flags = |one: &Version| {
+    let has_standard_tag = stack.image.digest.is_none() && stack.image.tag == format!("v{}", stack.version);
+    let can_restart = !desired.names.data_in_pods && !stack.hibernate && pods.iter().any(|pod| pod.ready);
+    live.object(&desired.names.stateful_set())?
+        .label(STACK_LABEL)
+        .filter(|_| has_standard_tag && can_restart)?;
+    let pod_versions = pods.iter().filter_map(|pod| Version::of_image(pod.image.as_deref()?));
+    let oldest = pod_versions.chain(live.version_before()).min().filter(|oldest| oldest.supported())?;
+    next_intermediate_version(oldest, stack.version)?;
+    let template = running_version(desired, live)
+        .filter(|version| oldest <= *version && version.minor < stack.version.minor)?;
+    let all =
+        std::iter::successors(Some(template), |running| next_intermediate_version(*running, stack.version));
+    let all: Vec<Version> = all.filter(|version| *version > oldest).collect();
+    let knows_flags = |version: &Version| {
         stack
             .etcd
             .extra_args
             .keys()
-            .all(|flag| flag != "feature-gates" && flag_known(*one, flag) == Known::Yes)
+            .all(|flag| flag != "feature-gates" && flag_known(*version, flag) == Known::Yes)
     };
     all.iter().all(knows_flags).then_some(all)
 }

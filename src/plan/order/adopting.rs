@@ -1,24 +1,24 @@
 //! Builds the steps that adopt existing objects. Each object is adopted in its own step, before it is applied.
 
-use super::{Inputs, as_between_moves, sealed};
+use super::{Inputs, as_between_moves, is_sealed};
 use crate::{
     plan::{Action, Step, ownership::adopt},
     value::object::{Object, ObjectKey},
 };
 
-pub fn adoptions(inputs: &Inputs<'_>, is_among: impl Fn(&ObjectKey) -> bool) -> Vec<Step> {
+pub fn adoptions(inputs: &Inputs<'_>, is_selected: impl Fn(&ObjectKey) -> bool) -> Vec<Step> {
     let objects = inputs
         .desired
         .objects()
         .into_iter()
-        .filter(|object| is_among(&object.key) && !waits(inputs, &object.key));
+        .filter(|object| is_selected(&object.key) && !waits(inputs, &object.key));
     objects.filter_map(|object| adoption(inputs, object)).collect()
 }
 
 /// Returns true if adopting `key` must wait until the bootstrap has finished. This only applies to the client
 /// Service, so that clients cannot write to a cluster that might be bootstrapped again.
 pub fn waits(inputs: &Inputs<'_>, key: &ObjectKey) -> bool {
-    let bootstrapped = inputs.cluster_id.is_some() && sealed(inputs);
+    let bootstrapped = inputs.cluster_id.is_some() && is_sealed(inputs);
     *key == inputs.desired.names.client_service() && inputs.adopting.contains_key(key) && !bootstrapped
 }
 

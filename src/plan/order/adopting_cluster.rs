@@ -21,14 +21,14 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
         steps.push(record.requires([Precondition::VotersHealthy]));
     }
     steps.extend(theirs.and_then(|_| former_owners::helm_lets_go(live)));
-    steps.extend(disarm(inputs));
+    steps.extend(disarm_stop_hooks_step(inputs));
     steps
 }
 
 /// Builds the step that disarms the other tool's stop hooks, which would remove a member when its pod stops.
-fn disarm(inputs: &Inputs<'_>) -> Option<Step> {
-    let armed = inputs.roster.members().filter(|known| known.pod.and_then(stop_hooks::armed).is_some());
-    let armed: Vec<(usize, String)> = armed.map(|known| (known.ordinal, known.name.clone())).collect();
+fn disarm_stop_hooks_step(inputs: &Inputs<'_>) -> Option<Step> {
+    let armed = inputs.roster.members().filter(|member| member.pod.and_then(stop_hooks::armed).is_some());
+    let armed: Vec<(usize, String)> = armed.map(|member| (member.ordinal, member.name.clone())).collect();
     let names: Vec<&str> = armed.iter().map(|(_, name)| name.as_str()).collect();
     let title = format!(
         "disarm the stop hooks of {}, so that stopping a pod does not remove its member",

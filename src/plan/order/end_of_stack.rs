@@ -86,20 +86,20 @@ impl Deletions {
 }
 
 /// Returns the steps that destroy a stack.
-pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
+pub fn destroy(desired: &Desired, deletions: &Deletions) -> Vec<Step> {
     let names = &desired.names;
-    let one = |key: &ObjectKey| goes.objects.iter().find(|target| target.key == *key);
+    let find_target = |key: &ObjectKey| deletions.objects.iter().find(|target| target.key == *key);
     let mut steps = Vec::new();
-    steps.extend(one(&names.guard(Kind::Deployment)).and_then(|guard| stop_guard(&[guard])));
+    steps.extend(find_target(&names.guard(Kind::Deployment)).and_then(|guard| stop_guard(&[guard])));
     let no_clients = ": new clients can no longer find the cluster";
-    steps.extend(one(&names.client_service()).and_then(|service| delete(&[service], no_clients)));
-    steps.extend(goes.disconnect.as_ref().map(|how| disconnect(desired, goes, how)));
-    if goes.snapshot {
+    steps.extend(find_target(&names.client_service()).and_then(|service| delete(&[service], no_clients)));
+    steps.extend(deletions.disconnect.as_ref().map(|how| disconnect_step(desired, deletions, how)));
+    if deletions.snapshot {
         steps.push(Step::snapshot());
     }
-    steps.extend(stop(desired, goes, one(&names.stateful_set())));
-    let alone = [names.guard(Kind::Deployment), names.client_service(), names.stateful_set()];
-    let rest = goes.objects.iter().filter(|target| !alone.contains(&target.key));
+    steps.extend(stop_members_step(desired, deletions, find_target(&names.stateful_set())));
+    let already_deleted = [names.guard(Kind::Deployment), names.client_service(), names.stateful_set()];
+    let rest = deletions.objects.iter().filter(|target| !already_deleted.contains(&target.key));
     let (secrets, others): (Vec<&Target>, Vec<&Target>) =
         rest.partition(|target| target.key.kind == Kind::Secret);
     let authorities = [names.client_authority(), names.peer_authority()];
@@ -107,16 +107,16 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
         secrets.into_iter().partition(|target| authorities.contains(&target.key));
     steps.extend(delete(&others, ""));
     steps.extend(delete(&leaves, ": `apply` can issue their certificates again"));
-    steps.extend(goes.unique.iter().filter_map(|(target, why)| for_good(target, why)));
+    steps.extend(deletions.unique.iter().filter_map(|(target, why)| delete_permanently_step(target, why)));
     let trust = "no new member or client will trust the certificates it signed";
-    steps.extend(authorities.into_iter().filter_map(|target| for_good(target, trust)));
-    steps.extend(goes.claims.iter().filter_map(|(target, why)| claim(target, why)));
-    steps.extend(goes.namespace.as_ref().map(namespace));
-    if goes.records {
-        steps.push(records());
+    steps.extend(authorities.into_iter().filter_map(|target| delete_permanently_step(target, trust)));
+    steps.extend(deletions.claims.iter().filter_map(|(target, why)| delete_pvc_step(target, why)));
+    steps.extend(deletions.namespace.as_ref().map(delete_namespace_step));
+    if deletions.records {
+        steps.push(delete_records_step());
     }
-    if goes.snapshot
-        && goes.deletes_data()
+    if deletions.snapshot
+        && deletions.deletes_data()
         && let Some(first) = steps.first_mut()
     {
         first.before.push(Precondition::SameData);
@@ -131,12 +131,12 @@ pub fn stop_guard(targets: &[&Target]) -> Option<Step> {
 }
 
 /// Builds the step that disconnects the clients. All members restart at once, since availability no longer matters.
-fn disconnect(desired: &Desired, goes: &Deletions, how: &Disconnect) -> Step {
+fn disconnect_step(desired: &Desired, deletions: &Deletions, how: &Disconnect) -> Step {
     let Disconnect { stateful_set, uid, all, back } = how;
-    let together = if goes.pods.len() > 1 { " together" } else { "" };
+    let together = if deletions.pods.len() > 1 { " together" } else { "" };
     let title = format!(
         "disconnect all clients: restart {}{together} with connections allowed only from inside the pods",
-        members(desired, &goes.pods)
+        member_names(desired, &deletions.pods)
     );
     let apply = Action::Apply {
         object: stateful_set.clone(),
@@ -148,18 +148,22 @@ fn disconnect(desired: &Desired, goes: &Deletions, how: &Disconnect) -> Step {
     Step::new(title, vec![apply, restart]).waits_for([Wait::Back { ordinals: back.clone() }])
 }
 
-fn members(desired: &Desired, ordinals: &[usize]) -> String {
+fn member_names(desired: &Desired, ordinals: &[usize]) -> String {
     ordinals.iter().map(|ordinal| desired.names.member(*ordinal)).collect::<Vec<_>>().join(", ")
 }
 
 /// Builds the step that stops all members at once. A cluster that is being destroyed does not need a quorum.
-fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> Option<Step> {
-    if stateful_set.is_none() && goes.pods.is_empty() {
+fn stop_members_step(
+    desired: &Desired,
+    deletions: &Deletions,
+    stateful_set: Option<&Target>,
+) -> Option<Step> {
+    if stateful_set.is_none() && deletions.pods.is_empty() {
         return None;
     }
-    let ordinals = goes.pods.clone();
-    let pods = members(desired, &ordinals);
-    let title = match (stateful_set, goes.pods.as_slice()) {
+    let ordinals = deletions.pods.clone();
+    let pods = member_names(desired, &ordinals);
+    let title = match (stateful_set, deletions.pods.as_slice()) {
         (Some(set), []) => format!("delete {}, which has no pods", set.key),
         (Some(set), [_]) => format!("delete {}: {pods} stops; wait until it is gone", set.key),
         (Some(set), _) => {
@@ -172,12 +176,14 @@ fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> O
         (None, [_]) => format!("delete {pods}, left behind by a deleted StatefulSet; wait until it is gone"),
         (None, _) => format!("delete {pods}, left behind by a deleted StatefulSet; wait until they are gone"),
     };
-    let stay = (!goes.stay.is_empty()).then(|| Precondition::ClaimsStay { ordinals: goes.stay.clone() });
+    let stay =
+        (!deletions.stay.is_empty()).then(|| Precondition::ClaimsStay { ordinals: deletions.stay.clone() });
     let end = Action::EndPods { ordinals: ordinals.clone() };
     let actions = stateful_set.map(Target::delete).into_iter().chain([end]).collect();
     let gone = ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal });
-    let loses = |ordinal: &usize| Cost::DataLoss { claim: desired.names.claim(*ordinal).name };
-    let costs = if goes.data_in_pods { goes.pods.iter().map(loses).collect() } else { Vec::new() };
+    let data_loss = |ordinal: &usize| Cost::DataLoss { claim: desired.names.claim(*ordinal).name };
+    let costs =
+        if deletions.data_in_pods { deletions.pods.iter().map(data_loss).collect() } else { Vec::new() };
     Some(Step::new(title, actions).requires(stay).waits_for(gone).costing(costs))
 }
 
@@ -188,16 +194,16 @@ fn delete(targets: &[&Target], why: &str) -> Option<Step> {
     (!targets.is_empty()).then(|| Step::new(format!("delete {}{why}", keys.join(", ")), actions))
 }
 
-fn for_good(target: &Target, why: &str) -> Option<Step> {
+fn delete_permanently_step(target: &Target, why: &str) -> Option<Step> {
     Some(delete(&[target], &format!(": {why}"))?.costing(permanent_cost(&target.key)))
 }
 
-fn claim(target: &Target, why: &str) -> Option<Step> {
+fn delete_pvc_step(target: &Target, why: &str) -> Option<Step> {
     let cost = Cost::DataLoss { claim: target.key.name.clone() };
     Some(delete(&[target], &format!(": {why}"))?.costing([cost]))
 }
 
-fn namespace(target: &Target) -> Step {
+fn delete_namespace_step(target: &Target) -> Step {
     let Target { key, uid } = target;
     let action = Action::DeleteNamespace { key: key.clone(), uid: uid.clone() };
     Step::new(format!("delete {key} and everything that is left in it"), vec![action])
@@ -205,17 +211,22 @@ fn namespace(target: &Target) -> Step {
         .costing([Cost::Deletion { object: key.into() }])
 }
 
-fn records() -> Step {
+fn delete_records_step() -> Step {
     Step::new("delete the journal and the lock", vec![Action::DeleteRecords])
 }
 
 /// Returns the steps that release `targets` and then delete the journal and the lock.
 pub fn release(targets: &[Target]) -> Vec<Step> {
-    let one = |target: &Target| Action::Release { key: target.key.clone(), uid: target.uid.clone() };
-    let actions: Vec<Action> = targets.iter().map(one).collect();
+    let release_action =
+        |target: &Target| Action::Release { key: target.key.clone(), uid: target.uid.clone() };
+    let actions: Vec<Action> = targets.iter().map(release_action).collect();
     let title = format!(
         "release {} objects: they stay as they are, and this tool no longer manages them",
         actions.len()
     );
-    (!actions.is_empty()).then(|| Step::new(title, actions)).into_iter().chain([records()]).collect()
+    (!actions.is_empty())
+        .then(|| Step::new(title, actions))
+        .into_iter()
+        .chain([delete_records_step()])
+        .collect()
 }

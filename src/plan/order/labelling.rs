@@ -10,8 +10,8 @@ use crate::{
 pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
     let template = inputs.desired.claim_of(0)?.body;
     let wanted = ClaimMetadata::of(&template);
-    let label = |known: &Known<'_>| {
-        let claim = known.claim.filter(|claim| claim.metadata != wanted && !claim.terminating)?;
+    let label = |member: &Known<'_>| {
+        let claim = member.claim.filter(|claim| claim.metadata != wanted && !claim.terminating)?;
         let mut patch = wanted.patch(&claim.metadata);
         // Take the values from the template, so that removing extra Argo CD options from the stack file does not
         // remove our protection annotation too.
@@ -19,7 +19,7 @@ pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
             value.clone_from(&template["metadata"]["annotations"][name]);
         }
         Some(Action::LabelClaim {
-            key: inputs.desired.names.claim(known.ordinal),
+            key: inputs.desired.names.claim(member.ordinal),
             uid: claim.uid.clone(),
             patch,
         })
