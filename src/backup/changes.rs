@@ -14,11 +14,11 @@ use crate::{
 };
 
 /// How far back from its end the change log is read by default.
-const LAST: SignedDuration = SignedDuration::from_hours(1);
+const DEFAULT_LOG_WINDOW: SignedDuration = SignedDuration::from_hours(1);
 /// How many revisions of etcd's history are read by default. Replaying more slows the member down.
-const REVISIONS: i64 = 50_000;
+const DEFAULT_HISTORY_REVISIONS: i64 = 50_000;
 /// How many segments are read ahead.
-const AHEAD: usize = 32;
+const READ_AHEAD: usize = 32;
 
 /// The keys that one revision put and deleted.
 #[derive(Clone, Debug, Serialize)]
@@ -44,7 +44,7 @@ impl Keys {
         if self.first.is_none() {
             (self.first, self.prefix) = (Some(Key(key.to_vec())), Key(key.to_vec()));
         }
-        let shared = self.prefix.0.iter().zip(key).take_while(|(one, other)| one == other).count();
+        let shared = self.prefix.0.iter().zip(key).take_while(|(left, right)| left == right).count();
         self.prefix.0.truncate(shared);
         self.count += 1;
     }
@@ -84,10 +84,10 @@ impl Changes {
         let catalog = log.outline().await?;
         let judge = Judge::of(&catalog.known);
         let is_ours = |id: Id| cluster.is_none_or(|cluster| id == cluster);
-        let all: Vec<_> = catalog.timelines.iter().filter(|one| is_ours(one.name.cluster_id)).collect();
+        let all: Vec<_> = catalog.timelines.iter().filter(|timeline| is_ours(timeline.name.cluster_id)).collect();
         let heads = judge
             .lineage
-            .heads(|index, one| one.timeline.is_some() && is_ours(one.cluster_id) && !judge.abandoned[index]);
+            .heads(|index, copy| copy.timeline.is_some() && is_ours(copy.cluster_id) && !judge.abandoned[index]);
         // If there are several independent timelines, `since` has to select one.
         let newest = heads.first().filter(|_| heads.len() == 1).map(|head| &catalog.timelines[*head]);
         let timeline = match (newest, since) {
@@ -101,7 +101,7 @@ impl Changes {
             _ => catalog.choose(&all, since.unwrap_or(Point::End), now)?,
         };
         let (last, ended) = timeline.end();
-        let (listed, after) = match since.unwrap_or(Point::Time(ended - LAST)) {
+        let (listed, after) = match since.unwrap_or(Point::Time(ended - DEFAULT_LOG_WINDOW)) {
             Point::Time(time) => {
                 let after = log.revision_at(timeline, time).await?.0;
                 (log.segments(timeline, time, after, |_| false).await?, after)
@@ -110,14 +110,14 @@ impl Changes {
             Point::End => (Vec::new(), last),
         };
         let after =
-            listed.iter().map(|one| one.name.first - 1).min().map_or(after, |oldest| oldest.max(after));
+            listed.iter().map(|segment| segment.name.first - 1).min().map_or(after, |oldest| oldest.max(after));
         let is_branch = timeline.notes.contains(&Note::Began(Origin::Branch));
-        let before = all.iter().map(|one| one.end().0).filter(|end| *end < after).max();
-        let is_cut = after == timeline.name.start && !is_branch && since != Some(Point::Revision(after));
-        self.gap = before.filter(|_| is_cut).map(|end| (end + 1, after));
+        let before = all.iter().map(|timeline| timeline.end().0).filter(|end| *end < after).max();
+        let is_truncated = after == timeline.name.start && !is_branch && since != Some(Point::Revision(after));
+        self.gap = before.filter(|_| is_truncated).map(|end| (end + 1, after));
         let (_, mut read) = *self.range.insert((after, after));
         let chain = stream::iter(timeline::chain(listed, after, last)?);
-        let mut segments = chain.map(async |one| recipe::read(log.bucket, &one).await).buffered(AHEAD);
+        let mut segments = chain.map(async |segment| recipe::read(log.bucket, &segment).await).buffered(READ_AHEAD);
         while let Some(segment) = segments.next().await {
             for (stamp, changes) in segment?.revisions {
                 if stamp.revision > read {
@@ -136,7 +136,7 @@ impl Changes {
     pub async fn read_history(&mut self, member: &Client, since: Option<i64>) -> Result<(), Ended> {
         let (now, prefix) = (member.revision().await?.1, self.prefix.clone());
         let read = self.range.map(|(_, read)| read);
-        let mut after = since.filter(|_| read.is_none()).unwrap_or(now - REVISIONS).max(read.unwrap_or(1));
+        let mut after = since.filter(|_| read.is_none()).unwrap_or(now - DEFAULT_HISTORY_REVISIONS).max(read.unwrap_or(1));
         while let Err(ended) =
             member.changes(&prefix, (after + 1, now), |change| self.add(&change, None)).await
         {

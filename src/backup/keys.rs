@@ -85,62 +85,62 @@ pub async fn compare(
             Reach::Future => return Err(NotCompared::PlannedAtInFuture),
         }
     }
-    let (mut old, source) = old_keys(asked, sources, purpose).await?;
+    let (mut old, source) = read_old_keys(asked, sources, purpose).await?;
     let (prefix, compared_with, old_bytes) = (prefix.clone(), *planned_at, old.bytes);
     let mut changes =
         KeyChanges { prefix: prefix.clone(), source, compared_with, old_bytes, ..KeyChanges::default() };
     let mut writes = Vec::new();
-    let mut differs = |key: Key, was: Option<Value>, is: Option<&Record>| {
-        let is_leased = was.as_ref().is_some_and(|was| was.is_leased) || is.is_some_and(|is| is.lease != 0);
-        let fate = match (&was, is) {
+    let mut record_difference = |key: Key, previous: Option<OldValue>, current: Option<&Record>| {
+        let is_leased = previous.as_ref().is_some_and(|previous| previous.is_leased) || current.is_some_and(|current| current.lease != 0);
+        let fate = match (&previous, current) {
             _ if is_leased && purpose != Purpose::WholeRestore => Fate::Leased,
             (_, None) => Fate::Create,
             _ if !overwrite => Fate::Stays,
             (Some(_), _) => Fate::Reset,
             (None, _) => Fate::Delete,
         };
-        changes.add(fate, key.clone(), was.as_ref().map_or(0, |was| was.size));
+        changes.add(fate, key.clone(), previous.as_ref().map_or(0, |previous| previous.size));
         if purpose == Purpose::Run && fate <= Fate::Delete {
             writes.push(KeyWrite {
                 key,
-                value: was.map(|was| was.kept),
-                seen: is.map_or(0, |is| is.revision),
+                value: previous.map(|previous| previous.value_or_hash),
+                seen: current.map_or(0, |current| current.revision),
             });
         }
     };
     if let Some(member) = sources.member {
-        let each = |is: Record| {
-            let key = Key(is.key.to_vec());
-            let was = old.keys.remove(&key);
-            if was.as_ref().is_none_or(|was| was.kept != kept(&is.value, purpose)) {
-                differs(key, was, Some(&is));
+        let each = |current: Record| {
+            let key = Key(current.key.to_vec());
+            let previous = old.keys.remove(&key);
+            if previous.as_ref().is_none_or(|previous| previous.value_or_hash != copy_or_hash(&current.value, purpose)) {
+                record_difference(key, previous, Some(&current));
             }
             Ok::<_, NotCompared>(())
         };
         member.scan(&prefix, *planned_at, each).await?;
     }
-    old.keys.into_iter().for_each(|(key, was)| differs(key, Some(was), None));
+    old.keys.into_iter().for_each(|(key, previous)| record_difference(key, Some(previous), None));
     changes.listed.sort_unstable();
     Ok((changes, writes))
 }
 
 /// The keys at the restore point.
-struct Old {
-    keys: BTreeMap<Key, Value>,
+struct OldKeys {
+    keys: BTreeMap<Key, OldValue>,
     /// The total size of the keys and their values.
     bytes: u64,
     purpose: Purpose,
 }
 
-struct Value {
+struct OldValue {
     /// The value itself for a run, or its SHA-256 for a plan.
-    kept: Bytes,
+    value_or_hash: Bytes,
     size: u64,
     is_leased: bool,
 }
 
 /// Copies the value for a run, or hashes it for a plan. Copying lets the page that holds the value be freed.
-fn kept(value: &[u8], purpose: Purpose) -> Bytes {
+fn copy_or_hash(value: &[u8], purpose: Purpose) -> Bytes {
     if purpose == Purpose::Run {
         Bytes::copy_from_slice(value)
     } else {
@@ -148,7 +148,7 @@ fn kept(value: &[u8], purpose: Purpose) -> Bytes {
     }
 }
 
-impl Old {
+impl OldKeys {
     fn add(&mut self, Record { key, value, lease, .. }: &Record) -> Result<(), NotCompared> {
         self.bytes += (key.len() + value.len()) as u64;
         if self.purpose == Purpose::Run {
@@ -157,14 +157,14 @@ impl Old {
                 .map_err(|exceeded| NotCompared::Failed(exceeded.to_string(), None))?;
         }
         let value =
-            Value { kept: kept(value, self.purpose), size: value.len() as u64, is_leased: *lease != 0 };
+            OldValue { value_or_hash: copy_or_hash(value, self.purpose), size: value.len() as u64, is_leased: *lease != 0 };
         self.keys.insert(Key(key.to_vec()), value);
         Ok(())
     }
 
     /// Adds the keys under `prefix` that exist at the snapshot's revision. The first pass finds each key's last put,
     /// and the second reads the values.
-    fn add_from(&mut self, file: &Path, prefix: &Key) -> Result<(), NotCompared> {
+    fn add_from_snapshot(&mut self, file: &Path, prefix: &Key) -> Result<(), NotCompared> {
         let (records, mut last) = (Records::open(file)?, BTreeMap::new());
         records.each(|place, change| {
             let key = &change.record.key;
@@ -183,28 +183,28 @@ impl Old {
 }
 
 /// Reads the old keys from etcd's history, the change log or a snapshot. Also returns a description of the source.
-async fn old_keys(
+async fn read_old_keys(
     asked: &PutBack,
     sources: Sources<'_>,
     purpose: Purpose,
-) -> Result<(Old, String), NotCompared> {
-    let (mut old, prefix) = (Old { keys: BTreeMap::new(), bytes: 0, purpose }, asked.prefix.clone());
+) -> Result<(OldKeys, String), NotCompared> {
+    let (mut old, prefix) = (OldKeys { keys: BTreeMap::new(), bytes: 0, purpose }, asked.prefix.clone());
     // Checks that no other cluster has the revision, once we know that the running cluster does. A run skips the
     // check, because its plan has already made the choice.
-    let rivals = async |revision: i64| match asked.cluster_id.filter(|_| purpose != Purpose::Run) {
+    let require_unambiguous = async |revision: i64| match asked.cluster_id.filter(|_| purpose != Purpose::Run) {
         Some(cluster) => store::only_of(cluster, revision, sources.stack).await,
         None => Ok(None),
     };
     let remark = |said: Option<String>| said.map(|said| format!("; {said}")).unwrap_or_default();
     let (location, sha256, source) = match (&asked.origin, sources.member) {
         (Origin::Revision(revision), Some(member)) if member.reach(*revision).await? == Reach::Readable => {
-            let remark = remark(rivals(*revision).await?);
+            let remark = remark(require_unambiguous(*revision).await?);
             member.scan(&prefix, *revision, |record| old.add(&record)).await?;
             return Ok((old, format!("revision {revision}, from etcd's history{remark}")));
         }
         (Origin::Revision(revision), _) => {
-            let location = in_log(*revision, asked.cluster_id, sources).await?;
-            let remark = remark(rivals(*revision).await?);
+            let location = find_in_log(*revision, asked.cluster_id, sources).await?;
+            let remark = remark(require_unambiguous(*revision).await?);
             let sha256 = location.describe(sources.stack).await?.sha256;
             (location, sha256, format!("revision {revision}, from the change log{remark}"))
         }
@@ -221,13 +221,13 @@ async fn old_keys(
         if snapshot::sha256(&file)? != sha256 {
             return Err(snapshot::Error::Another(file).into());
         }
-        old.add_from(&file, &prefix).map(|()| (old, source))
+        old.add_from_snapshot(&file, &prefix).map(|()| (old, source))
     });
     read.await.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))
 }
 
 /// Looks in the change log for a revision that cannot be read from etcd.
-async fn in_log(
+async fn find_in_log(
     revision: i64,
     cluster: Option<Id>,
     Sources { member, stack, .. }: Sources<'_>,
@@ -241,10 +241,10 @@ async fn in_log(
     .await
     {
         Ok(Found { base, .. }) => {
-            let of =
-                snapshot::named(&stack.namespace, &stack.name, plain_name(&base)).map(|one| one.cluster_id);
+            let base_cluster =
+                snapshot::named(&stack.namespace, &stack.name, plain_name(&base)).map(|parsed| parsed.cluster_id);
             let point = Location::Point(base, revision);
-            return match cluster.is_none_or(|cluster| Some(cluster.to_string()) == of) {
+            return match cluster.is_none_or(|cluster| Some(cluster.to_string()) == base_cluster) {
                 true => Ok(point),
                 false => Err(NotCompared::Failed(
                     format!("only the change log of an earlier cluster has revision {revision}"),

@@ -47,7 +47,7 @@ use notes::Note;
 use timeline::{Listed, Timeline};
 
 /// How many timelines are listed concurrently.
-const AT_ONCE: usize = 8;
+const CONCURRENT_LISTINGS: usize = 8;
 /// The name prefix of the objects that record which data the user chose to continue with.
 const CHOICE: &str = "choice-";
 
@@ -78,7 +78,7 @@ pub enum Error {
 
 impl Error {
     /// Turns a `Segment` error into `Broken`, adding the last revision that can still be restored.
-    fn after(self, reaches: i64) -> Self {
+    fn with_last_reachable(self, reaches: i64) -> Self {
         match self {
             Error::Segment(why) => Error::Broken { why, reaches, base: String::new() },
             other => other,
@@ -162,11 +162,11 @@ impl<'a> Log<'a> {
     async fn catalog_with(&self, snapshots: Vec<Kept>) -> Result<Catalog, bucket::Error> {
         let (folders, objects) = self.bucket.level(&self.folder()).await?;
         let names: Vec<TimelineName> = folders.iter().filter_map(|name| TimelineName::parse(name)).collect();
-        let all = stream::iter(names).map(|name| self.timeline(name)).buffered(AT_ONCE);
+        let all = stream::iter(names).map(|name| self.list_timeline(name)).buffered(CONCURRENT_LISTINGS);
         let mut timelines: Vec<Timeline> = all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect();
         self.compare(&mut timelines).await;
-        let last = objects.into_iter().map(|(name, _)| name).filter(|name| name.starts_with(CHOICE)).max();
-        let choice = match last {
+        let newest_choice = objects.into_iter().map(|(name, _)| name).filter(|name| name.starts_with(CHOICE)).max();
+        let choice = match newest_choice {
             Some(name) => self.bucket.read(&self.folder().below(&name)).await?,
             None => None,
         };
@@ -181,28 +181,28 @@ impl<'a> Log<'a> {
     }
 
     /// Summarizes a timeline by listing its first and last hours. Returns `None` if it has no segments.
-    async fn timeline(&self, name: TimelineName) -> Result<Option<Timeline>, bucket::Error> {
+    async fn list_timeline(&self, name: TimelineName) -> Result<Option<Timeline>, bucket::Error> {
         let folder = self.folder().below(&name.to_string());
         let (mut hours, notes) = self.bucket.level(&folder).await?;
         hours.sort();
         let Some(first) = hours.first() else { return Ok(None) };
-        let mut oldest = self.hour(&name, first).await?;
+        let mut first_hour = self.hour(&name, first).await?;
         // A server that uses real directories still lists the hours that pruning has emptied.
-        if oldest.is_empty() {
+        if first_hour.is_empty() {
             let found = self.bucket.first_below(&folder, SegmentName::parse).await?;
             let Some(first) = found.map(|segment| hour(segment.closed)) else { return Ok(None) };
             hours.retain(|hour| *hour >= first);
-            oldest = self.hour(&name, &first).await?;
+            first_hour = self.hour(&name, &first).await?;
         }
-        let mut ends = Vec::new();
-        while let ([_, .., last], []) = (&hours[..], &ends[..]) {
-            ends = self.hour(&name, last).await?;
-            hours.pop_if(|_| ends.is_empty());
+        let mut last_hour = Vec::new();
+        while let ([_, .., last], []) = (&hours[..], &last_hour[..]) {
+            last_hour = self.hour(&name, last).await?;
+            hours.pop_if(|_| last_hour.is_empty());
         }
-        let Some(newest) = oldest.iter().chain(&ends).max_by_key(|one| one.name).cloned() else {
+        let Some(newest) = first_hour.iter().chain(&last_hour).max_by_key(|segment| segment.name).cloned() else {
             return Ok(None);
         };
-        let first = oldest.iter().chain(&ends).map(|one| one.name.first).min().unwrap_or(newest.name.first);
+        let first = first_hour.iter().chain(&last_hour).map(|segment| segment.name.first).min().unwrap_or(newest.name.first);
         let notes = notes.iter().filter_map(|(name, _)| Note::parse(name)).collect();
         Ok(Some(Timeline { name, hours, first, newest, notes, bases: Vec::new() }))
     }
@@ -221,11 +221,11 @@ impl<'a> Log<'a> {
         let since = hour(since);
         let (earlier, later) = timeline.hours.split_at(timeline.hours.partition_point(|hour| *hour < since));
         let (mut later, mut earlier, mut all) = (later.iter(), earlier.iter().rev(), Vec::<Listed>::new());
-        while let Some(hour) = later.next().filter(|_| !all.iter().any(|one| is_enough(&one.name))) {
+        while let Some(hour) = later.next().filter(|_| !all.iter().any(|segment| is_enough(&segment.name))) {
             all.extend(self.hour(&timeline.name, hour).await?);
         }
         while let Some(hour) =
-            earlier.next().filter(|_| !all.iter().any(|one| one.name.first - 1 <= revision))
+            earlier.next().filter(|_| !all.iter().any(|segment| segment.name.first - 1 <= revision))
         {
             all.extend(self.hour(&timeline.name, hour).await?);
         }

@@ -48,9 +48,9 @@ use spool::Spool;
 const SECOND: Duration = Duration::from_secs(1);
 /// How long bucket requests may keep failing before the streamer exits. The restarted container picks up any new
 /// credentials from the Secret.
-const FAILING: Duration = Duration::from_secs(300);
+const BUCKET_FAILURE_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long to keep uploading queued segments during shutdown.
-const LAST_UPLOADS: Duration = Duration::from_secs(8);
+const SHUTDOWN_UPLOAD_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// A running streamer.
 pub struct Streamer<'a> {
@@ -63,11 +63,11 @@ pub struct Streamer<'a> {
     say: &'a dyn Fn(&str),
     spool: RefCell<Spool>,
     /// Wakes the uploader when a segment is closed.
-    has_closed: Notify,
+    segment_closed: Notify,
     /// The IDs of the leases whose TTL still has to be looked up.
     leases: RefCell<BTreeSet<i64>>,
     /// The last timeline that is known to have a snapshot.
-    based: Cell<Option<TimelineName>>,
+    timeline_with_base: Cell<Option<TimelineName>>,
     /// How many timelines this streamer has started.
     timelines: Cell<u64>,
     failing_since: Cell<Option<Instant>>,
@@ -87,9 +87,9 @@ impl<'a> Streamer<'a> {
             .can_read_back(below)
             .map_err(|error| format!("nothing could be restored from the log: {error}"))?;
         let spool =
-            Spool::open(&place.folder.join("segments")).map_err(|error| on_disk(place.folder, &error))?;
+            Spool::open(&place.folder.join("segments")).map_err(|error| disk_error_message(place.folder, &error))?;
         let log = Log::of(bucket, below, place.namespace, place.stack);
-        let (has_closed, leases, based, timelines, failing_since) = Default::default();
+        let (segment_closed, leases, timeline_with_base, timelines, failing_since) = Default::default();
         Ok(Streamer {
             finder,
             log,
@@ -98,9 +98,9 @@ impl<'a> Streamer<'a> {
             clock,
             say,
             spool: spool.into(),
-            has_closed,
+            segment_closed,
             leases,
-            based,
+            timeline_with_base,
             timelines,
             failing_since,
         })
@@ -109,16 +109,16 @@ impl<'a> Streamer<'a> {
     /// Streams changes until a fatal error, and returns its message. Keeps `health` up to date.
     pub async fn run(&self, health: &Arc<Mutex<Health>>) -> String {
         let report = async {
-            while self.failing_since.get().is_none_or(|since| since.elapsed() < FAILING) {
+            while self.failing_since.get().is_none_or(|since| since.elapsed() < BUCKET_FAILURE_TIMEOUT) {
                 *health.lock().unwrap_or_else(PoisonError::into_inner) = self.health();
                 sleep(SECOND / 4).await;
             }
         };
         tokio::select! {
-            error = self.follow() => on_disk(self.place.folder, &error),
+            error = self.follow() => disk_error_message(self.place.folder, &error),
             never = self.upload() => match never {},
             never = self.save_snapshots() => match never {},
-            () = report => format!("requests to the bucket have failed for {} s", FAILING.as_secs()),
+            () = report => format!("requests to the bucket have failed for {} s", BUCKET_FAILURE_TIMEOUT.as_secs()),
         }
     }
 
@@ -128,17 +128,17 @@ impl<'a> Streamer<'a> {
         if !self.leases.borrow().is_empty()
             && let Ok(Ok((_, client))) = timeout(SECOND, self.finder.find(None)).await
         {
-            leases = self.ask_about(&client).await;
+            leases = self.fetch_leases_and_size(&client).await;
         }
         if self.spool.borrow().has_open() || !leases.is_empty() {
             drop(self.spool.borrow_mut().close(&leases, self.clock.now()));
         }
-        drop(timeout(LAST_UPLOADS, async { while let Ok(true) = self.upload_next().await {} }).await);
+        drop(timeout(SHUTDOWN_UPLOAD_TIMEOUT, async { while let Ok(true) = self.upload_next().await {} }).await);
     }
 
     fn health(&self) -> Health {
         let spool = self.spool.borrow();
-        let has_snapshot = spool.timeline().is_some() && spool.timeline() == self.based.get();
+        let has_snapshot = spool.timeline().is_some() && spool.timeline() == self.timeline_with_base.get();
         let stored =
             spool.stored().filter(|_| has_snapshot).and_then(|at| Timestamp::from_millisecond(at).ok());
         Health { stored, timelines: self.timelines.get() }
@@ -150,7 +150,7 @@ impl<'a> Streamer<'a> {
             match self.upload_next().await {
                 Ok(true) if failure.take().is_some() => (self.say)("The bucket takes segments again"),
                 Ok(true) => {}
-                Ok(false) => self.has_closed.notified().await,
+                Ok(false) => self.segment_closed.notified().await,
                 Err(error) => {
                     let text = format!("Segments wait on disk: {error}");
                     if failure.replace(text).is_none() {
@@ -167,7 +167,7 @@ impl<'a> Streamer<'a> {
         // Notes go first, because a timeline without its `Began` note would be mistaken for format 1.
         let note = self.spool.borrow().any_note();
         if let Some((timeline, note, path)) = note {
-            self.asked(self.log.note(&timeline, &note).await)?;
+            self.track_bucket_failures(self.log.note(&timeline, &note).await)?;
             return fs::remove_file(&path)
                 .map(|()| true)
                 .map_err(|reason| bucket::Error::File { path, reason });
@@ -175,19 +175,19 @@ impl<'a> Streamer<'a> {
         let Some(next) = self.spool.borrow().oldest() else { return Ok(false) };
         let bytes = input::file(&next.path, limit::SEGMENT);
         let bytes = bytes.map_err(|reason| bucket::Error::File { path: next.path.clone(), reason })?;
-        self.asked(self.log.bucket.write(&bytes, &self.log.address_of(&next.timeline, &next.name)).await)?;
+        self.track_bucket_failures(self.log.bucket.write(&bytes, &self.log.address_of(&next.timeline, &next.name)).await)?;
         self.spool.borrow_mut().forget_oldest();
         Ok(true)
     }
 
     /// Updates `failing_since` from the result of a bucket request, and passes the result on.
-    fn asked<T>(&self, answer: Result<T, bucket::Error>) -> Result<T, bucket::Error> {
+    fn track_bucket_failures<T>(&self, result: Result<T, bucket::Error>) -> Result<T, bucket::Error> {
         self.failing_since
-            .set(answer.is_err().then(|| self.failing_since.get().unwrap_or_else(Instant::now)));
-        answer
+            .set(result.is_err().then(|| self.failing_since.get().unwrap_or_else(Instant::now)));
+        result
     }
 }
 
-fn on_disk(folder: &Path, error: &std::io::Error) -> String {
+fn disk_error_message(folder: &Path, error: &std::io::Error) -> String {
     format!("cannot write to `{}`: {error}", folder.display())
 }

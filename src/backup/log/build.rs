@@ -30,7 +30,7 @@ use crate::{
 
 /// The TTL in seconds for a lease that neither the base nor the log has, for example because it expired before the
 /// streamer could look it up.
-const UNKNOWN_LEASE: i64 = 60;
+const FALLBACK_LEASE_TTL: i64 = 60;
 
 /// Yields the segments in order, then `None`, and then starts again for the second pass.
 pub type Segments<'a> = &'a mut dyn FnMut() -> Option<Result<Segment, Error>>;
@@ -39,36 +39,36 @@ pub type Segments<'a> = &'a mut dyn FnMut() -> Option<Result<Segment, Error>>;
 pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<DataHash, Error> {
     let mut history = History { base: Records::open(base)?, log, to, leases: HashMap::new() };
     let mut others = history.base.others().ok_or(snapshot::Error::Unreadable)?;
-    let in_folder = |reason| {
+    let write_error = |reason| {
         Error::from(snapshot::Error::Folder { folder: path.parent().unwrap_or(path).to_owned(), reason })
     };
     snapshot::make(path, |file| {
-        let (mut writer, mut leased) = (Writer::new(file).map_err(in_folder)?, BTreeSet::new());
-        let hash = history.compacted_at(to, |key, change| {
+        let (mut writer, mut leased) = (Writer::new(file).map_err(write_error)?, BTreeSet::new());
+        let hash = history.compact(to, |key, change| {
             leased.insert(change.record.lease);
-            writer.add(key, change.stored()).map_err(in_folder)
+            writer.add(key, change.stored()).map_err(write_error)
         })?;
-        writer.end_bucket(KEYS).map_err(in_folder)?;
+        writer.end_bucket(KEYS).map_err(write_error)?;
         // A key whose lease is missing would never expire.
         for id in leased.into_iter().filter(|id| *id != 0) {
-            let lease = Lease { id, seconds: history.leases.get(&id).copied().unwrap_or(UNKNOWN_LEASE) };
+            let lease = Lease { id, seconds: history.leases.get(&id).copied().unwrap_or(FALLBACK_LEASE_TTL) };
             let (leases, key) = (others.entry("lease".to_owned()).or_default(), id.to_be_bytes().to_vec());
             leases.entry(key.into()).or_insert_with(|| lease.encode_to_vec().into());
         }
-        let marks = COMPACTED.map(|name| (Bytes::from(name), records::key((to, 0), false)));
-        others.entry("meta".to_owned()).or_default().extend(marks);
+        let compaction_entries = COMPACTED.map(|name| (Bytes::from(name), records::key((to, 0), false)));
+        others.entry("meta".to_owned()).or_default().extend(compaction_entries);
         for (name, entries) in others {
-            entries.into_iter().try_for_each(|(key, value)| writer.add(key, value)).map_err(in_folder)?;
-            writer.end_bucket(&name).map_err(in_folder)?;
+            entries.into_iter().try_for_each(|(key, value)| writer.add(key, value)).map_err(write_error)?;
+            writer.end_bucket(&name).map_err(write_error)?;
         }
-        writer.finish().map(|()| hash).map_err(in_folder)
+        writer.finish().map(|()| hash).map_err(write_error)
     })
 }
 
 /// Computes the hash that `HashKV` would report for revision `to` on a member compacted up to `compacted`.
 pub fn hash(base: &Path, log: Segments<'_>, to: i64, compacted: i64) -> Result<DataHash, Error> {
     let mut history = History { base: Records::open(base)?, log, to, leases: HashMap::new() };
-    history.compacted_at(compacted, |_, _| Ok(()))
+    history.compact(compacted, |_, _| Ok(()))
 }
 
 /// The changes in the base and the log, up to revision `to`.
@@ -82,7 +82,7 @@ struct History<'a> {
 
 /// What the first pass knows about a key.
 #[derive(Clone, Copy, Default)]
-struct Life {
+struct KeyState {
     /// The change that holds the key's value at the compaction revision. `None` if the key did not exist then.
     value: Option<Place>,
     /// Whether the key changes after the compaction revision.
@@ -94,7 +94,7 @@ struct Life {
 impl History<'_> {
     /// Simulates a compaction and returns the resulting hash. Calls `keep` with each surviving change and its
     /// database key.
-    fn compacted_at(
+    fn compact(
         &mut self,
         compacted: i64,
         mut keep: impl FnMut(Bytes, &Written) -> Result<(), Error>,
@@ -106,28 +106,28 @@ impl History<'_> {
                 base: String::new(),
             });
         }
-        let mut keys: HashMap<[u8; 16], Life> = HashMap::new();
-        self.each(|place, change| {
+        let mut keys: HashMap<[u8; 16], KeyState> = HashMap::new();
+        self.for_each_change(|place, change| {
             let name = Sha256::digest(&change.record.key).first_chunk().copied().unwrap_or_default();
             let exists = !change.is_delete;
             if place.0 > compacted {
-                let life = keys.entry(name).or_default();
-                (life.changes_later, life.exists) = (true, exists);
+                let state = keys.entry(name).or_default();
+                (state.changes_later, state.exists) = (true, exists);
             } else if exists {
-                keys.insert(name, Life { value: Some(place), changes_later: false, exists });
+                keys.insert(name, KeyState { value: Some(place), changes_later: false, exists });
             } else {
                 keys.remove(&name);
             }
             Ok(())
         })?;
         // etcd only hashes a value from before the compaction if it is still current, or if no keys are left.
-        let is_empty = !keys.values().any(|life| life.exists);
-        let old = keys.into_values().filter_map(|life| Some((life.value?, is_empty || !life.changes_later)));
+        let is_empty = !keys.values().any(|state| state.exists);
+        let old = keys.into_values().filter_map(|state| Some((state.value?, is_empty || !state.changes_later)));
         let mut old: Vec<(Place, bool)> = old.collect();
-        old.sort_unstable_by(|one, other| other.cmp(one));
+        old.sort_unstable_by(|left, right| right.cmp(left));
         let mut hash = crc_fast::Digest::new(CrcAlgorithm::Crc32Iscsi);
         hash.update(KEYS.as_bytes());
-        self.each(|place, change| {
+        self.for_each_change(|place, change| {
             let is_hashed = old.pop_if(|(next, _)| *next == place).map(|(_, is_hashed)| is_hashed);
             if is_hashed.is_none() && place.0 < compacted {
                 return Ok(());
@@ -143,39 +143,39 @@ impl History<'_> {
     }
 
     /// Makes one pass over all changes, in order. Fails if a revision is missing or fingerprints disagree.
-    fn each(&mut self, mut each: impl FnMut(Place, &Written) -> Result<(), Error>) -> Result<(), Error> {
+    fn for_each_change(&mut self, mut visit: impl FnMut(Place, &Written) -> Result<(), Error>) -> Result<(), Error> {
         // Take the base's revision from its records, because its name may understate it. An empty snapshot has no
         // records, so start from the compaction revision.
-        let (to, mut has, mut last) = (self.to, self.base.compacted.max(1), Vec::new());
+        let (to, mut reached, mut last) = (self.to, self.base.compacted.max(1), Vec::new());
         self.base.each(|place, change| {
-            if place.0 > has {
-                (has, last) = (place.0, Vec::new());
+            if place.0 > reached {
+                (reached, last) = (place.0, Vec::new());
             }
-            last.extend((place.0 == has).then(|| change.clone()));
-            if place.0 <= to { each(place, change) } else { Ok(()) }
+            last.extend((place.0 == reached).then(|| change.clone()));
+            if place.0 <= to { visit(place, change) } else { Ok(()) }
         })?;
-        let mut seam = (has, fingerprint(&last));
+        let mut checkpoint = (reached, fingerprint(&last));
         while let Some(segment) = (self.log)() {
-            let segment = segment.map_err(|error| error.after(has))?;
+            let segment = segment.map_err(|error| error.with_last_reachable(reached))?;
             // The streamer of a restored cluster may have appended to this timeline before it noticed the branch.
-            if segment.fingerprint_of(seam.0).is_some_and(|logged| logged != seam.1) {
-                return Err(Error::OtherHistory(seam.0));
+            if segment.fingerprint_of(checkpoint.0).is_some_and(|logged| logged != checkpoint.1) {
+                return Err(Error::OtherHistory(checkpoint.0));
             }
             let Segment { revisions, leases, end } = segment;
             self.leases.extend(leases.into_iter().map(|lease| (lease.id, lease.seconds)));
-            if end.last > seam.0 {
-                seam = (end.last, end.fingerprint);
+            if end.last > checkpoint.0 {
+                checkpoint = (end.last, end.fingerprint);
             }
             // Segments overlap if two streamers were running, so skip the revisions that we have already seen.
             for (stamp, changes) in revisions {
-                if stamp.revision == has + 1 && has < to {
-                    has += 1;
-                    (0..).zip(&changes).try_for_each(|(within, change)| each((has, within), change))?;
+                if stamp.revision == reached + 1 && reached < to {
+                    reached += 1;
+                    (0..).zip(&changes).try_for_each(|(within, change)| visit((reached, within), change))?;
                 }
             }
         }
-        if has < to {
-            Err(Error::Segment(format!("revision {} is missing", has + 1)).after(has))
+        if reached < to {
+            Err(Error::Segment(format!("revision {} is missing", reached + 1)).with_last_reachable(reached))
         } else {
             Ok(())
         }

@@ -36,14 +36,14 @@ pub fn name(snapshot: &Kept) -> &str {
 impl Catalog {
     /// Builds the catalog, and fills in the base snapshots of each timeline.
     pub fn new(mut snapshots: Vec<Kept>, mut timelines: Vec<Timeline>, choice: Option<Choice>) -> Self {
-        timelines.sort_by_key(|one| Reverse((one.end().1, one.name)));
-        snapshots.retain(|one| known_snapshot(one).is_some());
+        timelines.sort_by_key(|timeline| Reverse((timeline.end().1, timeline.name)));
+        snapshots.retain(|snapshot| known_snapshot(snapshot).is_some());
         let ancestry = Ancestry { timelines: timelines.iter().map(known_timeline).collect(), choice };
         let found = snapshots.iter().filter_map(known_snapshot).collect();
         let known = Snapshots { found, ancestry, ..Snapshots::default() };
         for (kept, copy) in snapshots.iter_mut().zip(&Lineage::of(&known, None).copies[timelines.len()..]) {
-            for one in &copy.continued_by {
-                let Timeline { first, notes, bases, .. } = &mut timelines[*one];
+            for index in &copy.continued_by {
+                let Timeline { first, notes, bases, .. } = &mut timelines[*index];
                 bases
                     .extend((kept.unreadable.is_none() && kept.revision >= *first - 1).then(|| kept.clone()));
                 kept.proves_log |=
@@ -51,32 +51,32 @@ impl Catalog {
             }
         }
         let mut catalog = Catalog { snapshots, timelines, known };
-        catalog.add_ends();
+        catalog.add_timeline_ends();
         catalog
     }
 
     /// Adds the end of each restorable timeline to `known` as a backup, and removes unreadable snapshots from
     /// `known`. If one timeline's end is the unambiguous choice, shortens its path to `@end`.
-    fn add_ends(&mut self) {
-        for (index, one) in self.timelines.iter().enumerate() {
-            let Some(bytes) = one.bases.first().map(|base| base.bytes) else { continue };
+    fn add_timeline_ends(&mut self) {
+        for (index, timeline) in self.timelines.iter().enumerate() {
+            let Some(bytes) = timeline.bases.first().map(|base| base.bytes) else { continue };
             let (path, (revision, saved_at), cluster_id) =
-                (self.typed(one, Point::End), one.end(), one.name.cluster_id);
+                (self.qualified_point(timeline, Point::End), timeline.end(), timeline.name.cluster_id);
             self.known.ancestry.timelines[index].typed = Some(path.clone());
             self.known.found.push(KnownSnapshot { path, cluster_id, revision, saved_at, bytes });
         }
-        let unreadable: Vec<&Kept> = self.snapshots.iter().filter(|one| one.unreadable.is_some()).collect();
-        let why = |one: &KnownSnapshot| {
-            unreadable.iter().find(|kept| kept.path == Path::new(&one.path))?.unreadable.clone()
+        let unreadable: Vec<&Kept> = self.snapshots.iter().filter(|snapshot| snapshot.unreadable.is_some()).collect();
+        let unreadable_reason = |backup: &KnownSnapshot| {
+            unreadable.iter().find(|kept| kept.path == Path::new(&backup.path))?.unreadable.clone()
         };
-        self.known.unread = Judge::of(&self.known).choices.iter().find_map(why);
-        self.known.found.retain(|one| why(one).is_none());
-        let Some(chosen) = Judge::of(&self.known).chosen().filter(|one| one.is_log()).cloned() else {
+        self.known.unread = Judge::of(&self.known).choices.iter().find_map(unreadable_reason);
+        self.known.found.retain(|backup| unreadable_reason(backup).is_none());
+        let Some(chosen) = Judge::of(&self.known).chosen().filter(|backup| backup.is_log()).cloned() else {
             return;
         };
         let Snapshots { found, ancestry, .. } = &mut self.known;
-        let typed = ancestry.timelines.iter_mut().filter_map(|one| one.typed.as_mut());
-        let paths = found.iter_mut().map(|one| &mut one.path).chain(typed);
+        let typed = ancestry.timelines.iter_mut().filter_map(|timeline| timeline.typed.as_mut());
+        let paths = found.iter_mut().map(|backup| &mut backup.path).chain(typed);
         paths.filter(|path| **path == chosen.path).for_each(|path| *path = format!("@{}", Point::End));
     }
 
@@ -84,15 +84,15 @@ impl Catalog {
     pub fn end(&self) -> Result<(&Kept, KnownSnapshot), Error> {
         let judge = Judge::of(&self.known);
         if self.timelines.is_empty() || judge.choices.is_empty() {
-            return Err(self.not_covered(&[], Point::End, Timestamp::MAX));
+            return Err(self.not_covered_error(&[], Point::End, Timestamp::MAX));
         }
-        let base = |one: &KnownSnapshot| match self.timelines.get(judge.locate(&one.path)?.0) {
-            Some(timeline) => self.base_for(timeline, Point::Revision(one.revision)),
-            None => self.snapshots.iter().find(|kept| one.path.starts_with(&*kept.path.to_string_lossy())),
+        let base = |backup: &KnownSnapshot| match self.timelines.get(judge.locate(&backup.path)?.0) {
+            Some(timeline) => self.base_for(timeline, Point::Revision(backup.revision)),
+            None => self.snapshots.iter().find(|kept| backup.path.starts_with(&*kept.path.to_string_lossy())),
         };
-        judge.chosen().and_then(|one| Some((base(one)?, one.clone()))).ok_or_else(|| Error::Undecided {
+        judge.chosen().and_then(|backup| Some((base(backup)?, backup.clone()))).ok_or_else(|| Error::Undecided {
             what: format!("`@end` is not clear: {}", judge.question().unwrap_or_default()),
-            choices: judge.choices.iter().map(|one| (one.path.clone(), judge.describe(one))).collect(),
+            choices: judge.choices.iter().map(|backup| (backup.path.clone(), judge.describe(backup))).collect(),
         })
     }
 
@@ -102,27 +102,27 @@ impl Catalog {
     /// newer snapshot is unreadable.
     pub fn latest(&self) -> Result<Option<KnownSnapshot>, Error> {
         let (judge, all) = (Judge::of(&self.known), &self.snapshots);
-        let is_proven = |one: &KnownSnapshot| {
-            all.iter().any(|kept| kept.proven_at.is_some() && *kept.path.as_os_str() == *one.path)
+        let is_proven = |snapshot: &KnownSnapshot| {
+            all.iter().any(|kept| kept.proven_at.is_some() && *kept.path.as_os_str() == *snapshot.path)
         };
-        let mut heads = judge.heads(|index, one| !judge.abandoned[index] && is_proven(one));
+        let mut heads = judge.heads(|index, snapshot| !judge.abandoned[index] && is_proven(snapshot));
         let is_given_up = heads.is_empty();
         if is_given_up {
-            heads = judge.heads(|_, one| is_proven(one));
+            heads = judge.heads(|_, snapshot| is_proven(snapshot));
         }
         // If the history has branched, we may not know which branch the newest snapshot came from. It is then missing
         // from the heads, but must still be offered.
         let newest =
-            self.known.found.iter().find(|one| is_proven(one) && (is_given_up || !judge.is_given_up(one)));
+            self.known.found.iter().find(|snapshot| is_proven(snapshot) && (is_given_up || !judge.is_given_up(snapshot)));
         heads.extend(
             newest
-                .filter(|one| {
-                    one.revision > EMPTY_REVISION && heads.iter().all(|head| head.saved_at < one.saved_at)
+                .filter(|snapshot| {
+                    snapshot.revision > EMPTY_REVISION && heads.iter().all(|head| head.saved_at < snapshot.saved_at)
                 })
                 .cloned(),
         );
         let unreadable =
-            all.iter().take_while(|one| one.proven_at.is_none()).find_map(|one| one.unreadable.as_deref());
+            all.iter().take_while(|snapshot| snapshot.proven_at.is_none()).find_map(|snapshot| snapshot.unreadable.as_deref());
         let doubt = match &heads[..] {
             [only] if is_given_up && Some(only) != judge.source.as_ref() => {
                 Some("other data was chosen since the newest one")
@@ -146,7 +146,7 @@ impl Catalog {
     pub fn continuing(&self, base: &str) -> Vec<&Timeline> {
         self.timelines
             .iter()
-            .filter(|one| one.bases.iter().any(|kept| kept.path == Path::new(base)))
+            .filter(|timeline| timeline.bases.iter().any(|kept| kept.path == Path::new(base)))
             .collect()
     }
 
@@ -159,33 +159,33 @@ impl Catalog {
     ) -> Result<&'a Timeline, Error> {
         let rivals = self.rivals(among, point);
         match rivals[..] {
-            [] => Err(self.not_covered(among, point, now)),
+            [] => Err(self.not_covered_error(among, point, now)),
             [only] => Ok(only),
             _ => Err(Error::Undecided {
                 what: format!("{} timelines have `@{point}`, and their data may differ", rivals.len()),
-                choices: rivals.iter().map(|one| self.choice_of(one, point)).collect(),
+                choices: rivals.iter().map(|timeline| self.choice_of(timeline, point)).collect(),
             }),
         }
     }
 
     /// Returns the `--restore` argument for `point` on a timeline, and a description of the timeline.
-    pub(super) fn choice_of(&self, one: &Timeline, point: Point) -> (String, String) {
-        let ((last, ended), cluster) = (one.end(), one.name.cluster_id);
+    pub(super) fn choice_of(&self, timeline: &Timeline, point: Point) -> (String, String) {
+        let ((last, ended), cluster) = (timeline.end(), timeline.name.cluster_id);
         let what = format!(
             "the timeline of cluster {cluster} that ends with revision {last}, at {}",
             to_the_second(ended)
         );
-        (self.typed(one, point), what)
+        (self.qualified_point(timeline, point), what)
     }
 
     /// Returns the timelines that cover `point`, except those contained in another such timeline.
     pub(super) fn rivals<'a>(&self, among: &[&'a Timeline], point: Point) -> Vec<&'a Timeline> {
         let covering = |index: usize| {
             let name = self.timelines.get(index)?.name;
-            among.iter().copied().find(|one| one.name == name && one.covers(point))
+            among.iter().copied().find(|timeline| timeline.name == name && timeline.covers(point))
         };
         Lineage::of(&self.known, None)
-            .heads(|one, _| covering(one).is_some())
+            .heads(|index, _| covering(index).is_some())
             .into_iter()
             .filter_map(covering)
             .collect()
@@ -204,7 +204,7 @@ impl Catalog {
         // may have come from a different cluster while that cluster's streamer was down.
         let is_shared = |base: &Kept| {
             let cluster = timeline.name.cluster_id;
-            Lineage::of(&self.known, None).heads(|_, one| one.cluster_id == cluster).len() > 1
+            Lineage::of(&self.known, None).heads(|_, copy| copy.cluster_id == cluster).len() > 1
                 && timeline.broken().iter().all(|(_, to)| *to <= base.revision)
         };
         let own = before.clone().find(|base| timeline.notes.contains(&Note::Saved(name(base).to_owned())));
@@ -213,24 +213,24 @@ impl Catalog {
     }
 
     /// Formats `point` as `SNAPSHOT@POINT`, which also identifies the timeline.
-    fn typed(&self, timeline: &Timeline, point: Point) -> String {
+    fn qualified_point(&self, timeline: &Timeline, point: Point) -> String {
         let base = self.base_for(timeline, point).map(|base| base.path.display().to_string());
         let (base, last) = (base.unwrap_or_default(), timeline.end().0);
         // If a second streamer got further from the same snapshot, `@end` would select its timeline instead.
-        let is_passed =
+        let is_overtaken =
             point == Point::End && self.continuing(&base).iter().any(|other| other.end().0 > last);
-        format!("{base}@{}", if is_passed { Point::Revision(last) } else { point })
+        format!("{base}@{}", if is_overtaken { Point::Revision(last) } else { point })
     }
 
     /// Formats `point` as `@POINT` if that is unambiguous, and otherwise as `SNAPSHOT@POINT`.
-    fn shortest(&self, among: &[&Timeline], one: &Timeline, point: Point) -> String {
-        if self.rivals(among, point).len() == 1 { format!("@{point}") } else { self.typed(one, point) }
+    fn shortest_point_name(&self, among: &[&Timeline], timeline: &Timeline, point: Point) -> String {
+        if self.rivals(among, point).len() == 1 { format!("@{point}") } else { self.qualified_point(timeline, point) }
     }
 
     /// Builds the error for a point that no timeline covers, suggesting the nearest restorable points.
-    fn not_covered(&self, among: &[&Timeline], point: Point, now: Timestamp) -> Error {
-        let ends = among.iter().copied().flat_map(|one| {
-            one.beginning().into_iter().flat_map(move |from| [(one, from), (one, one.end())])
+    fn not_covered_error(&self, among: &[&Timeline], point: Point, now: Timestamp) -> Error {
+        let ends = among.iter().copied().flat_map(|timeline| {
+            timeline.beginning().into_iter().flat_map(move |from| [(timeline, from), (timeline, timeline.end())])
         });
         let distance = |(revision, time): Moment| match point {
             Point::Revision(wanted) => i128::from(revision - wanted),
@@ -239,10 +239,10 @@ impl Catalog {
         };
         let before = ends.clone().filter(|(_, end)| distance(*end) < 0).max_by_key(|(_, end)| distance(*end));
         let after = ends.filter(|(_, end)| distance(*end) >= 0).min_by_key(|(_, end)| distance(*end));
-        let named = |(one, (revision, time)): (&Timeline, Moment)| {
+        let named = |(timeline, (revision, time)): (&Timeline, Moment)| {
             format!(
                 "`{}`, from {}",
-                self.shortest(among, one, Point::Revision(revision)),
+                self.shortest_point_name(among, timeline, Point::Revision(revision)),
                 to_the_second(time)
             )
         };
@@ -263,15 +263,15 @@ impl Catalog {
     }
 }
 
-fn known_snapshot(one: &Kept) -> Option<KnownSnapshot> {
-    let Kept { revision, saved_at, bytes, .. } = *one;
-    let (path, cluster_id) = (one.path.display().to_string(), one.cluster_id.parse().ok()?);
+fn known_snapshot(snapshot: &Kept) -> Option<KnownSnapshot> {
+    let Kept { revision, saved_at, bytes, .. } = *snapshot;
+    let (path, cluster_id) = (snapshot.path.display().to_string(), snapshot.cluster_id.parse().ok()?);
     Some(KnownSnapshot { path, cluster_id, revision, saved_at, bytes })
 }
 
-fn known_timeline(one: &Timeline) -> KnownTimeline {
+fn known_timeline(timeline: &Timeline) -> KnownTimeline {
     let (mut origin, mut same, mut saved) = (None, Vec::new(), Vec::new());
-    for note in one.notes.clone() {
+    for note in timeline.notes.clone() {
         match note {
             Note::Began(why) => origin = origin.or(Some(why)),
             Note::Same(other, revision) => same.push((other, revision)),
@@ -280,13 +280,13 @@ fn known_timeline(one: &Timeline) -> KnownTimeline {
         }
     }
     let (name, cluster_id, start) =
-        (one.name.to_string(), one.name.cluster_id, (one.name.start, one.name.began));
+        (timeline.name.to_string(), timeline.name.cluster_id, (timeline.name.start, timeline.name.began));
     KnownTimeline {
         name,
         cluster_id,
         start,
-        end: one.end(),
-        first: one.first,
+        end: timeline.end(),
+        first: timeline.first,
         origin,
         same,
         saved,

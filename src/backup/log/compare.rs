@@ -6,33 +6,33 @@ impl Log<'_> {
     /// Adds an in-memory `Note::Same` to each timeline for every other timeline that matches it at one of its
     /// `telling_revisions`. An unreadable segment counts as no match.
     pub(super) async fn compare(&self, all: &mut [Timeline]) {
-        for one in 0..all.len() {
-            let (name, telling) = (all[one].name, all[one].telling_revisions());
+        for index in 0..all.len() {
+            let (name, revisions) = (all[index].name, all[index].telling_revisions());
             for (other, revision) in (0..all.len())
-                .flat_map(|other| telling.iter().map(move |it| (other, *it)))
+                .flat_map(|other| revisions.iter().map(move |revision| (other, *revision)))
                 .collect::<Vec<_>>()
             {
                 let (longer, same) = (&all[other], Note::Same(all[other].name.to_string(), revision));
-                if other != one
+                if other != index
                     && longer.name.cluster_id == name.cluster_id
                     && (longer.first - 1..=longer.end().0).contains(&revision)
-                    && !all[one].notes.contains(&same)
-                    && let Some(own) = self.fingerprint(&all[one], revision).await
-                    && self.fingerprint(longer, revision).await == Some(own)
+                    && !all[index].notes.contains(&same)
+                    && let Some(own) = self.read_fingerprint(&all[index], revision).await
+                    && self.read_fingerprint(longer, revision).await == Some(own)
                 {
-                    all[one].notes.push(same);
+                    all[index].notes.push(same);
                 }
             }
         }
     }
 
     /// Finds the segment with `revision` by binary search over the hours, and reads the revision's fingerprint.
-    async fn fingerprint(&self, timeline: &Timeline, revision: i64) -> Option<Vec<u8>> {
+    async fn read_fingerprint(&self, timeline: &Timeline, revision: i64) -> Option<Vec<u8>> {
         let (mut hours, mut segment) = (&timeline.hours[..], timeline.newest.clone());
         while !segment.name.has(revision) {
             let (before, rest) = hours.split_at(hours.len() / 2);
             let listed = self.hour(&timeline.name, rest.first()?).await.ok()?;
-            segment = listed.into_iter().max_by_key(|one| one.name.has(revision))?;
+            segment = listed.into_iter().max_by_key(|candidate| candidate.name.has(revision))?;
             hours = if segment.name.last < revision { &rest[1..] } else { before };
         }
         read(self.bucket, &segment).await.ok()?.fingerprint_of(revision)

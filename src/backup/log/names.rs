@@ -15,7 +15,7 @@ use crate::{
 
 /// The time format in segment names. It has milliseconds, because two streamers may close segments with the same
 /// revisions within one second.
-const PRECISE: &str = "%Y%m%dT%H%M%S%.3fZ";
+const TIME_WITH_MILLIS: &str = "%Y%m%dT%H%M%S%.3fZ";
 /// The format of segments that this release writes and reads.
 const VERSION: u32 = 1;
 
@@ -35,11 +35,11 @@ impl TimelineName {
     }
 
     pub fn parse(name: &str) -> Option<Self> {
-        let [cluster_id, start, began] = parts(name)?;
+        let [cluster_id, start, began] = split_in_three(name)?;
         Some(TimelineName {
-            began: time(began, TIME)?,
+            began: parse_time(began, TIME)?,
             cluster_id: cluster_id.parse().ok()?,
-            start: revision(start)?,
+            start: parse_revision(start)?,
         })
     }
 }
@@ -68,9 +68,9 @@ impl SegmentName {
     /// Parses an object name. Also accepts encrypted segments and unknown format versions.
     pub fn parse(name: &str) -> Option<Self> {
         let (rest, version) = name.trim_end_matches(ENCRYPTED).strip_suffix(".gz")?.rsplit_once(".v")?;
-        let [first, last, closed] = parts(rest)?;
-        let (first, last) = (revision(first)?, revision(last)?);
-        Some(SegmentName { last, closed: time(closed, PRECISE)?, first, version: version.parse().ok()? })
+        let [first, last, closed] = split_in_three(rest)?;
+        let (first, last) = (parse_revision(first)?, parse_revision(last)?);
+        Some(SegmentName { last, closed: parse_time(closed, TIME_WITH_MILLIS)?, first, version: version.parse().ok()? })
     }
 
     /// Returns true if the segment contains `revision`. An empty segment counts as containing `last`, because its
@@ -87,7 +87,7 @@ impl SegmentName {
 impl fmt::Display for SegmentName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let SegmentName { last, closed, first, version } = self;
-        write!(f, "{first:019}-{last:019}-{}.v{version}.gz", closed.strftime(PRECISE))
+        write!(f, "{first:019}-{last:019}-{}.v{version}.gz", closed.strftime(TIME_WITH_MILLIS))
     }
 }
 
@@ -96,15 +96,15 @@ pub fn hour(time: Timestamp) -> String {
     time.strftime("%Y%m%dT%H").to_string()
 }
 
-fn parts(name: &str) -> Option<[&str; 3]> {
+fn split_in_three(name: &str) -> Option<[&str; 3]> {
     name.split('-').collect::<Vec<_>>().try_into().ok()
 }
 
 /// Rejects huge values, so that arithmetic on revisions cannot overflow.
-fn revision(text: &str) -> Option<i64> {
+fn parse_revision(text: &str) -> Option<i64> {
     text.parse().ok().filter(|revision| *revision < i64::MAX / 2)
 }
 
-fn time(text: &str, format: &str) -> Option<Timestamp> {
+fn parse_time(text: &str, format: &str) -> Option<Timestamp> {
     Offset::UTC.to_timestamp(DateTime::strptime(format, text).ok()?).ok()
 }

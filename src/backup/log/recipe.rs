@@ -28,9 +28,9 @@ use crate::{
 };
 
 /// How many segments are read ahead.
-const AHEAD: usize = 32;
+const READ_AHEAD: usize = 32;
 /// How far the streamer may have lagged at the requested time before the plan mentions it.
-const LATE: SignedDuration = SignedDuration::from_secs(5);
+const LAG_WARNING_THRESHOLD: SignedDuration = SignedDuration::from_secs(5);
 
 /// A restore point, resolved to a base snapshot and a revision.
 #[derive(Clone, Debug)]
@@ -57,7 +57,7 @@ impl Log<'_> {
         let catalog = self.catalog().await?;
         let address =
             |base: &Kept| base.path.to_string_lossy().parse().map_err(|_| snapshot::Error::Unreadable);
-        let ends = |(last, at)| format!("the change log ends with revision {last}, at {}", to_the_second(at));
+        let describe_end = |(last, at)| format!("the change log ends with revision {last}, at {}", to_the_second(at));
         let mut among: Vec<&Timeline> = catalog.timelines.iter().collect();
         match on {
             On::Snapshot(base) => among = catalog.continuing(&base.to_string()),
@@ -65,7 +65,7 @@ impl Log<'_> {
                 let (base, end) = catalog.end()?;
                 let judge = Judge::of(&catalog.known);
                 let what = match end.is_log() {
-                    true => ends((end.revision, end.saved_at)),
+                    true => describe_end((end.revision, end.saved_at)),
                     false => format!(
                         "the change log does not have the newest data, so `@end` is {}",
                         judge.describe(&end)
@@ -74,8 +74,8 @@ impl Log<'_> {
                 let notes = [what].into_iter().chain(judge.gaps()).collect();
                 return Ok(Found { base: address(base)?, revision: end.revision, notes });
             }
-            On::Cluster(id) if among.iter().any(|one| one.name.cluster_id == id && one.covers(point)) => {
-                among.retain(|one| one.name.cluster_id == id);
+            On::Cluster(id) if among.iter().any(|timeline| timeline.name.cluster_id == id && timeline.covers(point)) => {
+                among.retain(|timeline| timeline.name.cluster_id == id);
             }
             On::Cluster(_) | On::Any => {}
         }
@@ -83,7 +83,7 @@ impl Log<'_> {
         let (revision, mut notes) = match point {
             Point::Revision(revision) => (revision, Vec::new()),
             Point::Time(time) => self.revision_at(timeline, time).await?,
-            Point::End => (timeline.end().0, vec![ends(timeline.end())]),
+            Point::End => (timeline.end().0, vec![describe_end(timeline.end())]),
         };
         let broken = timeline.broken().into_iter().filter(|(from, to)| (from + 1..*to).contains(&revision));
         notes.extend(broken.map(|(from, to)| {
@@ -105,14 +105,14 @@ impl Log<'_> {
         time: Timestamp,
     ) -> Result<(i64, Vec<String>), Error> {
         let around = self.segments(timeline, time, i64::MAX, |name| name.closed >= time).await?;
-        let first = around.iter().filter(|one| one.name.closed >= time).min_by_key(|one| one.name.closed);
+        let first = around.iter().filter(|segment| segment.name.closed >= time).min_by_key(|segment| segment.name.closed);
         let Segment { revisions, end, .. } = read(self.bucket, first.unwrap_or(&timeline.newest)).await?;
         let at = |milliseconds| Timestamp::from_millisecond(milliseconds).unwrap_or_default();
         let next = revisions.iter().map(|(stamp, _)| *stamp).find(|stamp| at(stamp.arrived) > time);
         let (revision, known) =
             next.map_or((end.last, end.complete), |next| (next.revision - 1, next.absent));
         let mut notes = vec![format!("revision {revision} is the last one that the streamer had at {time}")];
-        notes.extend((time.duration_since(at(known)) > LATE).then(|| {
+        notes.extend((time.duration_since(at(known)) > LAG_WARNING_THRESHOLD).then(|| {
             let until =
                 next.map(|next| format!(" and {}", to_the_second(at(next.arrived)))).unwrap_or_default();
             let when = if next.is_some() { "between" } else { "after" };
@@ -143,16 +143,16 @@ impl Recipe {
     /// Selects the segments that lead from `base` to `revision`. Fails if the listing shows that some are missing.
     /// Damaged segments are only detected later.
     pub async fn of(bucket: &Bucket, base: &Address, revision: i64) -> Result<Recipe, Error> {
-        let alone = Recipe { base: base.clone(), revision, timeline: None, segments: Vec::new() };
+        let base_only = Recipe { base: base.clone(), revision, timeline: None, segments: Vec::new() };
         let Some((log, kept)) = Log::beside(bucket, base).filter(|(_, kept)| kept.revision < revision) else {
-            return Ok(alone);
+            return Ok(base_only);
         };
         let catalog = log.outline().await?;
         let all = catalog.continuing(&base.to_string());
         // Pick the oldest timeline, so that the recipe does not change when another streamer starts.
-        let Some(timeline) = all.iter().filter(|one| one.end().0 >= revision).min_by_key(|one| one.name)
+        let Some(timeline) = all.iter().filter(|timeline| timeline.end().0 >= revision).min_by_key(|timeline| timeline.name)
         else {
-            let last = all.iter().map(|one| one.end().0).max().unwrap_or(kept.revision);
+            let last = all.iter().map(|timeline| timeline.end().0).max().unwrap_or(kept.revision);
             return Err(Error::NoSuchPoint {
                 what: format!("no change log leads from that snapshot to revision {revision}"),
                 help: format!("the nearest point is `{base}@{last}`"),
@@ -161,7 +161,7 @@ impl Recipe {
         let listed =
             log.segments(timeline, kept.saved_at, kept.revision, |name| name.last >= revision).await?;
         let segments = timeline::chain(listed, kept.revision, revision)?;
-        Ok(Recipe { timeline: Some(timeline.name), segments, ..alone })
+        Ok(Recipe { timeline: Some(timeline.name), segments, ..base_only })
     }
 
     /// Returns a digest to use in place of the snapshot's SHA-256, which is unknown until the snapshot is built.
@@ -175,7 +175,7 @@ impl Recipe {
         let Described { sha256, bytes, contents } = bucket.describe(&self.base).await?;
         let bytes = match self.segments.last() {
             Some(last) => {
-                read(bucket, last).await.map_err(|error| error.after(last.name.first - 1))?.end.in_use
+                read(bucket, last).await.map_err(|error| error.with_last_reachable(last.name.first - 1))?.end.in_use
             }
             None => bytes,
         };
@@ -190,18 +190,18 @@ impl Recipe {
     /// Builds the snapshot at `path`. `base` is a local copy of the base snapshot.
     pub async fn build(&self, bucket: &Bucket, base: &Path, path: &Path) -> Result<DataHash, Error> {
         let (base, path, to) = (base.to_owned(), path.to_owned(), self.revision);
-        self.feed(bucket, move |log| build::snapshot(&base, log, to, &path)).await
+        self.stream_segments_to(bucket, move |log| build::snapshot(&base, log, to, &path)).await
     }
 
     /// Computes the hash that a member compacted up to `compacted` would report for the recipe's revision.
     pub async fn hash(&self, bucket: &Bucket, base: &Path, compacted: i64) -> Result<DataHash, Error> {
         let (base, to) = (base.to_owned(), self.revision);
-        self.feed(bucket, move |log| build::hash(&base, log, to, compacted)).await
+        self.stream_segments_to(bucket, move |log| build::hash(&base, log, to, compacted)).await
     }
 
     /// Runs `work` on a blocking thread and streams the segments to it twice. They are downloaded again for the
     /// second pass, so they need no disk space.
-    async fn feed(
+    async fn stream_segments_to(
         &self,
         bucket: &Bucket,
         work: impl FnOnce(build::Segments<'_>) -> Result<DataHash, Error> + Send + 'static,
@@ -210,14 +210,14 @@ impl Recipe {
         let working = tokio::task::spawn_blocking(move || work(&mut || receiver.blocking_recv().flatten()));
         let meter = Meter::begin(
             "reading the change log (two passes)",
-            2 * self.segments.iter().map(|one| one.bytes).sum::<u64>(),
+            2 * self.segments.iter().map(|segment| segment.bytes).sum::<u64>(),
         );
         'both: for _ in 0..2 {
             let all = stream::iter(self.segments.clone());
-            let mut all = all.map(|one| async move { (download(bucket, &one).await, one) }).buffered(AHEAD);
-            while let Some((packed, one)) = all.next().await {
-                meter.add(usize::try_from(one.bytes).unwrap_or_default());
-                if sender.send(Some(packed.and_then(|packed| decode(&packed, &one)))).await.is_err() {
+            let mut all = all.map(|segment| async move { (download(bucket, &segment).await, segment) }).buffered(READ_AHEAD);
+            while let Some((packed, segment)) = all.next().await {
+                meter.add(usize::try_from(segment.bytes).unwrap_or_default());
+                if sender.send(Some(packed.and_then(|packed| decode(&packed, &segment)))).await.is_err() {
                     break 'both;
                 }
             }

@@ -15,20 +15,20 @@ impl Catalog {
     pub fn only_of(&self, cluster: Id, revision: i64) -> Result<Option<String>, Error> {
         let (point, judge) = (Point::Revision(revision), Judge::knowing(&self.known, Some(cluster), None));
         let all = self.rivals(&Vec::from_iter(&self.timelines), point);
-        let is_given_up = |one: &&Timeline| {
-            judge.lineage.named(&one.name.to_string()).is_some_and(|index| judge.abandoned[index])
+        let is_given_up = |timeline: &&Timeline| {
+            judge.lineage.named(&timeline.name.to_string()).is_some_and(|index| judge.abandoned[index])
         };
         let (given_up, mut open): (Vec<&Timeline>, Vec<&Timeline>) =
             all.iter().copied().partition(is_given_up);
-        let own = open.iter().position(|one| one.name.cluster_id == cluster).map(|index| open.remove(index));
+        let own = open.iter().position(|timeline| timeline.name.cluster_id == cluster).map(|index| open.remove(index));
         if open.is_empty() {
-            let is_other = |one: &&Timeline| own.is_some() || one.name.cluster_id != cluster;
-            let other = given_up.into_iter().find(is_other).map(|one| self.choice_of(one, point));
+            let is_other = |timeline: &&Timeline| own.is_some() || timeline.name.cluster_id != cluster;
+            let other = given_up.into_iter().find(is_other).map(|timeline| self.choice_of(timeline, point));
             return Ok(other
                 .map(|(typed, what)| format!("`{typed}` has this revision of {what}, which was given up")));
         }
-        let mut choices: Vec<_> = all.iter().map(|one| self.choice_of(one, point)).collect();
-        if all.iter().all(|one| one.name.cluster_id != cluster) {
+        let mut choices: Vec<_> = all.iter().map(|timeline| self.choice_of(timeline, point)).collect();
+        if all.iter().all(|timeline| timeline.name.cluster_id != cluster) {
             let what = format!("the running cluster {cluster}, where SNAPSHOT is a new backup of it");
             choices.push((format!("SNAPSHOT@{revision}"), what));
         }

@@ -103,17 +103,17 @@ impl<W: Write> Encoder<W> {
     }
 
     pub fn add(&mut self, stamp: Stamp, changes: &[Written]) -> io::Result<()> {
-        self.record(b'R', &stamp.encode_to_vec())?;
-        changes.iter().try_for_each(|one| self.record(if one.is_delete { b'D' } else { b'P' }, &one.encoded))
+        self.write_record(b'R', &stamp.encode_to_vec())?;
+        changes.iter().try_for_each(|change| self.write_record(if change.is_delete { b'D' } else { b'P' }, &change.encoded))
     }
 
     pub fn finish(mut self, leases: &[Lease], end: &End) -> io::Result<W> {
-        leases.iter().try_for_each(|lease| self.record(b'L', &lease.encode_to_vec()))?;
-        self.record(b'E', &end.encode_to_vec())?;
+        leases.iter().try_for_each(|lease| self.write_record(b'L', &lease.encode_to_vec()))?;
+        self.write_record(b'E', &end.encode_to_vec())?;
         self.to.into_inner().map_err(io::IntoInnerError::into_error)?.finish()
     }
 
-    fn record(&mut self, kind: u8, message: &[u8]) -> io::Result<()> {
+    fn write_record(&mut self, kind: u8, message: &[u8]) -> io::Result<()> {
         let mut head = vec![kind];
         prost::encode_length_delimiter(message.len(), &mut head)?;
         self.bytes += head.len() + message.len();
@@ -137,26 +137,26 @@ impl Segment {
 
     /// Decompresses and parses a segment, and checks that its contents match `cluster` and `name`.
     pub fn decode(packed: &[u8], cluster: Id, name: &SegmentName) -> Result<Segment, String> {
-        let mut rest: Bytes = input::all(GzDecoder::new(packed), limit::SEGMENT).map_err(text)?.into();
+        let mut rest: Bytes = input::all(GzDecoder::new(packed), limit::SEGMENT).map_err(error_message)?.into();
         let (mut revisions, mut leases) = (Vec::<(Stamp, Vec<Written>)>::new(), Vec::new());
         let end = loop {
-            match next(&mut rest)? {
-                (b'R', message) => revisions.push((Stamp::decode(message).map_err(text)?, Vec::new())),
+            match take_record(&mut rest)? {
+                (b'R', message) => revisions.push((Stamp::decode(message).map_err(error_message)?, Vec::new())),
                 (kind @ (b'P' | b'D'), message) => {
                     let change = Written::decode(kind == b'D', message).ok_or("a change cannot be read")?;
                     let last =
                         revisions.last_mut().filter(|(stamp, _)| stamp.revision == change.record.revision);
                     last.ok_or("a change is outside its revision")?.1.push(change);
                 }
-                (b'L', message) => leases.push(Lease::decode(message).map_err(text)?),
-                (b'E', message) if rest.is_empty() => break End::decode(message).map_err(text)?,
+                (b'L', message) => leases.push(Lease::decode(message).map_err(error_message)?),
+                (b'E', message) if rest.is_empty() => break End::decode(message).map_err(error_message)?,
                 (kind, _) => return Err(format!("it has an unexpected record `{}`", kind.escape_ascii())),
             }
         };
-        let is_whole = revisions.iter().map(|(stamp, _)| stamp.revision).eq(name.first..=name.last)
+        let is_complete = revisions.iter().map(|(stamp, _)| stamp.revision).eq(name.first..=name.last)
             && revisions.iter().all(|(_, changes)| !changes.is_empty())
             && revisions.last().is_none_or(|(_, changes)| fingerprint(changes) == end.fingerprint);
-        if !is_whole || (Id(end.cluster_id), end.first, end.last) != (cluster, name.first, name.last) {
+        if !is_complete || (Id(end.cluster_id), end.first, end.last) != (cluster, name.first, name.last) {
             return Err("it does not have the revisions that its name says".to_owned());
         }
         Ok(Segment { revisions, leases, end })
@@ -164,14 +164,14 @@ impl Segment {
 }
 
 /// Takes one record off the front of `rest`, and returns its type byte and message.
-fn next(rest: &mut Bytes) -> Result<(u8, Bytes), String> {
+fn take_record(rest: &mut Bytes) -> Result<(u8, Bytes), String> {
     let short = "it is cut short";
     let kind = rest.try_get_u8().map_err(|_| short)?;
     let length = prost::decode_length_delimiter(&mut *rest).map_err(|_| short)?;
-    limit::SEGMENT_RECORD.admit(length as u64).map_err(text)?;
+    limit::SEGMENT_RECORD.admit(length as u64).map_err(error_message)?;
     if length > rest.len() { Err(short.to_owned()) } else { Ok((kind, rest.split_to(length))) }
 }
 
-fn text(error: impl ToString) -> String {
+fn error_message(error: impl ToString) -> String {
     error.to_string()
 }

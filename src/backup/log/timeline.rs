@@ -103,15 +103,15 @@ impl Timeline {
 ///
 /// If a segment contains `from` itself, it comes first, so that the log can be checked against the snapshot.
 pub fn chain(mut all: Vec<Listed>, from: i64, to: i64) -> Result<Vec<Listed>, Error> {
-    all.sort_by_key(|one| std::cmp::Reverse((one.name.first, one.name.closed)));
-    let seam = all.iter().find(|one| one.name.has(from));
-    let mut chain: Vec<Listed> = seam.into_iter().cloned().collect();
-    let mut reaches = seam.map_or(from, |seam| seam.name.last);
+    all.sort_by_key(|segment| std::cmp::Reverse((segment.name.first, segment.name.closed)));
+    let overlap = all.iter().find(|segment| segment.name.has(from));
+    let mut chain: Vec<Listed> = overlap.into_iter().cloned().collect();
+    let mut reaches = overlap.map_or(from, |overlap| overlap.name.last);
     while reaches < to {
-        let begun = std::iter::from_fn(|| all.pop_if(|one| one.name.first <= reaches + 1));
-        let Some(next) = begun.filter(|one| one.name.last > reaches).max_by_key(|one| one.name.last) else {
+        let candidates = std::iter::from_fn(|| all.pop_if(|segment| segment.name.first <= reaches + 1));
+        let Some(next) = candidates.filter(|segment| segment.name.last > reaches).max_by_key(|segment| segment.name.last) else {
             let why = format!("the segment with revision {} is missing", reaches + 1);
-            return Err(Error::Segment(why).after(reaches));
+            return Err(Error::Segment(why).with_last_reachable(reaches));
         };
         reaches = next.name.last;
         chain.push(next);

@@ -24,11 +24,11 @@ use crate::{
 };
 
 /// How many times to check, a second apart, whether the log has caught up with a new snapshot.
-const CATCHING_UP: usize = 20;
+const CATCH_UP_ATTEMPTS: usize = 20;
 /// The clock skew that we allow for between nodes.
-const SKEW: SignedDuration = SignedDuration::from_mins(10);
+const MAX_CLOCK_SKEW: SignedDuration = SignedDuration::from_mins(10);
 /// How many objects are deleted concurrently.
-const AT_ONCE: usize = 16;
+const CONCURRENT_DELETES: usize = 16;
 
 /// The result of checking the log against a member's hash.
 #[derive(Debug)]
@@ -46,18 +46,18 @@ impl Log<'_> {
     ///
     /// `member` is a member's hash at the revision of `new`. The base for the replay is downloaded to `folder`.
     pub async fn prove(&self, new: &Address, member: DataHash, folder: &Path) -> Result<Verdict, Error> {
-        for _ in 0..CATCHING_UP {
+        for _ in 0..CATCH_UP_ATTEMPTS {
             let (catalog, path) = (self.catalog().await?, new.to_string());
-            let kept = catalog.snapshots.iter().find(|one| one.path == Path::new(&path));
+            let kept = catalog.snapshots.iter().find(|snapshot| snapshot.path == Path::new(&path));
             if let Some((kept, timeline)) = kept.zip(catalog.continuing(&path).first()) {
-                return self.prove_on(timeline, kept, member, folder).await;
+                return self.verify_timeline(timeline, kept, member, folder).await;
             }
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
         Ok(Verdict::Unproven("it does not reach this snapshot; `status` says whether the streamer runs"))
     }
 
-    async fn prove_on(
+    async fn verify_timeline(
         &self,
         timeline: &Timeline,
         new: &Kept,
@@ -66,8 +66,8 @@ impl Log<'_> {
     ) -> Result<Verdict, Error> {
         let compared = timeline.proofs().iter().map(|(_, to, _)| *to).max();
         let mut earlier =
-            timeline.bases.iter().filter(|one| one.path != new.path && one.revision <= new.revision);
-        let base = earlier.clone().find(|one| Some(one.revision) <= compared).or(earlier.next_back());
+            timeline.bases.iter().filter(|snapshot| snapshot.path != new.path && snapshot.revision <= new.revision);
+        let base = earlier.clone().find(|snapshot| Some(snapshot.revision) <= compared).or(earlier.next_back());
         let (from, base) =
             match base.map(|base| (base.revision, base.path.to_string_lossy().parse::<Address>())) {
                 Some((revision, Ok(base))) if revision < new.revision => (revision, base),
@@ -104,7 +104,7 @@ impl Log<'_> {
     pub async fn prune(&self, since: Timestamp) -> Result<usize, bucket::Error> {
         // A snapshot may be unreadable only temporarily, so keep its log too.
         let snapshots = self.bucket.kept(&self.below, &self.namespace, &self.stack).await?;
-        let snapshots = snapshots.into_iter().map(|one| Kept { unreadable: None, ..one }).collect();
+        let snapshots = snapshots.into_iter().map(|snapshot| Kept { unreadable: None, ..snapshot }).collect();
         let (catalog, mut deleted) = (self.catalog_with(snapshots).await?, 0);
         // `Same` notes are derived from segments, so upload the notes before deleting any segments.
         for Timeline { name, notes, .. } in &catalog.timelines {
@@ -120,7 +120,7 @@ impl Log<'_> {
                 let all = self.hour(&timeline.name, hour).await?;
                 deleted += all.len();
                 let all = stream::iter(all.into_iter().map(Ok));
-                all.try_for_each_concurrent(AT_ONCE, async |one| self.bucket.delete(&one.address).await)
+                all.try_for_each_concurrent(CONCURRENT_DELETES, async |segment| self.bucket.delete(&segment.address).await)
                     .await?;
             }
             let is_old = |note: &Note| matches!(note, Note::Proven(_, to) | Note::Broken(_, to) if *to < timeline.first - 1);
@@ -142,35 +142,35 @@ pub fn outdated(catalog: &Catalog, newest: &str, keep: usize, since: Option<Time
     let (within, newest) = (lineage.within(newest, i64::MAX), &lineage.copies[newest]);
     // Keep the bases of other branches' timelines, even those saved before the branches diverged.
     let is_own = |timeline: &usize| within[*timeline] || newest.continued_by.contains(timeline);
-    let own = lineage.copies.iter().zip(&within).filter(|(one, is_within)| {
-        **is_within && one.cluster_id == newest.cluster_id && one.continued_by.iter().all(is_own)
+    let own = lineage.copies.iter().zip(&within).filter(|(copy, is_within)| {
+        **is_within && copy.cluster_id == newest.cluster_id && copy.continued_by.iter().all(is_own)
     });
-    let own: BTreeSet<&str> = own.map(|(one, _)| one.name).collect();
-    let own: Vec<Kept> = catalog.snapshots.iter().filter(|one| own.contains(name(one))).cloned().collect();
+    let own: BTreeSet<&str> = own.map(|(copy, _)| copy.name).collect();
+    let own: Vec<Kept> = catalog.snapshots.iter().filter(|snapshot| own.contains(name(snapshot))).cloned().collect();
     let mut outdated = snapshot::outdated(&own, &newest.cluster_id.to_string(), keep);
-    if let Some(anchor) = since.map(|since| anchor(&own, since)) {
-        outdated.retain(|one| anchor.is_some_and(|anchor| one.saved_at < anchor.saved_at));
+    if let Some(oldest_needed) = since.map(|since| oldest_needed_snapshot(&own, since)) {
+        outdated.retain(|snapshot| oldest_needed.is_some_and(|oldest_needed| snapshot.saved_at < oldest_needed.saved_at));
     }
     outdated.into_iter().cloned().collect()
 }
 
 /// Returns the newest verified snapshot at or before `since`. Points from `since` on need no older snapshot.
-fn anchor<'a>(snapshots: impl IntoIterator<Item = &'a Kept>, since: Timestamp) -> Option<&'a Kept> {
-    let before = snapshots.into_iter().filter(|one| one.proven_at.is_some() && one.saved_at <= since);
-    before.max_by_key(|one| one.saved_at)
+fn oldest_needed_snapshot<'a>(snapshots: impl IntoIterator<Item = &'a Kept>, since: Timestamp) -> Option<&'a Kept> {
+    let before = snapshots.into_iter().filter(|snapshot| snapshot.proven_at.is_some() && snapshot.saved_at <= since);
+    before.max_by_key(|snapshot| snapshot.saved_at)
 }
 
 /// Returns the hourly folders that are not needed to restore any point from `since` on.
 ///
 /// A timeline that has ended keeps its last hours for as long as it has a base snapshot.
 pub fn outdated_hours<'a>(catalog: &Catalog, timeline: &'a Timeline, since: Timestamp) -> &'a [String] {
-    let first = anchor(&timeline.bases, since).and_then(|anchor| anchor.saved_at.checked_sub(SKEW).ok());
+    let first = oldest_needed_snapshot(&timeline.bases, since).and_then(|oldest_needed| oldest_needed.saved_at.checked_sub(MAX_CLOCK_SKEW).ok());
     match first.map(hour) {
         Some(first) => &timeline.hours[..timeline.hours.partition_point(|hour| *hour < first)],
         None if timeline.bases.is_empty() && timeline.end().1 < since => {
             // If the history has branched, keep the last hour: this timeline shows which branch later ones belong to.
-            let stays = Lineage::of(&catalog.known, None).has_branches(timeline.name.cluster_id);
-            &timeline.hours[..timeline.hours.len() - usize::from(stays)]
+            let keeps_last_hour = Lineage::of(&catalog.known, None).has_branches(timeline.name.cluster_id);
+            &timeline.hours[..timeline.hours.len() - usize::from(keeps_last_hour)]
         }
         None => &[],
     }

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// How long to wait for a better candidate once a usable member has responded.
-const PATIENCE: Duration = Duration::from_millis(500);
+const BETTER_CANDIDATE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The settings for connecting to the members.
 pub struct Finder<'a> {
@@ -33,14 +33,14 @@ impl Finder<'_> {
     ///
     /// Prefers a follower to the leader, and only picks the member at `failed` as a last resort.
     pub async fn find(&self, failed: Option<&str>) -> Result<(String, Client), String> {
-        let mut asked: FuturesUnordered<_> = (self.clients().await?.into_iter())
+        let mut responses: FuturesUnordered<_> = (self.clients().await?.into_iter())
             .map(|(address, client)| async move { (client.status().await, address, client) })
             .collect();
-        let (mut best, mut complaints, mut deadline) = (None, Vec::new(), None);
+        let (mut best, mut errors, mut deadline) = (None, Vec::new(), None);
         loop {
             let next = match deadline {
-                Some(deadline) => timeout_at(deadline, asked.next()).await.ok().flatten(),
-                None => asked.next().await,
+                Some(deadline) => timeout_at(deadline, responses.next()).await.ok().flatten(),
+                None => responses.next().await,
             };
             let Some((status, address, client)) = next else { break };
             match status {
@@ -52,15 +52,15 @@ impl Finder<'_> {
                     if rank == (false, false) {
                         break;
                     }
-                    deadline.get_or_insert_with(|| Instant::now() + PATIENCE);
+                    deadline.get_or_insert_with(|| Instant::now() + BETTER_CANDIDATE_TIMEOUT);
                 }
-                Ok(_) => complaints.push(format!("{address} is a learner, or has no leader")),
-                Err(error) => complaints.push(format!("{address}: {error}")),
+                Ok(_) => errors.push(format!("{address} is a learner, or has no leader")),
+                Err(error) => errors.push(format!("{address}: {error}")),
             }
         }
-        complaints.sort();
+        errors.sort();
         best.map(|(_, found)| found)
-            .ok_or_else(|| format!("no member can be watched: {}", complaints.join("; ")))
+            .ok_or_else(|| format!("no member can be watched: {}", errors.join("; ")))
     }
 
     async fn clients(&self) -> Result<Vec<(String, Client)>, String> {
@@ -72,10 +72,10 @@ impl Finder<'_> {
                 let found =
                     found.map_err(|error| format!("no member has an address in `{service}`: {error}"))?;
                 found
-                    .map(|one| members.client(url, one.to_string()).map(|it| (one.to_string(), it)))
+                    .map(|address| members.client(url, address.to_string()).map(|client| (address.to_string(), client)))
                     .collect()
             }
-            None => self.urls.iter().map(|url| members.member(url).map(|it| (url.to_string(), it))).collect(),
+            None => self.urls.iter().map(|url| members.member(url).map(|client| (url.to_string(), client))).collect(),
         };
         all.map_err(|error| error.to_string())
     }

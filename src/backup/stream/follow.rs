@@ -18,13 +18,13 @@ use crate::{
 use join::{Begun, Break};
 
 /// How long a watch may lag behind a linearizable read without making progress.
-const STALLED: Duration = Duration::from_secs(5);
+const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long closing a segment may wait for lease TTLs and the database size.
-const FOR_LEASES: Duration = Duration::from_millis(300);
+const LOOKUP_TIMEOUT: Duration = Duration::from_millis(300);
 /// How many leases are looked up concurrently.
-const AT_ONCE: usize = 32;
+const CONCURRENT_LEASE_LOOKUPS: usize = 32;
 /// How many leases may be queued for a lookup. Further leases are dropped.
-const LEASES: usize = 20_000;
+const MAX_PENDING_LEASES: usize = 20_000;
 
 /// Why a watch could not start or continue.
 enum Interruption {
@@ -57,9 +57,9 @@ impl From<io::Error> for Interruption {
 }
 
 /// The result of a linearizable read. `revision` includes every write committed before the request was sent.
-struct Reading {
+struct RevisionRead {
     /// When the request was sent, in Unix milliseconds.
-    asked: i64,
+    sent_at: i64,
     cluster_id: Id,
     revision: i64,
 }
@@ -67,25 +67,25 @@ struct Reading {
 impl Streamer<'_> {
     /// Watches a member, and reconnects whenever the watch is interrupted. Only returns on a disk error.
     pub(super) async fn follow(&self) -> io::Error {
-        let (mut failed, mut gap, mut said) = (None, None, String::new());
+        let (mut failed, mut pending_break, mut last_logged) = (None, None, String::new());
         loop {
             let ended = match self.finder.find(failed.as_deref()).await {
-                Ok((address, client)) => self.connection(failed.insert(address), &client, &mut gap).await,
+                Ok((address, client)) => self.watch_member(failed.insert(address), &client, &mut pending_break).await,
                 Err(why) => Err(Interruption::Member(why)),
             };
             // Close the segment now. If the cluster is lost for good, it holds the last writes.
             if self.spool.borrow().has_open()
-                && let Err(error) = self.close(&[])
+                && let Err(error) = self.close_segment(&[])
             {
                 return error;
             }
             let why = match ended {
                 Ok(()) => "the disk has no room for more segments".to_owned(),
                 Err(Interruption::Member(why)) => why,
-                Err(Interruption::Break(why)) => gap.insert(why).to_string(),
+                Err(Interruption::Break(why)) => pending_break.insert(why).to_string(),
                 Err(Interruption::Disk(error)) => return error,
             };
-            if mem::replace(&mut said, why.clone()) == why {
+            if mem::replace(&mut last_logged, why.clone()) == why {
                 sleep(SECOND / 2).await;
             } else {
                 (self.say)(&format!("Not watching: {why}"));
@@ -98,47 +98,47 @@ impl Streamer<'_> {
     }
 
     /// Watches one member until interrupted. Returns `Ok` if the spool is full.
-    async fn connection(
+    async fn watch_member(
         &self,
         address: &str,
         client: &Client,
-        gap: &mut Option<Break>,
+        pending_break: &mut Option<Break>,
     ) -> Result<(), Interruption> {
-        let (cluster_id, Begun { mut watch, later, .. }) = self.join(client, gap).await?;
-        (self.say)(&format!("Watching {address} from revision {}", self.last()));
-        let next_reading = async || {
+        let (cluster_id, Begun { mut watch, later, .. }) = self.join(client, pending_break).await?;
+        (self.say)(&format!("Watching {address} from revision {}", self.last_spooled_revision()));
+        let next_read = async || {
             sleep(SECOND / 2).await;
             let late = || Interruption::Member(format!("{address} did not confirm a read within a second"));
-            timeout(SECOND, self.read(client)).await.map_err(|_| late())?
+            timeout(SECOND, self.read_revision(client)).await.map_err(|_| late())?
         };
-        let (mut reading, mut ahead, mut moved) = (pin!(next_reading()), VecDeque::new(), Instant::now());
-        let mut rival = pin!(self.rival(client));
-        self.take(&later)?;
+        let (mut current_read, mut pending_reads, mut last_progress) = (pin!(next_read()), VecDeque::new(), Instant::now());
+        let mut divergence = pin!(self.wait_for_divergence(client));
+        self.spool_changes(&later)?;
         loop {
             tokio::select! {
                 watched = watch.next() => if let Watched::Changes(changes) = watched? {
-                    self.take(&changes)?;
-                    moved = Instant::now();
+                    self.spool_changes(&changes)?;
+                    last_progress = Instant::now();
                 },
-                why = &mut rival => return Err(Interruption::Break(why)),
-                read = &mut reading => {
-                    ahead.push_back(read?);
-                    reading.set(next_reading());
+                why = &mut divergence => return Err(Interruption::Break(why)),
+                read = &mut current_read => {
+                    pending_reads.push_back(read?);
+                    current_read.set(next_read());
                 }
             }
             // Once the watch reaches a read's revision, the log is complete up to the time of that read.
-            while let Some(read) = ahead.pop_front_if(|read| read.revision <= self.last()) {
+            while let Some(read) = pending_reads.pop_front_if(|read| read.revision <= self.last_spooled_revision()) {
                 if read.cluster_id != cluster_id {
                     return Err(Interruption::Member(format!("{address} is of another cluster now")));
                 }
-                self.spool.borrow_mut().position.iter_mut().for_each(|at| at.end.complete = read.asked);
-                moved = Instant::now();
+                self.spool.borrow_mut().position.iter_mut().for_each(|position| position.end.complete = read.sent_at);
+                last_progress = Instant::now();
             }
-            if moved.elapsed() > STALLED {
+            if last_progress.elapsed() > STALL_TIMEOUT {
                 return Err(Interruption::Member(format!("the watch on {address} makes no progress")));
             }
             if self.spool.borrow().is_due() {
-                self.close(&self.ask_about(client).await)?;
+                self.close_segment(&self.fetch_leases_and_size(client).await)?;
                 if self.spool.borrow().is_full() {
                     return Ok(());
                 }
@@ -146,20 +146,20 @@ impl Streamer<'_> {
         }
     }
 
-    async fn read(&self, client: &Client) -> Result<Reading, Interruption> {
-        let asked = self.clock.now().as_millisecond();
+    async fn read_revision(&self, client: &Client) -> Result<RevisionRead, Interruption> {
+        let sent_at = self.clock.now().as_millisecond();
         let (cluster_id, revision) = client.revision().await?;
-        Ok(Reading { asked, cluster_id, revision })
+        Ok(RevisionRead { sent_at, cluster_id, revision })
     }
 
-    fn last(&self) -> i64 {
+    fn last_spooled_revision(&self) -> i64 {
         self.spool.borrow().position.as_ref().map_or(0, |position| position.end.last)
     }
 
-    fn take(&self, changes: &[Written]) -> Result<(), Interruption> {
+    fn spool_changes(&self, changes: &[Written]) -> Result<(), Interruption> {
         let now = self.clock.now();
-        for changes in changes.chunk_by(|one, other| one.record.revision == other.record.revision) {
-            let (revision, last) = (changes[0].record.revision, self.last());
+        for changes in changes.chunk_by(|left, right| left.record.revision == right.record.revision) {
+            let (revision, last) = (changes[0].record.revision, self.last_spooled_revision());
             if revision != last + 1 {
                 return Err(Interruption::Break(Break::Gap(format!(
                     "revision {revision} came after {last}"
@@ -167,36 +167,36 @@ impl Streamer<'_> {
             }
             self.spool.borrow_mut().add(changes, now)?;
             let mut leases = self.leases.borrow_mut();
-            let room = LEASES.saturating_sub(leases.len());
-            leases.extend(changes.iter().map(|one| one.record.lease).filter(|lease| *lease != 0).take(room));
+            let room = MAX_PENDING_LEASES.saturating_sub(leases.len());
+            leases.extend(changes.iter().map(|change| change.record.lease).filter(|lease| *lease != 0).take(room));
         }
         Ok(())
     }
 
     /// Fetches what watch events lack: lease TTLs, which are returned, and the database size, which goes in the
     /// spool. A lease whose lookup fails or times out stays queued for the next segment.
-    pub(super) async fn ask_about(&self, client: &Client) -> Vec<Lease> {
+    pub(super) async fn fetch_leases_and_size(&self, client: &Client) -> Vec<Lease> {
         let (mut granted, leases) = (Vec::new(), self.leases.borrow().clone());
-        let of_leases = async {
-            let asked = stream::iter(leases).map(async |id| (id, client.granted(id).await));
-            let mut answers = pin!(asked.buffer_unordered(AT_ONCE));
+        let fetch_leases = async {
+            let lookups = stream::iter(leases).map(async |id| (id, client.granted(id).await));
+            let mut answers = pin!(lookups.buffer_unordered(CONCURRENT_LEASE_LOOKUPS));
             while let Some((id, answer)) = answers.next().await {
                 let Ok(seconds) = answer else { continue };
                 self.leases.borrow_mut().remove(&id);
                 granted.extend(seconds.map(|seconds| Lease { id, seconds }));
             }
         };
-        let of_size = async {
+        let fetch_size = async {
             let Ok(status) = client.status().await else { return };
             let in_use = status.db_size_in_use.unsigned_abs();
-            self.spool.borrow_mut().position.iter_mut().for_each(|at| at.end.in_use = in_use);
+            self.spool.borrow_mut().position.iter_mut().for_each(|position| position.end.in_use = in_use);
         };
-        let _late = timeout(FOR_LEASES, async { tokio::join!(of_leases, of_size) }).await;
+        let _late = timeout(LOOKUP_TIMEOUT, async { tokio::join!(fetch_leases, fetch_size) }).await;
         granted
     }
 
-    fn close(&self, leases: &[Lease]) -> io::Result<()> {
-        self.has_closed.notify_one();
+    fn close_segment(&self, leases: &[Lease]) -> io::Result<()> {
+        self.segment_closed.notify_one();
         self.spool.borrow_mut().close(leases, self.clock.now())
     }
 }

@@ -24,15 +24,15 @@ use crate::{
 };
 
 /// A segment is closed once it has been open for this long.
-const OPEN_FOR: Duration = Duration::from_millis(1500);
+const MAX_SEGMENT_AGE: Duration = Duration::from_millis(1500);
 /// A segment is closed early once it reaches this uncompressed size.
-const LARGE: usize = 8 << 20;
+const MAX_SEGMENT_BYTES: usize = 8 << 20;
 /// After this long without changes, an empty segment is written to show that the streamer is still running.
-const QUIET_FOR: Duration = Duration::from_secs(60);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(60);
 /// The total size of queued segments at which the streamer stops watching.
-const ROOM: u64 = 1 << 30;
+const MAX_QUEUED_BYTES: u64 = 1 << 30;
 /// The subdirectory for queued notes.
-const NOTES: &str = "notes";
+const NOTES_DIRECTORY: &str = "notes";
 
 /// The streamer's position in a timeline.
 #[derive(Clone, Debug)]
@@ -50,7 +50,7 @@ pub struct Waiting {
     pub name: SegmentName,
     bytes: u64,
     /// The time up to which the preceding segments have every write. 0 if a previous container left this segment.
-    since: i64,
+    previous_complete: i64,
 }
 
 pub struct Spool {
@@ -66,7 +66,7 @@ pub struct Spool {
 impl Spool {
     /// Opens the spool, and recovers the closed segments that a previous container left.
     pub fn open(folder: &Path) -> io::Result<Self> {
-        fs::create_dir_all(folder.join(NOTES))?;
+        fs::create_dir_all(folder.join(NOTES_DIRECTORY))?;
         let read = |entry: fs::DirEntry| {
             let file = entry.file_name();
             let (timeline, name) = file.to_str()?.split_once('+')?;
@@ -76,20 +76,20 @@ impl Spool {
                 timeline,
                 name,
                 bytes: entry.metadata().ok()?.len(),
-                since: 0,
+                previous_complete: 0,
             })
         };
         let mut waiting: Vec<Waiting> = fs::read_dir(folder)?.flatten().filter_map(read).collect();
-        waiting.sort_by_key(|one| (one.timeline, one.name));
+        waiting.sort_by_key(|segment| (segment.timeline, segment.name));
         // A power failure may leave truncated files. Delete the first damaged segment and all that follow it, because
         // they cannot be replayed across the gap.
-        let whole = |one: &Waiting| {
-            let packed = input::file(&one.path, limit::SEGMENT).ok()?;
-            let end = Segment::decode(&packed, one.timeline.cluster_id, &one.name).ok()?.end;
-            Some(Position { timeline: one.timeline, end })
+        let whole = |segment: &Waiting| {
+            let packed = input::file(&segment.path, limit::SEGMENT).ok()?;
+            let end = Segment::decode(&packed, segment.timeline.cluster_id, &segment.name).ok()?.end;
+            Some(Position { timeline: segment.timeline, end })
         };
         let (whole, position) = waiting.iter().map_while(whole).enumerate().last().unzip();
-        waiting.drain(whole.map_or(0, |last| last + 1)..).try_for_each(|one| fs::remove_file(one.path))?;
+        waiting.drain(whole.map_or(0, |last| last + 1)..).try_for_each(|segment| fs::remove_file(segment.path))?;
         let (folder, closed) = (folder.to_owned(), (Instant::now(), 0));
         let mut spool = Spool { folder, position: None, open: None, closed, waiting: waiting.into() };
         position.into_iter().for_each(|position| spool.resume(position));
@@ -124,8 +124,8 @@ impl Spool {
     /// Whether it is time to close a segment.
     pub fn is_due(&self) -> bool {
         match &self.open {
-            Some((encoder, since)) => encoder.bytes >= LARGE || since.elapsed() >= OPEN_FOR,
-            None => self.closed.0.elapsed() >= QUIET_FOR,
+            Some((encoder, since)) => encoder.bytes >= MAX_SEGMENT_BYTES || since.elapsed() >= MAX_SEGMENT_AGE,
+            None => self.closed.0.elapsed() >= HEARTBEAT_INTERVAL,
         }
     }
 
@@ -144,7 +144,7 @@ impl Spool {
         let name = SegmentName::new(end.first, end.last, closed);
         let path = self.folder.join(format!("{timeline}+{name}"));
         fs::rename(open, &path)?;
-        self.waiting.push_back(Waiting { path, timeline, name, bytes, since: self.closed.1 });
+        self.waiting.push_back(Waiting { path, timeline, name, bytes, previous_complete: self.closed.1 });
         self.closed.0 = Instant::now();
         self.resume(Position { timeline, end });
         Ok(())
@@ -152,12 +152,12 @@ impl Spool {
 
     /// Queues a note for upload.
     pub fn note(&self, timeline: &TimelineName, note: &Note) -> io::Result<()> {
-        fs::write(self.folder.join(NOTES).join(format!("{timeline}+{note}")), "")
+        fs::write(self.folder.join(NOTES_DIRECTORY).join(format!("{timeline}+{note}")), "")
     }
 
     /// Returns an arbitrary queued note, with its timeline and the path of its file.
     pub fn any_note(&self) -> Option<(TimelineName, Note, PathBuf)> {
-        fs::read_dir(self.folder.join(NOTES)).ok()?.flatten().find_map(|entry| {
+        fs::read_dir(self.folder.join(NOTES_DIRECTORY)).ok()?.flatten().find_map(|entry| {
             let file = entry.file_name();
             let (timeline, note) = file.to_str()?.split_once('+')?;
             Some((TimelineName::parse(timeline)?, Note::parse(note)?, entry.path()))
@@ -170,16 +170,16 @@ impl Spool {
 
     /// Deletes the oldest segment after its upload. Errors are ignored: at worst, the file is uploaded again.
     pub fn forget_oldest(&mut self) {
-        drop(self.waiting.pop_front().map(|one| fs::remove_file(one.path)));
+        drop(self.waiting.pop_front().map(|segment| fs::remove_file(segment.path)));
     }
 
     pub fn is_full(&self) -> bool {
-        self.waiting.iter().map(|one| one.bytes).sum::<u64>() >= ROOM
+        self.waiting.iter().map(|segment| segment.bytes).sum::<u64>() >= MAX_QUEUED_BYTES
     }
 
     /// Returns the time up to which the bucket has every write, in Unix milliseconds.
     pub fn stored(&self) -> Option<i64> {
-        let unstored = self.waiting.front().map(|one| one.since).or(self.has_open().then_some(self.closed.1));
+        let unstored = self.waiting.front().map(|segment| segment.previous_complete).or(self.has_open().then_some(self.closed.1));
         unstored.or(Some(self.position.as_ref()?.end.complete))
     }
 }

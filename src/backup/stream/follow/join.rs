@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::time::{sleep, timeout};
 
-use super::{Interruption, Reading};
+use super::{Interruption, RevisionRead};
 use crate::{
     backup::{
         bucket,
@@ -26,11 +26,11 @@ use crate::{
 };
 
 /// The maximum number of revisions to catch up on. The longer the backlog, the longer the member's writes stall.
-const FAR_BEHIND: i64 = 50_000;
+const MAX_CATCH_UP_REVISIONS: i64 = 50_000;
 /// How long to wait for a watch's first response.
-const BEGINS_WITHIN: Duration = Duration::from_secs(10);
+const WATCH_START_TIMEOUT: Duration = Duration::from_secs(10);
 /// How often to check whether another cluster's streamer is writing to our timeline.
-const LOOKS_EVERY: Duration = Duration::from_secs(30);
+const DIVERGENCE_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Why a timeline cannot continue.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -66,30 +66,30 @@ impl Streamer<'_> {
     pub(super) async fn join(
         &self,
         client: &Client,
-        gap: &mut Option<Break>,
+        pending_break: &mut Option<Break>,
     ) -> Result<(Id, Begun), Interruption> {
         let own = self.spool.borrow().position.clone();
-        let cluster_id = self.read(client).await?.cluster_id;
+        let cluster_id = self.read_revision(client).await?.cluster_id;
         let candidates = match own.filter(|own| own.timeline.cluster_id == cluster_id) {
             Some(Position { timeline, end }) => {
                 vec![Candidate {
                     timeline,
                     last: end.last,
-                    end: gap.clone().map_or(Ok(end), Err),
+                    end: pending_break.clone().map_or(Ok(end), Err),
                     is_abandoned: false,
                 }]
             }
-            None => self.in_bucket(cluster_id).await?,
+            None => self.candidates_in_bucket(cluster_id).await?,
         };
         // Read the revision after listing the bucket. Otherwise another streamer could upload a later revision in
         // between, and the cluster would appear to have been rolled back.
-        let Reading { asked, revision, .. } = self.read(client).await?;
+        let RevisionRead { sent_at, revision, .. } = self.read_revision(client).await?;
         let (mut why, mut parents) = (None, Vec::new());
         for candidate in candidates {
-            match candidate.continued(client, revision).await {
+            match candidate.try_continue(client, revision).await {
                 Ok((position, begun)) => {
                     self.spool.borrow_mut().resume(position);
-                    *gap = None;
+                    *pending_break = None;
                     return Ok((cluster_id, begun));
                 }
                 Err(Interruption::Break(how)) => {
@@ -105,7 +105,7 @@ impl Streamer<'_> {
             (Some(why), [parent]) => (Origin::Gap(parent.to_string()), why),
             (Some(why), _) => (Origin::Branch, why),
         };
-        let begun = match begin(client, revision).await {
+        let begun = match start_watch(client, revision).await {
             // The revision is too large to read, and an idle cluster would never move past it. Skip it, since the
             // base snapshot will contain it.
             Err(Interruption::Break(_)) => {
@@ -121,35 +121,35 @@ impl Streamer<'_> {
             cluster_id: cluster_id.0,
             last: revision,
             fingerprint,
-            complete: asked,
+            complete: sent_at,
             in_use,
             ..End::default()
         };
         self.spool.borrow().note(&timeline, &Note::Began(origin))?;
         self.spool.borrow_mut().resume(Position { timeline, end });
-        self.close(&[])?;
-        *gap = None;
+        self.close_segment(&[])?;
+        *pending_break = None;
         self.timelines.set(self.timelines.get() + 1);
         (self.say)(&format!("Timeline {timeline} begins, because {why}"));
         Ok((cluster_id, begun))
     }
 
     /// Returns the cluster's timelines in the bucket that no other timeline continues.
-    async fn in_bucket(&self, cluster_id: Id) -> Result<Vec<Candidate>, Interruption> {
-        let not_now = |error: &dyn ToString| Interruption::Member(error.to_string());
-        let catalog = self.asked(self.log.outline().await).map_err(|error| not_now(&error))?;
+    async fn candidates_in_bucket(&self, cluster_id: Id) -> Result<Vec<Candidate>, Interruption> {
+        let retry_later = |error: &dyn ToString| Interruption::Member(error.to_string());
+        let catalog = self.track_bucket_failures(self.log.outline().await).map_err(|error| retry_later(&error))?;
         let (judge, mut candidates) = (Judge::of(&catalog.known), Vec::new());
         for index in judge.lineage.open_timelines(cluster_id) {
-            let one = &catalog.timelines[index];
-            let end = match recipe::read(self.log.bucket, &one.newest).await {
+            let timeline = &catalog.timelines[index];
+            let end = match recipe::read(self.log.bucket, &timeline.newest).await {
                 Err(log::Error::Bucket(error @ bucket::Error::Refused { .. })) => {
-                    return Err(not_now(&error));
+                    return Err(retry_later(&error));
                 }
                 read => read.map(|segment| segment.end).map_err(|error| Break::Gap(error.to_string())),
             };
             candidates.push(Candidate {
-                timeline: one.name,
-                last: one.end().0,
+                timeline: timeline.name,
+                last: timeline.end().0,
                 end,
                 is_abandoned: judge.abandoned[index],
             });
@@ -161,24 +161,24 @@ impl Streamer<'_> {
     ///
     /// This can happen when an idle cluster is cloned. The clone matches the end of the log, so its streamer joins
     /// the same timeline.
-    pub(super) async fn rival(&self, client: &Client) -> Break {
-        let look = async || {
+    pub(super) async fn wait_for_divergence(&self, client: &Client) -> Break {
+        let find_divergence = async || {
             let timeline = self.spool.borrow().timeline()?;
             let listed = self.log.hour(&timeline, &hour(self.clock.now())).await.ok()?;
-            let newest = listed.into_iter().max_by_key(|one| one.name)?;
+            let newest = listed.into_iter().max_by_key(|segment| segment.name)?;
             let (last, own) = (newest.name.last, self.spool.borrow().position.clone()?.end);
             let differs = match last == own.last && !own.fingerprint.is_empty() {
                 true => {
                     recipe::read(self.log.bucket, &newest).await.ok()?.fingerprint_of(last)?
                         != own.fingerprint
                 }
-                false => last > self.read(client).await.ok()?.revision,
+                false => last > self.read_revision(client).await.ok()?.revision,
             };
             differs.then_some(last)
         };
         loop {
-            sleep(LOOKS_EVERY).await;
-            if let Some(last) = look().await {
+            sleep(DIVERGENCE_CHECK_INTERVAL).await;
+            if let Some(last) = find_divergence().await {
                 return Break::Branch(format!("another cluster with this ID has stored revision {last}"));
             }
         }
@@ -188,15 +188,15 @@ impl Streamer<'_> {
 impl Candidate {
     /// Starts a watch at the end of this timeline, and checks that the cluster's changes match it. `revision` is the
     /// cluster's current revision.
-    async fn continued(&self, client: &Client, revision: i64) -> Result<(Position, Begun), Interruption> {
+    async fn try_continue(&self, client: &Client, revision: i64) -> Result<(Position, Begun), Interruption> {
         let Candidate { timeline, last, .. } = *self;
         Err(Interruption::Break(match self.end.clone() {
             _ if last > revision => Break::Branch(format!("the cluster is back at revision {revision}")),
             Err(how) => how,
-            Ok(_) if revision - last > FAR_BEHIND => {
+            Ok(_) if revision - last > MAX_CATCH_UP_REVISIONS => {
                 Break::Gap(format!("the log is {} revisions behind", revision - last))
             }
-            Ok(end) => match begin(client, last).await? {
+            Ok(end) => match start_watch(client, last).await? {
                 begun if begun.fingerprint == end.fingerprint => {
                     return Ok((Position { timeline, end }, begun));
                 }
@@ -209,17 +209,17 @@ impl Candidate {
 
 /// Watches all keys from `revision`, which the member must have reached. The initial revision of a new or restored
 /// cluster has no changes.
-async fn begin(client: &Client, revision: i64) -> Result<Begun, Interruption> {
+async fn start_watch(client: &Client, revision: i64) -> Result<Begun, Interruption> {
     let begun = async {
         let mut watch = client.watch(&Key::default(), revision, ETCD_KEYS).await?;
         let mut changes = match watch.soon().await? {
             Watched::Changes(changes) => changes,
             Watched::Reached(_) => Vec::new(),
         };
-        let later = changes.split_off(changes.partition_point(|one| one.record.revision <= revision));
+        let later = changes.split_off(changes.partition_point(|change| change.record.revision <= revision));
         Ok(Begun { watch, fingerprint: fingerprint(&changes), later })
     };
-    timeout(BEGINS_WITHIN, begun)
+    timeout(WATCH_START_TIMEOUT, begun)
         .await
         .map_err(|_| Interruption::Member("its watch does not begin".to_owned()))?
 }
