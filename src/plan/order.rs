@@ -71,7 +71,8 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
         Some(_) => applications::secrets_in_use(inputs.desired, inputs.live),
         None => Vec::new(),
     };
-    let (now, later) = (|key: &ObjectKey| !waiting.contains(key), |key: &ObjectKey| waiting.contains(key));
+    let now = |key: &ObjectKey| !waiting.contains(key);
+    let later = |key: &ObjectKey| waiting.contains(key);
     steps.extend(adopting::adoptions(inputs, now));
     steps.extend(labelling::claims(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
@@ -228,9 +229,14 @@ fn objects_step(
             && !is_applied_later(key)
             && inputs.recreated.get(key).is_none_or(|recreated| recreated.in_place)
     };
-    let action = |object: &Object| match object.key == names.budget() {
-        true => budget.first(inputs),
-        false => is_due(&object.key).then(|| apply(inputs, &as_between_moves(inputs, object), Vec::new())),
+    let action = |object: &Object| {
+        if object.key == names.budget() {
+            budget.first(inputs)
+        } else if is_due(&object.key) {
+            Some(apply(inputs, &as_between_moves(inputs, object), Vec::new()))
+        } else {
+            None
+        }
     };
     let objects = inputs.desired.objects().into_iter().filter(|object| is_selected(&object.key));
     let actions: Vec<Action> = objects.filter_map(action).collect();
@@ -251,7 +257,9 @@ fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
     let service_index = steps
         .iter()
         .position(|step| is_new && step.actions.iter().any(|action| applied_key(action) == Some(&service)));
-    service_index.iter().for_each(|at| steps[*at].before.push(Precondition::StreamerStarted));
+    if let Some(index) = service_index {
+        steps[index].before.push(Precondition::StreamerStarted);
+    }
     if inputs.changed.contains(&object.key) {
         let step = Step::new(format!("apply {}", object.key), vec![apply(inputs, object, Vec::new())]);
         steps.insert(service_index.unwrap_or(steps.len()), step);

@@ -122,7 +122,8 @@ mod tests {
     fn comparing_digests_reports_the_changed_parts() {
         let approved = Basis { stack: "a".into(), ..Basis::default() };
         let changed = Basis { stack: "b".into(), members: "c".into(), ..Basis::default() };
-        let (approved, changed) = (Digest::of(&approved), Digest::of(&changed));
+        let approved = Digest::of(&approved);
+        let changed = Digest::of(&changed);
         assert_eq!((approved.0.len(), approved.differs(&approved.0)), (64, Vec::new()));
         assert_ne!(approved.0[..32], changed.0[..32]);
         assert_eq!(approved.differs(&changed.0), [Part::Stack, Part::Members]);

@@ -153,7 +153,9 @@ fn action_hash(action: &Action) -> String {
         let bump_flags = arguments
             .iter_mut()
             .filter(|argument| argument.as_str().is_some_and(|text| text.starts_with("--bump-revision=")));
-        bump_flags.for_each(|flag| *flag = json!("--bump-revision=1000000000"));
+        for flag in bump_flags {
+            *flag = json!("--bump-revision=1000000000");
+        }
     }
     for object in ["object", "claim"] {
         let Some(body) = value.get_mut(object).and_then(|object| object.get_mut("body")) else { continue };
@@ -312,7 +314,8 @@ mod tests {
     #[test]
     fn detects_a_new_plan_that_destroys_a_different_member_or_directory() {
         let replaces = |id: u64| {
-            let (name, peer_url) = ("orders-1".into(), "https://orders-1:2380".into());
+            let name = "orders-1".into();
+            let peer_url = "https://orders-1:2380".into();
             [Step::new(
                 "remove",
                 vec![Action::RemoveMember { name, peer_url, id: Some(Id(id)), hand_over: vec![] }],

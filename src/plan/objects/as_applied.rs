@@ -66,9 +66,14 @@ fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
     // A Secret's data is always sent back unchanged, so it needs no comparison.
     let data = Path::of(&["data"]);
     let is_compared = |path: &&Path| wanted.key.kind != Kind::Secret || !path.is_within(&data);
-    let owned = applied.leaves().filter(is_compared);
-    let owned = owned.map(|path| path.pointer(&wanted.body).filter(|_| is_still_wanted(path, wanted, live)));
-    let Some(owned) = owned.collect::<Option<BTreeSet<String>>>() else { return false };
+    let mut owned: BTreeSet<String> = BTreeSet::new();
+    for path in applied.leaves().filter(is_compared) {
+        let Some(pointer) = path.pointer(&wanted.body) else { return false };
+        if !is_still_wanted(path, wanted, live) {
+            return false;
+        }
+        owned.insert(pointer);
+    }
     let mut leaves = Vec::new();
     collect_leaf_pointers(&wanted.body, String::new(), &mut leaves);
     leaves.iter().all(|leaf| {
@@ -82,15 +87,14 @@ const IDENTITY_FIELDS: [&str; 4] = ["/apiVersion", "/kind", "/metadata/name", "/
 fn collect_leaf_pointers(value: &Value, at: String, leaves: &mut Vec<String>) {
     match value {
         Value::Object(fields) if !fields.is_empty() => {
-            fields.iter().for_each(|(name, value)| {
-                collect_leaf_pointers(value, format!("{at}/{}", token(name)), leaves)
-            });
+            for (name, value) in fields {
+                collect_leaf_pointers(value, format!("{at}/{}", token(name)), leaves);
+            }
         }
         Value::Array(items) if !items.is_empty() => {
-            items
-                .iter()
-                .enumerate()
-                .for_each(|(index, value)| collect_leaf_pointers(value, format!("{at}/{index}"), leaves));
+            for (index, value) in items.iter().enumerate() {
+                collect_leaf_pointers(value, format!("{at}/{index}"), leaves);
+            }
         }
         _ => leaves.push(at),
     }

@@ -77,7 +77,8 @@ fn certificate_note(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Optio
 }
 
 fn empty_update(found: &Object) -> Change {
-    let (before, after) = (Some(found.body.clone()), found.body.clone());
+    let before = Some(found.body.clone());
+    let after = found.body.clone();
     Change { confidence: Confidence::Verified, before, after, ..Change::new(&found.key, Verb::Update) }
 }
 
@@ -121,7 +122,9 @@ impl<'a> StepChanges<'a> {
         let confidence = if is_budget && last.is_empty() { base.confidence } else { Confidence::Predicted };
         let mut after = base.after;
         for (pointer, value) in last {
-            after.pointer_mut(&pointer).into_iter().for_each(|field| *field = value.clone());
+            if let Some(field) = after.pointer_mut(&pointer) {
+                *field = value;
+            }
         }
         let sides = Sides { kind: base.key.kind, before: &found.body, after: &after, sent: body, defaults };
         let is_changed_by_steps = |path: &String| paths.contains(path);
@@ -131,9 +134,9 @@ impl<'a> StepChanges<'a> {
         fields.extend(moved.map(|field| FieldChange { source: Source::Stack, ..field }));
         fields.sort_by(|a, b| a.path.cmp(&b.path));
         let mut notes = base.notes;
-        notes.extend(
-            (fields.is_empty() || is_budget).then(|| temporary_change_note(base.key.kind).to_owned()),
-        );
+        if fields.is_empty() || is_budget {
+            notes.push(temporary_change_note(base.key.kind).to_owned());
+        }
         Change { after, wanted: body.clone(), fields, notes, confidence, ..base }
     }
 }

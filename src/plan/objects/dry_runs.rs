@@ -104,7 +104,8 @@ fn is_scaling_up(desired: &Desired, set: &Object) -> bool {
 }
 
 fn has_template_changes(desired: &Desired, set: &Object) -> bool {
-    let (wanted, template_path) = (&desired.stateful_set, Path::of(&["spec", "template"]));
+    let wanted = &desired.stateful_set;
+    let template_path = Path::of(&["spec", "template"]);
     let owners = field::owners(&set.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
     // The first condition finds added and changed fields. The second also finds removed fields.

@@ -108,7 +108,8 @@ fn stateful_set_field_changes(
     let part = |object: &Object| {
         normalize_pvc_templates(object.body.pointer(&format!("/spec/{field}")).cloned().unwrap_or_default())
     };
-    let (mut before, mut after) = (part(live), part(wanted));
+    let mut before = part(live);
+    let mut after = part(wanted);
     // Compare the PVC template's labels and annotations separately. Removing one from the stack file is a
     // change, whereas the comparison below assumes that extra live fields come from admission.
     let [live_metadata, wanted_metadata] = [&mut before, &mut after].map(|claims| {
@@ -127,10 +128,12 @@ fn stateful_set_field_changes(
             way,
         });
     let is_unset_by_other_tool = live.label(STACK_LABEL).is_none() && before.is_null();
-    let way = match () {
-        () if is_unset_by_other_tool || has_same_pvc_names(field, &before, &after) => way,
-        () if before.is_null() || after.is_null() => REFUSE_STORAGE_SWITCH,
-        () => REFUSE_PVC_RENAME,
+    let way = if is_unset_by_other_tool || has_same_pvc_names(field, &before, &after) {
+        way
+    } else if before.is_null() || after.is_null() {
+        REFUSE_STORAGE_SWITCH
+    } else {
+        REFUSE_PVC_RENAME
     };
     let wrap_in_spec = |value: Value| json!({ "spec": { field: value } });
     let keeps_pvcs = way == WayOut::AroundPods;
@@ -209,7 +212,8 @@ fn headless_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
 }
 
 fn secret_type_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
-    let (before, after) = (Some(live.body.get("type")?.clone()), Some(wanted.body.get("type")?.clone()));
+    let before = Some(live.body.get("type")?.clone());
+    let after = Some(wanted.body.get("type")?.clone());
     (before != after).then(|| Unchangeable { path: "type".to_owned(), before, after, way: WayOut::Recreate })
 }
 
@@ -254,10 +258,9 @@ pub fn without_kept(stored: &Value, wanted: &Object) -> Value {
         let Some(value) = wanted.body.pointer(&format!("/spec/{field}")) else { continue };
         match (after["spec"][field].as_array_mut(), value.as_array()) {
             (Some(stored), Some(wanted)) if stored.len() == wanted.len() => {
-                stored
-                    .iter_mut()
-                    .zip(wanted)
-                    .for_each(|(stored, wanted)| overlay_pvc_template(stored, wanted));
+                for (stored, wanted) in stored.iter_mut().zip(wanted) {
+                    overlay_pvc_template(stored, wanted);
+                }
             }
             _ => after["spec"][field] = value.clone(),
         }
@@ -392,8 +395,8 @@ mod tests {
     #[test]
     fn switching_a_service_to_or_from_headless_is_detected() {
         let service = |spec: Value| object(Kind::Service, json!({ "spec": spec }));
-        let (headless, plain) =
-            (service(json!({ "clusterIP": "None" })), service(json!({ "clusterIP": "10.0.0.1" })));
+        let headless = service(json!({ "clusterIP": "None" }));
+        let plain = service(json!({ "clusterIP": "10.0.0.1" }));
         let wanted = service(json!({ "type": "ClusterIP" }));
         assert_eq!(unchangeable(&wanted, &plain), Vec::new());
         assert_eq!(summary(&unchangeable(&wanted, &headless)), "clusterIP None -> none");

@@ -49,7 +49,8 @@ pub fn settle_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
 /// deleted, uses the newest ControllerRevision that still has a pod.
 fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> {
     let from_revisions = || {
-        let (pods, revisions) = (live.pods.found()?, live.revisions.found()?);
+        let pods = live.pods.found()?;
+        let revisions = live.revisions.found()?;
         let used = revisions
             .iter()
             .filter(|revision| pods.iter().any(|pod| pod.revision.as_ref() == Some(&revision.name)));

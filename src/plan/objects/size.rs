@@ -14,7 +14,8 @@ use crate::{
 /// current size up to a listed size, or fall back to the largest.
 pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let Some(sizes) = desired.stack.sizes() else { return desired.clone() };
-    let (journal, set) = (live.journal.found(), live.object(&desired.names.stateful_set()));
+    let journal = live.journal.found();
+    let set = live.object(&desired.names.stateful_set());
     let members = journal.map_or(0, |journal| journal.members.len());
     let chosen = journal.and_then(|journal| journal.guard.size);
     // Scaling down stops pods before their members can be removed, so the remaining pods must form a quorum.

@@ -14,7 +14,8 @@ pub const FROM: [Version; 2] = [Version::new(3, 5, 32), Version::new(3, 6, 11)];
 fn next_intermediate_version(running: Version, wanted: Version) -> Option<Version> {
     let is_too_old = FROM.iter().any(|floor| floor.minor == running.minor && running < *floor);
     let minor = running.minor + u16::from(!is_too_old);
-    Version::newest(&format!("3.{minor}")).filter(|_| minor < wanted.minor)
+    let newest = Version::newest(&format!("3.{minor}"))?;
+    if minor < wanted.minor { Some(newest) } else { None }
 }
 
 /// Returns the versions to run before the target version, starting with any that is already being rolled out.
@@ -23,12 +24,14 @@ fn next_intermediate_version(running: Version, wanted: Version) -> Option<Versio
 /// running and able to upgrade by restarts alone, the image tags must follow from the versions, and every
 /// version must support the flags in `extra_args`.
 pub fn between(desired: &Desired, live: &Live) -> Option<Vec<Version>> {
-    let (stack, pods) = (&desired.stack, live.pods.found()?);
+    let stack = &desired.stack;
+    let pods = live.pods.found()?;
     let has_standard_tag = stack.image.digest.is_none() && stack.image.tag == format!("v{}", stack.version);
     let can_restart = !desired.names.data_in_pods && !stack.hibernate && pods.iter().any(|pod| pod.ready);
-    live.object(&desired.names.stateful_set())?
-        .label(STACK_LABEL)
-        .filter(|_| has_standard_tag && can_restart)?;
+    let is_ours = live.object(&desired.names.stateful_set())?.label(STACK_LABEL).is_some();
+    if !is_ours || !has_standard_tag || !can_restart {
+        return None;
+    }
     let pod_versions = pods.iter().filter_map(|pod| Version::of_image(pod.image.as_deref()?));
     let oldest = pod_versions.chain(live.version_before()).min().filter(|oldest| oldest.supported())?;
     next_intermediate_version(oldest, stack.version)?;

@@ -13,14 +13,21 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     let Inputs { desired, live, intended, cluster_id, .. } = inputs;
     let is_new = adopt_cluster::is_new(desired, live);
     let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
-    let mut steps = theirs.map(|_| addresses::steps(live, inputs.roster)).unwrap_or_default();
-    if let Some((_, cluster_id)) = theirs.filter(|_| is_new).zip(*cluster_id) {
-        steps.extend(inputs.snapshot.is_owed().then(Step::snapshot));
+    let mut steps = if theirs.is_some() { addresses::steps(live, inputs.roster) } else { Vec::new() };
+    if theirs.is_some()
+        && is_new
+        && let Some(cluster_id) = *cluster_id
+    {
+        if inputs.snapshot.is_owed() {
+            steps.push(Step::snapshot());
+        }
         let title = format!("record cluster {cluster_id}: from now on, it belongs to this stack");
         let record = Step::new(title, vec![Action::AdoptCluster { cluster_id }]);
         steps.push(record.requires([Precondition::VotersHealthy]));
     }
-    steps.extend(theirs.and_then(|_| former_owners::helm_lets_go(live)));
+    if theirs.is_some() {
+        steps.extend(former_owners::helm_lets_go(live));
+    }
     steps.extend(disarm_stop_hooks_step(inputs));
     steps
 }

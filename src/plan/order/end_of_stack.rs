@@ -224,9 +224,10 @@ pub fn release(targets: &[Target]) -> Vec<Step> {
         "release {} objects: they stay as they are, and this tool no longer manages them",
         actions.len()
     );
-    (!actions.is_empty())
-        .then(|| Step::new(title, actions))
-        .into_iter()
-        .chain([delete_records_step()])
-        .collect()
+    let mut steps = Vec::new();
+    if !actions.is_empty() {
+        steps.push(Step::new(title, actions));
+    }
+    steps.push(delete_records_step());
+    steps
 }
