@@ -42,7 +42,8 @@ pub struct Keys {
 impl Keys {
     fn add(&mut self, key: &[u8]) {
         if self.first.is_none() {
-            (self.first, self.prefix) = (Some(Key(key.to_vec())), Key(key.to_vec()));
+            self.first = Some(Key(key.to_vec()));
+            self.prefix = Key(key.to_vec());
         }
         let shared = self.prefix.0.iter().zip(key).take_while(|(left, right)| left == right).count();
         self.prefix.0.truncate(shared);
@@ -84,12 +85,13 @@ impl Changes {
         let catalog = log.outline().await?;
         let judge = Judge::of(&catalog.known);
         let is_ours = |id: Id| cluster.is_none_or(|cluster| id == cluster);
-        let all: Vec<_> = catalog.timelines.iter().filter(|timeline| is_ours(timeline.name.cluster_id)).collect();
-        let heads = judge
-            .lineage
-            .heads(|index, copy| copy.timeline.is_some() && is_ours(copy.cluster_id) && !judge.abandoned[index]);
+        let all: Vec<_> =
+            catalog.timelines.iter().filter(|timeline| is_ours(timeline.name.cluster_id)).collect();
+        let heads = judge.lineage.heads(|index, copy| {
+            copy.timeline.is_some() && is_ours(copy.cluster_id) && !judge.abandoned[index]
+        });
         // If there are several independent timelines, `since` has to select one.
-        let newest = heads.first().filter(|_| heads.len() == 1).map(|head| &catalog.timelines[*head]);
+        let newest = if heads.len() == 1 { Some(&catalog.timelines[heads[0]]) } else { None };
         let timeline = match (newest, since) {
             (Some(newest), None) => newest,
             (Some(newest), Some(Point::Revision(revision))) if revision >= newest.name.start => newest,
@@ -109,21 +111,27 @@ impl Changes {
             Point::Revision(after) => (log.segments(timeline, ended, after, |_| false).await?, after),
             Point::End => (Vec::new(), last),
         };
-        let after =
-            listed.iter().map(|segment| segment.name.first - 1).min().map_or(after, |oldest| oldest.max(after));
+        let after = listed
+            .iter()
+            .map(|segment| segment.name.first - 1)
+            .min()
+            .map_or(after, |oldest| oldest.max(after));
         let is_branch = timeline.notes.contains(&Note::Began(Origin::Branch));
         let before = all.iter().map(|timeline| timeline.end().0).filter(|end| *end < after).max();
-        let is_truncated = after == timeline.name.start && !is_branch && since != Some(Point::Revision(after));
-        self.gap = before.filter(|_| is_truncated).map(|end| (end + 1, after));
-        let (_, mut read) = *self.range.insert((after, after));
+        let is_truncated =
+            after == timeline.name.start && !is_branch && since != Some(Point::Revision(after));
+        self.gap = if is_truncated { before.map(|end| (end + 1, after)) } else { None };
+        self.range = Some((after, after));
+        let mut read = after;
         let chain = stream::iter(timeline::chain(listed, after, last)?);
-        let mut segments = chain.map(async |segment| recipe::read(log.bucket, &segment).await).buffered(READ_AHEAD);
+        let mut segments =
+            chain.map(async |segment| recipe::read(log.bucket, &segment).await).buffered(READ_AHEAD);
         while let Some(segment) = segments.next().await {
             for (stamp, changes) in segment?.revisions {
                 if stamp.revision > read {
-                    changes
-                        .iter()
-                        .for_each(|change| self.add(change, Timestamp::from_millisecond(stamp.arrived).ok()));
+                    for change in &changes {
+                        self.add(change, Timestamp::from_millisecond(stamp.arrived).ok());
+                    }
                     read = stamp.revision;
                 }
             }
@@ -134,9 +142,11 @@ impl Changes {
 
     /// Collects the changes after those that `read_log` found from etcd's history, skipping compacted revisions.
     pub async fn read_history(&mut self, member: &Client, since: Option<i64>) -> Result<(), Ended> {
-        let (now, prefix) = (member.revision().await?.1, self.prefix.clone());
+        let now = member.revision().await?.1;
+        let prefix = self.prefix.clone();
         let read = self.range.map(|(_, read)| read);
-        let mut after = since.filter(|_| read.is_none()).unwrap_or(now - DEFAULT_HISTORY_REVISIONS).max(read.unwrap_or(1));
+        let requested = if read.is_none() { since } else { None };
+        let mut after = requested.unwrap_or(now - DEFAULT_HISTORY_REVISIONS).max(read.unwrap_or(1));
         while let Err(ended) =
             member.changes(&prefix, (after + 1, now), |change| self.add(&change, None)).await
         {
@@ -166,12 +176,17 @@ impl Changes {
             self.count += 1;
         }
         let Some(row) = self.rows.back_mut() else { return };
-        if *is_delete { &mut row.deleted } else { &mut row.put }.add(&record.key);
+        let keys = if *is_delete { &mut row.deleted } else { &mut row.put };
+        keys.add(&record.key);
     }
 
     /// Updates `worst` from the last row. Call this once after reading, so that the final row is considered too.
     pub fn judge_last(&mut self) {
         let most = self.worst.as_ref().map_or(1, |row| row.deleted.count);
-        self.worst = self.rows.back().filter(|row| row.deleted.count >= most).cloned().or(self.worst.take());
+        if let Some(row) = self.rows.back()
+            && row.deleted.count >= most
+        {
+            self.worst = Some(row.clone());
+        }
     }
 }

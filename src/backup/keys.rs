@@ -47,9 +47,10 @@ pub enum Purpose {
 
 impl From<etcd::Error> for NotCompared {
     fn from(error: etcd::Error) -> Self {
-        match error.is_transient() || error.is_ambiguous() {
-            true => NotCompared::NoAnswer(error.to_string()),
-            false => NotCompared::Failed(error.to_string(), None),
+        if error.is_transient() || error.is_ambiguous() {
+            NotCompared::NoAnswer(error.to_string())
+        } else {
+            NotCompared::Failed(error.to_string(), None)
         }
     }
 }
@@ -86,12 +87,15 @@ pub async fn compare(
         }
     }
     let (mut old, source) = read_old_keys(asked, sources, purpose).await?;
-    let (prefix, compared_with, old_bytes) = (prefix.clone(), *planned_at, old.bytes);
+    let prefix = prefix.clone();
+    let compared_with = *planned_at;
+    let old_bytes = old.bytes;
     let mut changes =
         KeyChanges { prefix: prefix.clone(), source, compared_with, old_bytes, ..KeyChanges::default() };
     let mut writes = Vec::new();
     let mut record_difference = |key: Key, previous: Option<OldValue>, current: Option<&Record>| {
-        let is_leased = previous.as_ref().is_some_and(|previous| previous.is_leased) || current.is_some_and(|current| current.lease != 0);
+        let is_leased = previous.as_ref().is_some_and(|previous| previous.is_leased)
+            || current.is_some_and(|current| current.lease != 0);
         let fate = match (&previous, current) {
             _ if is_leased && purpose != Purpose::WholeRestore => Fate::Leased,
             (_, None) => Fate::Create,
@@ -112,14 +116,19 @@ pub async fn compare(
         let each = |current: Record| {
             let key = Key(current.key.to_vec());
             let previous = old.keys.remove(&key);
-            if previous.as_ref().is_none_or(|previous| previous.value_or_hash != copy_or_hash(&current.value, purpose)) {
+            if previous
+                .as_ref()
+                .is_none_or(|previous| previous.value_or_hash != copy_or_hash(&current.value, purpose))
+            {
                 record_difference(key, previous, Some(&current));
             }
             Ok::<_, NotCompared>(())
         };
         member.scan(&prefix, *planned_at, each).await?;
     }
-    old.keys.into_iter().for_each(|(key, previous)| record_difference(key, Some(previous), None));
+    for (key, previous) in old.keys {
+        record_difference(key, Some(previous), None);
+    }
     changes.listed.sort_unstable();
     Ok((changes, writes))
 }
@@ -156,8 +165,11 @@ impl OldKeys {
                 .admit(self.bytes)
                 .map_err(|exceeded| NotCompared::Failed(exceeded.to_string(), None))?;
         }
-        let value =
-            OldValue { value_or_hash: copy_or_hash(value, self.purpose), size: value.len() as u64, is_leased: *lease != 0 };
+        let value = OldValue {
+            value_or_hash: copy_or_hash(value, self.purpose),
+            size: value.len() as u64,
+            is_leased: *lease != 0,
+        };
         self.keys.insert(Key(key.to_vec()), value);
         Ok(())
     }
@@ -165,19 +177,19 @@ impl OldKeys {
     /// Adds the keys under `prefix` that exist at the snapshot's revision. The first pass finds each key's last put,
     /// and the second reads the values.
     fn add_from_snapshot(&mut self, file: &Path, prefix: &Key) -> Result<(), NotCompared> {
-        let (records, mut last) = (Records::open(file)?, BTreeMap::new());
+        let records = Records::open(file)?;
+        let mut last = BTreeMap::new();
         records.each(|place, change| {
             let key = &change.record.key;
-            match change.is_delete {
-                true => last.remove(&key[..]),
-                false if key.starts_with(&prefix.0) && !key.is_empty() => last.insert(key.to_vec(), place),
-                false => None,
-            };
+            if change.is_delete {
+                last.remove(&key[..]);
+            } else if key.starts_with(&prefix.0) && !key.is_empty() {
+                last.insert(key.to_vec(), place);
+            }
             Ok::<_, NotCompared>(())
         })?;
-        records.each(|place, change| match last.get(&change.record.key[..]) == Some(&place) {
-            true => self.add(&change.record),
-            false => Ok(()),
+        records.each(|place, change| {
+            if last.get(&change.record.key[..]) == Some(&place) { self.add(&change.record) } else { Ok(()) }
         })
     }
 }
@@ -188,12 +200,13 @@ async fn read_old_keys(
     sources: Sources<'_>,
     purpose: Purpose,
 ) -> Result<(OldKeys, String), NotCompared> {
-    let (mut old, prefix) = (OldKeys { keys: BTreeMap::new(), bytes: 0, purpose }, asked.prefix.clone());
+    let mut old = OldKeys { keys: BTreeMap::new(), bytes: 0, purpose };
+    let prefix = asked.prefix.clone();
     // Checks that no other cluster has the revision, once we know that the running cluster does. A run skips the
     // check, because its plan has already made the choice.
-    let require_unambiguous = async |revision: i64| match asked.cluster_id.filter(|_| purpose != Purpose::Run) {
-        Some(cluster) => store::only_of(cluster, revision, sources.stack).await,
-        None => Ok(None),
+    let require_unambiguous = async |revision: i64| match asked.cluster_id {
+        Some(cluster) if purpose != Purpose::Run => store::only_of(cluster, revision, sources.stack).await,
+        _ => Ok(None),
     };
     let remark = |said: Option<String>| said.map(|said| format!("; {said}")).unwrap_or_default();
     let (location, sha256, source) = match (&asked.origin, sources.member) {
@@ -241,15 +254,16 @@ async fn find_in_log(
     .await
     {
         Ok(Found { base, .. }) => {
-            let base_cluster =
-                snapshot::named(&stack.namespace, &stack.name, plain_name(&base)).map(|parsed| parsed.cluster_id);
+            let base_cluster = snapshot::named(&stack.namespace, &stack.name, plain_name(&base))
+                .map(|parsed| parsed.cluster_id);
             let point = Location::Point(base, revision);
-            return match cluster.is_none_or(|cluster| Some(cluster.to_string()) == base_cluster) {
-                true => Ok(point),
-                false => Err(NotCompared::Failed(
+            return if cluster.is_none_or(|cluster| Some(cluster.to_string()) == base_cluster) {
+                Ok(point)
+            } else {
+                Err(NotCompared::Failed(
                     format!("only the change log of an earlier cluster has revision {revision}"),
                     Some(format!("if that is the one you mean, use `--restore {point}`")),
-                )),
+                ))
             };
         }
         Err(error) => error,

@@ -49,7 +49,7 @@ use timeline::{Listed, Timeline};
 /// How many timelines are listed concurrently.
 const CONCURRENT_LISTINGS: usize = 8;
 /// The name prefix of the objects that record which data the user chose to continue with.
-const CHOICE: &str = "choice-";
+const CHOICE_PREFIX: &str = "choice-";
 
 /// Why a point cannot be restored.
 #[derive(Debug, thiserror::Error)]
@@ -165,7 +165,8 @@ impl<'a> Log<'a> {
         let all = stream::iter(names).map(|name| self.list_timeline(name)).buffered(CONCURRENT_LISTINGS);
         let mut timelines: Vec<Timeline> = all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect();
         self.compare(&mut timelines).await;
-        let newest_choice = objects.into_iter().map(|(name, _)| name).filter(|name| name.starts_with(CHOICE)).max();
+        let newest_choice =
+            objects.into_iter().map(|(name, _)| name).filter(|name| name.starts_with(CHOICE_PREFIX)).max();
         let choice = match newest_choice {
             Some(name) => self.bucket.read(&self.folder().below(&name)).await?,
             None => None,
@@ -176,7 +177,7 @@ impl<'a> Log<'a> {
 
     /// Records which data the user chose to continue with. Only the newest choice is ever read.
     pub async fn record(&self, choice: &Choice) -> Result<(), bucket::Error> {
-        let name = format!("{CHOICE}{}.v1.json", choice.at.strftime(snapshot::TIME));
+        let name = format!("{CHOICE_PREFIX}{}.v1.json", choice.at.strftime(snapshot::TIME));
         self.bucket.write(serde_json::json!(choice).to_string().as_bytes(), &self.folder().below(&name)).await
     }
 
@@ -197,12 +198,20 @@ impl<'a> Log<'a> {
         let mut last_hour = Vec::new();
         while let ([_, .., last], []) = (&hours[..], &last_hour[..]) {
             last_hour = self.hour(&name, last).await?;
-            hours.pop_if(|_| last_hour.is_empty());
+            if last_hour.is_empty() {
+                hours.pop();
+            }
         }
-        let Some(newest) = first_hour.iter().chain(&last_hour).max_by_key(|segment| segment.name).cloned() else {
+        let Some(newest) = first_hour.iter().chain(&last_hour).max_by_key(|segment| segment.name).cloned()
+        else {
             return Ok(None);
         };
-        let first = first_hour.iter().chain(&last_hour).map(|segment| segment.name.first).min().unwrap_or(newest.name.first);
+        let first = first_hour
+            .iter()
+            .chain(&last_hour)
+            .map(|segment| segment.name.first)
+            .min()
+            .unwrap_or(newest.name.first);
         let notes = notes.iter().filter_map(|(name, _)| Note::parse(name)).collect();
         Ok(Some(Timeline { name, hours, first, newest, notes, bases: Vec::new() }))
     }
@@ -220,13 +229,17 @@ impl<'a> Log<'a> {
     ) -> Result<Vec<Listed>, bucket::Error> {
         let since = hour(since);
         let (earlier, later) = timeline.hours.split_at(timeline.hours.partition_point(|hour| *hour < since));
-        let (mut later, mut earlier, mut all) = (later.iter(), earlier.iter().rev(), Vec::<Listed>::new());
-        while let Some(hour) = later.next().filter(|_| !all.iter().any(|segment| is_enough(&segment.name))) {
+        let mut all: Vec<Listed> = Vec::new();
+        for hour in later {
+            if all.iter().any(|segment| is_enough(&segment.name)) {
+                break;
+            }
             all.extend(self.hour(&timeline.name, hour).await?);
         }
-        while let Some(hour) =
-            earlier.next().filter(|_| !all.iter().any(|segment| segment.name.first - 1 <= revision))
-        {
+        for hour in earlier.iter().rev() {
+            if all.iter().any(|segment| segment.name.first - 1 <= revision) {
+                break;
+            }
             all.extend(self.hour(&timeline.name, hour).await?);
         }
         Ok(all)
@@ -234,7 +247,8 @@ impl<'a> Log<'a> {
 
     /// Lists the segments in one hour's folder.
     pub async fn hour(&self, timeline: &TimelineName, hour: &str) -> Result<Vec<Listed>, bucket::Error> {
-        let (folder, cluster_id) = (self.folder().below(&format!("{timeline}/{hour}")), timeline.cluster_id);
+        let folder = self.folder().below(&format!("{timeline}/{hour}"));
+        let cluster_id = timeline.cluster_id;
         let listed = |(name, bytes): (String, u64)| {
             Some(Listed { name: SegmentName::parse(&name)?, address: folder.below(&name), cluster_id, bytes })
         };

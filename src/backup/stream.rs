@@ -86,10 +86,9 @@ impl<'a> Streamer<'a> {
         bucket
             .can_read_back(below)
             .map_err(|error| format!("nothing could be restored from the log: {error}"))?;
-        let spool =
-            Spool::open(&place.folder.join("segments")).map_err(|error| disk_error_message(place.folder, &error))?;
+        let spool = Spool::open(&place.folder.join("segments"))
+            .map_err(|error| disk_error_message(place.folder, &error))?;
         let log = Log::of(bucket, below, place.namespace, place.stack);
-        let (segment_closed, leases, timeline_with_base, timelines, failing_since) = Default::default();
         Ok(Streamer {
             finder,
             log,
@@ -98,11 +97,11 @@ impl<'a> Streamer<'a> {
             clock,
             say,
             spool: spool.into(),
-            segment_closed,
-            leases,
-            timeline_with_base,
-            timelines,
-            failing_since,
+            segment_closed: Notify::new(),
+            leases: RefCell::default(),
+            timeline_with_base: Cell::new(None),
+            timelines: Cell::new(0),
+            failing_since: Cell::new(None),
         })
     }
 
@@ -133,14 +132,20 @@ impl<'a> Streamer<'a> {
         if self.spool.borrow().has_open() || !leases.is_empty() {
             drop(self.spool.borrow_mut().close(&leases, self.clock.now()));
         }
-        drop(timeout(SHUTDOWN_UPLOAD_TIMEOUT, async { while let Ok(true) = self.upload_next().await {} }).await);
+        drop(
+            timeout(SHUTDOWN_UPLOAD_TIMEOUT, async { while let Ok(true) = self.upload_next().await {} })
+                .await,
+        );
     }
 
     fn health(&self) -> Health {
         let spool = self.spool.borrow();
         let has_snapshot = spool.timeline().is_some() && spool.timeline() == self.timeline_with_base.get();
-        let stored =
-            spool.stored().filter(|_| has_snapshot).and_then(|at| Timestamp::from_millisecond(at).ok());
+        let stored = if has_snapshot {
+            spool.stored().and_then(|at| Timestamp::from_millisecond(at).ok())
+        } else {
+            None
+        };
         Health { stored, timelines: self.timelines.get() }
     }
 
@@ -175,15 +180,20 @@ impl<'a> Streamer<'a> {
         let Some(next) = self.spool.borrow().oldest() else { return Ok(false) };
         let bytes = input::file(&next.path, limit::SEGMENT);
         let bytes = bytes.map_err(|reason| bucket::Error::File { path: next.path.clone(), reason })?;
-        self.track_bucket_failures(self.log.bucket.write(&bytes, &self.log.address_of(&next.timeline, &next.name)).await)?;
+        self.track_bucket_failures(
+            self.log.bucket.write(&bytes, &self.log.address_of(&next.timeline, &next.name)).await,
+        )?;
         self.spool.borrow_mut().forget_oldest();
         Ok(true)
     }
 
     /// Updates `failing_since` from the result of a bucket request, and passes the result on.
     fn track_bucket_failures<T>(&self, result: Result<T, bucket::Error>) -> Result<T, bucket::Error> {
-        self.failing_since
-            .set(result.is_err().then(|| self.failing_since.get().unwrap_or_else(Instant::now)));
+        if result.is_ok() {
+            self.failing_since.set(None);
+        } else if self.failing_since.get().is_none() {
+            self.failing_since.set(Some(Instant::now()));
+        }
         result
     }
 }

@@ -43,7 +43,8 @@ pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<
         Error::from(snapshot::Error::Folder { folder: path.parent().unwrap_or(path).to_owned(), reason })
     };
     snapshot::make(path, |file| {
-        let (mut writer, mut leased) = (Writer::new(file).map_err(write_error)?, BTreeSet::new());
+        let mut writer = Writer::new(file).map_err(write_error)?;
+        let mut leased = BTreeSet::new();
         let hash = history.compact(to, |key, change| {
             leased.insert(change.record.lease);
             writer.add(key, change.stored()).map_err(write_error)
@@ -52,7 +53,8 @@ pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<
         // A key whose lease is missing would never expire.
         for id in leased.into_iter().filter(|id| *id != 0) {
             let lease = Lease { id, seconds: history.leases.get(&id).copied().unwrap_or(FALLBACK_LEASE_TTL) };
-            let (leases, key) = (others.entry("lease".to_owned()).or_default(), id.to_be_bytes().to_vec());
+            let leases = others.entry("lease".to_owned()).or_default();
+            let key = id.to_be_bytes().to_vec();
             leases.entry(key.into()).or_insert_with(|| lease.encode_to_vec().into());
         }
         let compaction_entries = COMPACTED.map(|name| (Bytes::from(name), records::key((to, 0), false)));
@@ -112,7 +114,8 @@ impl History<'_> {
             let exists = !change.is_delete;
             if place.0 > compacted {
                 let state = keys.entry(name).or_default();
-                (state.changes_later, state.exists) = (true, exists);
+                state.changes_later = true;
+                state.exists = exists;
             } else if exists {
                 keys.insert(name, KeyState { value: Some(place), changes_later: false, exists });
             } else {
@@ -122,7 +125,8 @@ impl History<'_> {
         })?;
         // etcd only hashes a value from before the compaction if it is still current, or if no keys are left.
         let is_empty = !keys.values().any(|state| state.exists);
-        let old = keys.into_values().filter_map(|state| Some((state.value?, is_empty || !state.changes_later)));
+        let old =
+            keys.into_values().filter_map(|state| Some((state.value?, is_empty || !state.changes_later)));
         let mut old: Vec<(Place, bool)> = old.collect();
         old.sort_unstable_by(|left, right| right.cmp(left));
         let mut hash = crc_fast::Digest::new(CrcAlgorithm::Crc32Iscsi);
@@ -143,15 +147,23 @@ impl History<'_> {
     }
 
     /// Makes one pass over all changes, in order. Fails if a revision is missing or fingerprints disagree.
-    fn for_each_change(&mut self, mut visit: impl FnMut(Place, &Written) -> Result<(), Error>) -> Result<(), Error> {
+    fn for_each_change(
+        &mut self,
+        mut visit: impl FnMut(Place, &Written) -> Result<(), Error>,
+    ) -> Result<(), Error> {
         // Take the base's revision from its records, because its name may understate it. An empty snapshot has no
         // records, so start from the compaction revision.
-        let (to, mut reached, mut last) = (self.to, self.base.compacted.max(1), Vec::new());
+        let to = self.to;
+        let mut reached = self.base.compacted.max(1);
+        let mut last = Vec::new();
         self.base.each(|place, change| {
             if place.0 > reached {
-                (reached, last) = (place.0, Vec::new());
+                reached = place.0;
+                last = Vec::new();
             }
-            last.extend((place.0 == reached).then(|| change.clone()));
+            if place.0 == reached {
+                last.push(change.clone());
+            }
             if place.0 <= to { visit(place, change) } else { Ok(()) }
         })?;
         let mut checkpoint = (reached, fingerprint(&last));

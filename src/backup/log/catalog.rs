@@ -44,8 +44,9 @@ impl Catalog {
         for (kept, copy) in snapshots.iter_mut().zip(&Lineage::of(&known, None).copies[timelines.len()..]) {
             for index in &copy.continued_by {
                 let Timeline { first, notes, bases, .. } = &mut timelines[*index];
-                bases
-                    .extend((kept.unreadable.is_none() && kept.revision >= *first - 1).then(|| kept.clone()));
+                if kept.unreadable.is_none() && kept.revision >= *first - 1 {
+                    bases.push(kept.clone());
+                }
                 kept.proves_log |=
                     notes.iter().any(|note| matches!(note, Note::Proven(_, to) if *to == kept.revision));
             }
@@ -60,12 +61,14 @@ impl Catalog {
     fn add_timeline_ends(&mut self) {
         for (index, timeline) in self.timelines.iter().enumerate() {
             let Some(bytes) = timeline.bases.first().map(|base| base.bytes) else { continue };
-            let (path, (revision, saved_at), cluster_id) =
-                (self.qualified_point(timeline, Point::End), timeline.end(), timeline.name.cluster_id);
+            let path = self.qualified_point(timeline, Point::End);
+            let (revision, saved_at) = timeline.end();
+            let cluster_id = timeline.name.cluster_id;
             self.known.ancestry.timelines[index].typed = Some(path.clone());
             self.known.found.push(KnownSnapshot { path, cluster_id, revision, saved_at, bytes });
         }
-        let unreadable: Vec<&Kept> = self.snapshots.iter().filter(|snapshot| snapshot.unreadable.is_some()).collect();
+        let unreadable: Vec<&Kept> =
+            self.snapshots.iter().filter(|snapshot| snapshot.unreadable.is_some()).collect();
         let unreadable_reason = |backup: &KnownSnapshot| {
             unreadable.iter().find(|kept| kept.path == Path::new(&backup.path))?.unreadable.clone()
         };
@@ -90,9 +93,15 @@ impl Catalog {
             Some(timeline) => self.base_for(timeline, Point::Revision(backup.revision)),
             None => self.snapshots.iter().find(|kept| backup.path.starts_with(&*kept.path.to_string_lossy())),
         };
-        judge.chosen().and_then(|backup| Some((base(backup)?, backup.clone()))).ok_or_else(|| Error::Undecided {
-            what: format!("`@end` is not clear: {}", judge.question().unwrap_or_default()),
-            choices: judge.choices.iter().map(|backup| (backup.path.clone(), judge.describe(backup))).collect(),
+        judge.chosen().and_then(|backup| Some((base(backup)?, backup.clone()))).ok_or_else(|| {
+            Error::Undecided {
+                what: format!("`@end` is not clear: {}", judge.question().unwrap_or_default()),
+                choices: judge
+                    .choices
+                    .iter()
+                    .map(|backup| (backup.path.clone(), judge.describe(backup)))
+                    .collect(),
+            }
         })
     }
 
@@ -101,7 +110,8 @@ impl Catalog {
     /// Fails if the user has to choose: no verified snapshot contains all the others, they were all abandoned, or a
     /// newer snapshot is unreadable.
     pub fn latest(&self) -> Result<Option<KnownSnapshot>, Error> {
-        let (judge, all) = (Judge::of(&self.known), &self.snapshots);
+        let judge = Judge::of(&self.known);
+        let all = &self.snapshots;
         let is_proven = |snapshot: &KnownSnapshot| {
             all.iter().any(|kept| kept.proven_at.is_some() && *kept.path.as_os_str() == *snapshot.path)
         };
@@ -112,17 +122,21 @@ impl Catalog {
         }
         // If the history has branched, we may not know which branch the newest snapshot came from. It is then missing
         // from the heads, but must still be offered.
-        let newest =
-            self.known.found.iter().find(|snapshot| is_proven(snapshot) && (is_given_up || !judge.is_given_up(snapshot)));
-        heads.extend(
-            newest
-                .filter(|snapshot| {
-                    snapshot.revision > EMPTY_REVISION && heads.iter().all(|head| head.saved_at < snapshot.saved_at)
-                })
-                .cloned(),
-        );
-        let unreadable =
-            all.iter().take_while(|snapshot| snapshot.proven_at.is_none()).find_map(|snapshot| snapshot.unreadable.as_deref());
+        let newest = self
+            .known
+            .found
+            .iter()
+            .find(|snapshot| is_proven(snapshot) && (is_given_up || !judge.is_given_up(snapshot)));
+        if let Some(snapshot) = newest
+            && snapshot.revision > EMPTY_REVISION
+            && heads.iter().all(|head| head.saved_at < snapshot.saved_at)
+        {
+            heads.push(snapshot.clone());
+        }
+        let unreadable = all
+            .iter()
+            .take_while(|snapshot| snapshot.proven_at.is_none())
+            .find_map(|snapshot| snapshot.unreadable.as_deref());
         let doubt = match &heads[..] {
             [only] if is_given_up && Some(only) != judge.source.as_ref() => {
                 Some("other data was chosen since the newest one")
@@ -137,7 +151,7 @@ impl Catalog {
             what: format!("cannot tell which proven snapshot is the latest: {why}"),
             choices: heads
                 .iter()
-                .map(|one| (one.path.clone(), format!("cluster {}: {one}", one.cluster_id)))
+                .map(|head| (head.path.clone(), format!("cluster {}: {head}", head.cluster_id)))
                 .collect(),
         })
     }
@@ -170,7 +184,8 @@ impl Catalog {
 
     /// Returns the `--restore` argument for `point` on a timeline, and a description of the timeline.
     pub(super) fn choice_of(&self, timeline: &Timeline, point: Point) -> (String, String) {
-        let ((last, ended), cluster) = (timeline.end(), timeline.name.cluster_id);
+        let (last, ended) = timeline.end();
+        let cluster = timeline.name.cluster_id;
         let what = format!(
             "the timeline of cluster {cluster} that ends with revision {last}, at {}",
             to_the_second(ended)
@@ -215,7 +230,8 @@ impl Catalog {
     /// Formats `point` as `SNAPSHOT@POINT`, which also identifies the timeline.
     fn qualified_point(&self, timeline: &Timeline, point: Point) -> String {
         let base = self.base_for(timeline, point).map(|base| base.path.display().to_string());
-        let (base, last) = (base.unwrap_or_default(), timeline.end().0);
+        let base = base.unwrap_or_default();
+        let last = timeline.end().0;
         // If a second streamer got further from the same snapshot, `@end` would select its timeline instead.
         let is_overtaken =
             point == Point::End && self.continuing(&base).iter().any(|other| other.end().0 > last);
@@ -224,13 +240,20 @@ impl Catalog {
 
     /// Formats `point` as `@POINT` if that is unambiguous, and otherwise as `SNAPSHOT@POINT`.
     fn shortest_point_name(&self, among: &[&Timeline], timeline: &Timeline, point: Point) -> String {
-        if self.rivals(among, point).len() == 1 { format!("@{point}") } else { self.qualified_point(timeline, point) }
+        if self.rivals(among, point).len() == 1 {
+            format!("@{point}")
+        } else {
+            self.qualified_point(timeline, point)
+        }
     }
 
     /// Builds the error for a point that no timeline covers, suggesting the nearest restorable points.
     fn not_covered_error(&self, among: &[&Timeline], point: Point, now: Timestamp) -> Error {
         let ends = among.iter().copied().flat_map(|timeline| {
-            timeline.beginning().into_iter().flat_map(move |from| [(timeline, from), (timeline, timeline.end())])
+            timeline
+                .beginning()
+                .into_iter()
+                .flat_map(move |from| [(timeline, from), (timeline, timeline.end())])
         });
         let distance = |(revision, time): Moment| match point {
             Point::Revision(wanted) => i128::from(revision - wanted),
@@ -265,12 +288,15 @@ impl Catalog {
 
 fn known_snapshot(snapshot: &Kept) -> Option<KnownSnapshot> {
     let Kept { revision, saved_at, bytes, .. } = *snapshot;
-    let (path, cluster_id) = (snapshot.path.display().to_string(), snapshot.cluster_id.parse().ok()?);
+    let path = snapshot.path.display().to_string();
+    let cluster_id = snapshot.cluster_id.parse().ok()?;
     Some(KnownSnapshot { path, cluster_id, revision, saved_at, bytes })
 }
 
 fn known_timeline(timeline: &Timeline) -> KnownTimeline {
-    let (mut origin, mut same, mut saved) = (None, Vec::new(), Vec::new());
+    let mut origin = None;
+    let mut same = Vec::new();
+    let mut saved = Vec::new();
     for note in timeline.notes.clone() {
         match note {
             Note::Began(why) => origin = origin.or(Some(why)),
@@ -279,8 +305,9 @@ fn known_timeline(timeline: &Timeline) -> KnownTimeline {
             Note::Proven(..) | Note::Broken(..) => {}
         }
     }
-    let (name, cluster_id, start) =
-        (timeline.name.to_string(), timeline.name.cluster_id, (timeline.name.start, timeline.name.began));
+    let name = timeline.name.to_string();
+    let cluster_id = timeline.name.cluster_id;
+    let start = (timeline.name.start, timeline.name.began);
     KnownTimeline {
         name,
         cluster_id,

@@ -7,20 +7,21 @@ impl Log<'_> {
     /// `telling_revisions`. An unreadable segment counts as no match.
     pub(super) async fn compare(&self, all: &mut [Timeline]) {
         for index in 0..all.len() {
-            let (name, revisions) = (all[index].name, all[index].telling_revisions());
-            for (other, revision) in (0..all.len())
-                .flat_map(|other| revisions.iter().map(move |revision| (other, *revision)))
-                .collect::<Vec<_>>()
-            {
-                let (longer, same) = (&all[other], Note::Same(all[other].name.to_string(), revision));
-                if other != index
-                    && longer.name.cluster_id == name.cluster_id
-                    && (longer.first - 1..=longer.end().0).contains(&revision)
-                    && !all[index].notes.contains(&same)
-                    && let Some(own) = self.read_fingerprint(&all[index], revision).await
-                    && self.read_fingerprint(longer, revision).await == Some(own)
-                {
-                    all[index].notes.push(same);
+            let name = all[index].name;
+            let revisions = all[index].telling_revisions();
+            for other in 0..all.len() {
+                for &revision in &revisions {
+                    let longer = &all[other];
+                    let same = Note::Same(all[other].name.to_string(), revision);
+                    if other != index
+                        && longer.name.cluster_id == name.cluster_id
+                        && (longer.first - 1..=longer.end().0).contains(&revision)
+                        && !all[index].notes.contains(&same)
+                        && let Some(own) = self.read_fingerprint(&all[index], revision).await
+                        && self.read_fingerprint(longer, revision).await == Some(own)
+                    {
+                        all[index].notes.push(same);
+                    }
                 }
             }
         }
@@ -28,7 +29,8 @@ impl Log<'_> {
 
     /// Finds the segment with `revision` by binary search over the hours, and reads the revision's fingerprint.
     async fn read_fingerprint(&self, timeline: &Timeline, revision: i64) -> Option<Vec<u8>> {
-        let (mut hours, mut segment) = (&timeline.hours[..], timeline.newest.clone());
+        let mut hours = &timeline.hours[..];
+        let mut segment = timeline.newest.clone();
         while !segment.name.has(revision) {
             let (before, rest) = hours.split_at(hours.len() / 2);
             let listed = self.hour(&timeline.name, rest.first()?).await.ok()?;

@@ -69,8 +69,14 @@ impl SegmentName {
     pub fn parse(name: &str) -> Option<Self> {
         let (rest, version) = name.trim_end_matches(ENCRYPTED).strip_suffix(".gz")?.rsplit_once(".v")?;
         let [first, last, closed] = split_in_three(rest)?;
-        let (first, last) = (parse_revision(first)?, parse_revision(last)?);
-        Some(SegmentName { last, closed: parse_time(closed, TIME_WITH_MILLIS)?, first, version: version.parse().ok()? })
+        let first = parse_revision(first)?;
+        let last = parse_revision(last)?;
+        Some(SegmentName {
+            last,
+            closed: parse_time(closed, TIME_WITH_MILLIS)?,
+            first,
+            version: version.parse().ok()?,
+        })
     }
 
     /// Returns true if the segment contains `revision`. An empty segment counts as containing `last`, because its

@@ -57,24 +57,28 @@ impl Log<'_> {
         let catalog = self.catalog().await?;
         let address =
             |base: &Kept| base.path.to_string_lossy().parse().map_err(|_| snapshot::Error::Unreadable);
-        let describe_end = |(last, at)| format!("the change log ends with revision {last}, at {}", to_the_second(at));
+        let describe_end =
+            |(last, at)| format!("the change log ends with revision {last}, at {}", to_the_second(at));
         let mut among: Vec<&Timeline> = catalog.timelines.iter().collect();
         match on {
             On::Snapshot(base) => among = catalog.continuing(&base.to_string()),
             _ if point == Point::End => {
                 let (base, end) = catalog.end()?;
                 let judge = Judge::of(&catalog.known);
-                let what = match end.is_log() {
-                    true => describe_end((end.revision, end.saved_at)),
-                    false => format!(
+                let what = if end.is_log() {
+                    describe_end((end.revision, end.saved_at))
+                } else {
+                    format!(
                         "the change log does not have the newest data, so `@end` is {}",
                         judge.describe(&end)
-                    ),
+                    )
                 };
                 let notes = [what].into_iter().chain(judge.gaps()).collect();
                 return Ok(Found { base: address(base)?, revision: end.revision, notes });
             }
-            On::Cluster(id) if among.iter().any(|timeline| timeline.name.cluster_id == id && timeline.covers(point)) => {
+            On::Cluster(id)
+                if among.iter().any(|timeline| timeline.name.cluster_id == id && timeline.covers(point)) =>
+            {
                 among.retain(|timeline| timeline.name.cluster_id == id);
             }
             On::Cluster(_) | On::Any => {}
@@ -105,24 +109,27 @@ impl Log<'_> {
         time: Timestamp,
     ) -> Result<(i64, Vec<String>), Error> {
         let around = self.segments(timeline, time, i64::MAX, |name| name.closed >= time).await?;
-        let first = around.iter().filter(|segment| segment.name.closed >= time).min_by_key(|segment| segment.name.closed);
+        let first = around
+            .iter()
+            .filter(|segment| segment.name.closed >= time)
+            .min_by_key(|segment| segment.name.closed);
         let Segment { revisions, end, .. } = read(self.bucket, first.unwrap_or(&timeline.newest)).await?;
         let at = |milliseconds| Timestamp::from_millisecond(milliseconds).unwrap_or_default();
         let next = revisions.iter().map(|(stamp, _)| *stamp).find(|stamp| at(stamp.arrived) > time);
         let (revision, known) =
             next.map_or((end.last, end.complete), |next| (next.revision - 1, next.absent));
         let mut notes = vec![format!("revision {revision} is the last one that the streamer had at {time}")];
-        notes.extend((time.duration_since(at(known)) > LAG_WARNING_THRESHOLD).then(|| {
+        if time.duration_since(at(known)) > LAG_WARNING_THRESHOLD {
             let until =
                 next.map(|next| format!(" and {}", to_the_second(at(next.arrived)))).unwrap_or_default();
             let when = if next.is_some() { "between" } else { "after" };
-            format!(
+            notes.push(format!(
                 "the streamer was behind by then: revision {} is left out, and was written {when} {}{until}. \
                  `etcdctl-stack changes FILE --since {revision}` shows what follows",
                 revision + 1,
                 to_the_second(at(known))
-            )
-        }));
+            ));
+        }
         Ok((revision, notes))
     }
 }
@@ -150,7 +157,8 @@ impl Recipe {
         let catalog = log.outline().await?;
         let all = catalog.continuing(&base.to_string());
         // Pick the oldest timeline, so that the recipe does not change when another streamer starts.
-        let Some(timeline) = all.iter().filter(|timeline| timeline.end().0 >= revision).min_by_key(|timeline| timeline.name)
+        let Some(timeline) =
+            all.iter().filter(|timeline| timeline.end().0 >= revision).min_by_key(|timeline| timeline.name)
         else {
             let last = all.iter().map(|timeline| timeline.end().0).max().unwrap_or(kept.revision);
             return Err(Error::NoSuchPoint {
@@ -175,7 +183,11 @@ impl Recipe {
         let Described { sha256, bytes, contents } = bucket.describe(&self.base).await?;
         let bytes = match self.segments.last() {
             Some(last) => {
-                read(bucket, last).await.map_err(|error| error.with_last_reachable(last.name.first - 1))?.end.in_use
+                read(bucket, last)
+                    .await
+                    .map_err(|error| error.with_last_reachable(last.name.first - 1))?
+                    .end
+                    .in_use
             }
             None => bytes,
         };
@@ -189,13 +201,16 @@ impl Recipe {
 
     /// Builds the snapshot at `path`. `base` is a local copy of the base snapshot.
     pub async fn build(&self, bucket: &Bucket, base: &Path, path: &Path) -> Result<DataHash, Error> {
-        let (base, path, to) = (base.to_owned(), path.to_owned(), self.revision);
+        let base = base.to_owned();
+        let path = path.to_owned();
+        let to = self.revision;
         self.stream_segments_to(bucket, move |log| build::snapshot(&base, log, to, &path)).await
     }
 
     /// Computes the hash that a member compacted up to `compacted` would report for the recipe's revision.
     pub async fn hash(&self, bucket: &Bucket, base: &Path, compacted: i64) -> Result<DataHash, Error> {
-        let (base, to) = (base.to_owned(), self.revision);
+        let base = base.to_owned();
+        let to = self.revision;
         self.stream_segments_to(bucket, move |log| build::hash(&base, log, to, compacted)).await
     }
 
@@ -214,7 +229,9 @@ impl Recipe {
         );
         'both: for _ in 0..2 {
             let all = stream::iter(self.segments.clone());
-            let mut all = all.map(|segment| async move { (download(bucket, &segment).await, segment) }).buffered(READ_AHEAD);
+            let mut all = all
+                .map(|segment| async move { (download(bucket, &segment).await, segment) })
+                .buffered(READ_AHEAD);
             while let Some((packed, segment)) = all.next().await {
                 meter.add(usize::try_from(segment.bytes).unwrap_or_default());
                 if sender.send(Some(packed.and_then(|packed| decode(&packed, &segment)))).await.is_err() {

@@ -13,14 +13,18 @@ impl Catalog {
     /// Checks that only `cluster` has `revision`. If another cluster has it too, the error lists the alternatives. If
     /// the user has abandoned that other cluster, returns a remark instead of failing.
     pub fn only_of(&self, cluster: Id, revision: i64) -> Result<Option<String>, Error> {
-        let (point, judge) = (Point::Revision(revision), Judge::knowing(&self.known, Some(cluster), None));
+        let point = Point::Revision(revision);
+        let judge = Judge::knowing(&self.known, Some(cluster), None);
         let all = self.rivals(&Vec::from_iter(&self.timelines), point);
         let is_given_up = |timeline: &&Timeline| {
             judge.lineage.named(&timeline.name.to_string()).is_some_and(|index| judge.abandoned[index])
         };
         let (given_up, mut open): (Vec<&Timeline>, Vec<&Timeline>) =
             all.iter().copied().partition(is_given_up);
-        let own = open.iter().position(|timeline| timeline.name.cluster_id == cluster).map(|index| open.remove(index));
+        let own = open
+            .iter()
+            .position(|timeline| timeline.name.cluster_id == cluster)
+            .map(|index| open.remove(index));
         if open.is_empty() {
             let is_other = |timeline: &&Timeline| own.is_some() || timeline.name.cluster_id != cluster;
             let other = given_up.into_iter().find(is_other).map(|timeline| self.choice_of(timeline, point));

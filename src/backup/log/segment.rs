@@ -104,7 +104,9 @@ impl<W: Write> Encoder<W> {
 
     pub fn add(&mut self, stamp: Stamp, changes: &[Written]) -> io::Result<()> {
         self.write_record(b'R', &stamp.encode_to_vec())?;
-        changes.iter().try_for_each(|change| self.write_record(if change.is_delete { b'D' } else { b'P' }, &change.encoded))
+        changes.iter().try_for_each(|change| {
+            self.write_record(if change.is_delete { b'D' } else { b'P' }, &change.encoded)
+        })
     }
 
     pub fn finish(mut self, leases: &[Lease], end: &End) -> io::Result<W> {
@@ -137,11 +139,15 @@ impl Segment {
 
     /// Decompresses and parses a segment, and checks that its contents match `cluster` and `name`.
     pub fn decode(packed: &[u8], cluster: Id, name: &SegmentName) -> Result<Segment, String> {
-        let mut rest: Bytes = input::all(GzDecoder::new(packed), limit::SEGMENT).map_err(error_message)?.into();
-        let (mut revisions, mut leases) = (Vec::<(Stamp, Vec<Written>)>::new(), Vec::new());
+        let mut rest: Bytes =
+            input::all(GzDecoder::new(packed), limit::SEGMENT).map_err(error_message)?.into();
+        let mut revisions = Vec::<(Stamp, Vec<Written>)>::new();
+        let mut leases = Vec::new();
         let end = loop {
             match take_record(&mut rest)? {
-                (b'R', message) => revisions.push((Stamp::decode(message).map_err(error_message)?, Vec::new())),
+                (b'R', message) => {
+                    revisions.push((Stamp::decode(message).map_err(error_message)?, Vec::new()))
+                }
                 (kind @ (b'P' | b'D'), message) => {
                     let change = Written::decode(kind == b'D', message).ok_or("a change cannot be read")?;
                     let last =

@@ -48,7 +48,8 @@ impl Timeline {
     }
 
     pub fn covers(&self, point: Point) -> bool {
-        let (Some(from), to) = (self.beginning(), self.end()) else { return false };
+        let Some(from) = self.beginning() else { return false };
+        let to = self.end();
         match point {
             Point::Revision(revision) => (from.0..=to.0).contains(&revision),
             Point::Time(time) => (from.1..=to.1).contains(&time),
@@ -61,7 +62,7 @@ impl Timeline {
     pub fn telling_revisions(&self) -> Vec<i64> {
         let has_start =
             self.notes.contains(&Note::Began(Origin::Branch)) && self.first - 1 <= self.name.start;
-        has_start.then_some(self.name.start).into_iter().chain([self.end().0]).collect()
+        if has_start { vec![self.name.start, self.end().0] } else { vec![self.end().0] }
     }
 
     /// Returns the revision ranges that were checked against a member's hash, as sorted `(from, to, passed)`.
@@ -82,10 +83,14 @@ impl Timeline {
     /// Returns the revision and time of the newest base up to which the log has been verified without a gap, starting
     /// from the oldest base.
     pub fn proven(&self) -> Option<Moment> {
-        let (first, proofs) = (self.beginning()?.0, self.proofs().into_iter());
-        let proofs = proofs.filter(|(_, to, is_same)| *is_same && *to >= first);
-        let reach = proofs
-            .fold(None, |reach, (from, to, _)| reach.max((from <= reach.unwrap_or(first)).then_some(to)))?;
+        let first = self.beginning()?.0;
+        let mut reach: Option<i64> = None;
+        for (from, to, is_same) in self.proofs() {
+            if is_same && to >= first && from <= reach.unwrap_or(first) {
+                reach = reach.max(Some(to));
+            }
+        }
+        let reach = reach?;
         self.bases.iter().find(|base| base.revision <= reach).map(|base| (base.revision, base.saved_at))
     }
 
@@ -109,7 +114,9 @@ pub fn chain(mut all: Vec<Listed>, from: i64, to: i64) -> Result<Vec<Listed>, Er
     let mut reaches = overlap.map_or(from, |overlap| overlap.name.last);
     while reaches < to {
         let candidates = std::iter::from_fn(|| all.pop_if(|segment| segment.name.first <= reaches + 1));
-        let Some(next) = candidates.filter(|segment| segment.name.last > reaches).max_by_key(|segment| segment.name.last) else {
+        let Some(next) =
+            candidates.filter(|segment| segment.name.last > reaches).max_by_key(|segment| segment.name.last)
+        else {
             let why = format!("the segment with revision {} is missing", reaches + 1);
             return Err(Error::Segment(why).with_last_reachable(reaches));
         };

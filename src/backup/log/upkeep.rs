@@ -47,7 +47,8 @@ impl Log<'_> {
     /// `member` is a member's hash at the revision of `new`. The base for the replay is downloaded to `folder`.
     pub async fn prove(&self, new: &Address, member: DataHash, folder: &Path) -> Result<Verdict, Error> {
         for _ in 0..CATCH_UP_ATTEMPTS {
-            let (catalog, path) = (self.catalog().await?, new.to_string());
+            let catalog = self.catalog().await?;
+            let path = new.to_string();
             let kept = catalog.snapshots.iter().find(|snapshot| snapshot.path == Path::new(&path));
             if let Some((kept, timeline)) = kept.zip(catalog.continuing(&path).first()) {
                 return self.verify_timeline(timeline, kept, member, folder).await;
@@ -65,9 +66,12 @@ impl Log<'_> {
         folder: &Path,
     ) -> Result<Verdict, Error> {
         let compared = timeline.proofs().iter().map(|(_, to, _)| *to).max();
-        let mut earlier =
-            timeline.bases.iter().filter(|snapshot| snapshot.path != new.path && snapshot.revision <= new.revision);
-        let base = earlier.clone().find(|snapshot| Some(snapshot.revision) <= compared).or(earlier.next_back());
+        let mut earlier = timeline
+            .bases
+            .iter()
+            .filter(|snapshot| snapshot.path != new.path && snapshot.revision <= new.revision);
+        let base =
+            earlier.clone().find(|snapshot| Some(snapshot.revision) <= compared).or(earlier.next_back());
         let (from, base) =
             match base.map(|base| (base.revision, base.path.to_string_lossy().parse::<Address>())) {
                 Some((revision, Ok(base))) if revision < new.revision => (revision, base),
@@ -105,7 +109,8 @@ impl Log<'_> {
         // A snapshot may be unreadable only temporarily, so keep its log too.
         let snapshots = self.bucket.kept(&self.below, &self.namespace, &self.stack).await?;
         let snapshots = snapshots.into_iter().map(|snapshot| Kept { unreadable: None, ..snapshot }).collect();
-        let (catalog, mut deleted) = (self.catalog_with(snapshots).await?, 0);
+        let catalog = self.catalog_with(snapshots).await?;
+        let mut deleted = 0;
         // `Same` notes are derived from segments, so upload the notes before deleting any segments.
         for Timeline { name, notes, .. } in &catalog.timelines {
             for note in notes.iter().filter(|note| matches!(note, Note::Same(..))) {
@@ -120,10 +125,15 @@ impl Log<'_> {
                 let all = self.hour(&timeline.name, hour).await?;
                 deleted += all.len();
                 let all = stream::iter(all.into_iter().map(Ok));
-                all.try_for_each_concurrent(CONCURRENT_DELETES, async |segment| self.bucket.delete(&segment.address).await)
-                    .await?;
+                all.try_for_each_concurrent(CONCURRENT_DELETES, async |segment| {
+                    self.bucket.delete(&segment.address).await
+                })
+                .await?;
             }
-            let is_old = |note: &Note| matches!(note, Note::Proven(_, to) | Note::Broken(_, to) if *to < timeline.first - 1);
+            let is_old = |note: &Note| match note {
+                Note::Proven(_, to) | Note::Broken(_, to) => *to < timeline.first - 1,
+                _ => false,
+            };
             for note in timeline.notes.iter().filter(|note| hours == timeline.hours || is_old(note)) {
                 self.bucket.delete(&self.address_of_note(&timeline.name, note)).await?;
             }
@@ -139,24 +149,32 @@ impl Log<'_> {
 pub fn outdated(catalog: &Catalog, newest: &str, keep: usize, since: Option<Timestamp>) -> Vec<Kept> {
     let lineage = Lineage::of(&catalog.known, None);
     let Some(newest) = lineage.named(name_of(newest)) else { return Vec::new() };
-    let (within, newest) = (lineage.within(newest, i64::MAX), &lineage.copies[newest]);
+    let within = lineage.within(newest, i64::MAX);
+    let newest = &lineage.copies[newest];
     // Keep the bases of other branches' timelines, even those saved before the branches diverged.
     let is_own = |timeline: &usize| within[*timeline] || newest.continued_by.contains(timeline);
     let own = lineage.copies.iter().zip(&within).filter(|(copy, is_within)| {
         **is_within && copy.cluster_id == newest.cluster_id && copy.continued_by.iter().all(is_own)
     });
     let own: BTreeSet<&str> = own.map(|(copy, _)| copy.name).collect();
-    let own: Vec<Kept> = catalog.snapshots.iter().filter(|snapshot| own.contains(name(snapshot))).cloned().collect();
+    let own: Vec<Kept> =
+        catalog.snapshots.iter().filter(|snapshot| own.contains(name(snapshot))).cloned().collect();
     let mut outdated = snapshot::outdated(&own, &newest.cluster_id.to_string(), keep);
     if let Some(oldest_needed) = since.map(|since| oldest_needed_snapshot(&own, since)) {
-        outdated.retain(|snapshot| oldest_needed.is_some_and(|oldest_needed| snapshot.saved_at < oldest_needed.saved_at));
+        outdated.retain(|snapshot| {
+            oldest_needed.is_some_and(|oldest_needed| snapshot.saved_at < oldest_needed.saved_at)
+        });
     }
     outdated.into_iter().cloned().collect()
 }
 
 /// Returns the newest verified snapshot at or before `since`. Points from `since` on need no older snapshot.
-fn oldest_needed_snapshot<'a>(snapshots: impl IntoIterator<Item = &'a Kept>, since: Timestamp) -> Option<&'a Kept> {
-    let before = snapshots.into_iter().filter(|snapshot| snapshot.proven_at.is_some() && snapshot.saved_at <= since);
+fn oldest_needed_snapshot<'a>(
+    snapshots: impl IntoIterator<Item = &'a Kept>,
+    since: Timestamp,
+) -> Option<&'a Kept> {
+    let before =
+        snapshots.into_iter().filter(|snapshot| snapshot.proven_at.is_some() && snapshot.saved_at <= since);
     before.max_by_key(|snapshot| snapshot.saved_at)
 }
 
@@ -164,7 +182,8 @@ fn oldest_needed_snapshot<'a>(snapshots: impl IntoIterator<Item = &'a Kept>, sin
 ///
 /// A timeline that has ended keeps its last hours for as long as it has a base snapshot.
 pub fn outdated_hours<'a>(catalog: &Catalog, timeline: &'a Timeline, since: Timestamp) -> &'a [String] {
-    let first = oldest_needed_snapshot(&timeline.bases, since).and_then(|oldest_needed| oldest_needed.saved_at.checked_sub(MAX_CLOCK_SKEW).ok());
+    let first = oldest_needed_snapshot(&timeline.bases, since)
+        .and_then(|oldest_needed| oldest_needed.saved_at.checked_sub(MAX_CLOCK_SKEW).ok());
     match first.map(hour) {
         Some(first) => &timeline.hours[..timeline.hours.partition_point(|hour| *hour < first)],
         None if timeline.bases.is_empty() && timeline.end().1 < since => {

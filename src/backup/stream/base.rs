@@ -16,27 +16,36 @@ use crate::{
 };
 
 /// Limits the snapshots taken from a cluster per time window, in case repeated gaps keep starting new timelines.
-const SNAPSHOTS: usize = 3;
+const MAX_SNAPSHOTS_PER_WINDOW: usize = 3;
 const RATE_LIMIT_WINDOW: Duration = Duration::from_secs(600);
 const RETRY_DELAY: Duration = Duration::from_secs(10);
 
 impl Streamer<'_> {
     pub(super) async fn save_snapshots(&self) -> Infallible {
-        let (mut recent, mut last_logged) = (Vec::<(Id, Instant)>::new(), String::new());
+        let mut recent = Vec::<(Id, Instant)>::new();
+        let mut last_logged = String::new();
         loop {
             sleep(SECOND / 4).await;
             let timeline = self.spool.borrow().timeline();
-            let Some(timeline) = timeline.filter(|timeline| self.timeline_with_base.get() != Some(*timeline)) else {
+            let Some(timeline) = timeline.filter(|timeline| self.timeline_with_base.get() != Some(*timeline))
+            else {
                 continue;
             };
-            recent.retain(|(cluster, at)| *cluster == timeline.cluster_id && at.elapsed() < RATE_LIMIT_WINDOW);
+            recent
+                .retain(|(cluster, at)| *cluster == timeline.cluster_id && at.elapsed() < RATE_LIMIT_WINDOW);
             let outcome = match self.log.outline().await {
-                Ok(catalog) if catalog.timelines.iter().any(|listed| listed.name == timeline && !listed.bases.is_empty()) => {
+                Ok(catalog)
+                    if catalog
+                        .timelines
+                        .iter()
+                        .any(|listed| listed.name == timeline && !listed.bases.is_empty()) =>
+                {
                     Ok(())
                 }
-                Ok(_) if recent.len() >= SNAPSHOTS => {
-                    Err(format!("the cluster has already sent {SNAPSHOTS} within {} s", RATE_LIMIT_WINDOW.as_secs()))
-                }
+                Ok(_) if recent.len() >= MAX_SNAPSHOTS_PER_WINDOW => Err(format!(
+                    "the cluster has already sent {MAX_SNAPSHOTS_PER_WINDOW} within {} s",
+                    RATE_LIMIT_WINDOW.as_secs()
+                )),
                 Ok(_) => self
                     .save_snapshot(timeline)
                     .await
@@ -58,12 +67,14 @@ impl Streamer<'_> {
     /// Takes a snapshot and uploads it. Retries the upload until it succeeds, so that the member does not have to
     /// send its database again.
     async fn save_snapshot(&self, timeline: TimelineName) -> Result<(), String> {
-        let (folder, (_, client)) = (self.place.folder.join("snapshot"), self.finder.find(None).await?);
+        let folder = self.place.folder.join("snapshot");
+        let (_, client) = self.finder.find(None).await?;
         let _ignored = fs::remove_dir_all(&folder);
         let place = Place { folder: &folder, ..self.place };
         let saved = snapshot::save(&client, Confirmed::ByQuorum, place, self.clock.now()).await;
         let path = saved.map_err(|error| error.to_string())?.path;
-        let (bucket, file) = (self.log.bucket, path.file_name().unwrap_or_default().to_string_lossy());
+        let bucket = self.log.bucket;
+        let file = path.file_name().unwrap_or_default().to_string_lossy();
         // A new timeline may have started in the meantime, or the snapshot may have come from another cluster.
         let belongs_to_timeline = self.spool.borrow().timeline() == Some(timeline)
             && file.contains(&timeline.cluster_id.to_string());

@@ -36,7 +36,9 @@ impl Finder<'_> {
         let mut responses: FuturesUnordered<_> = (self.clients().await?.into_iter())
             .map(|(address, client)| async move { (client.status().await, address, client) })
             .collect();
-        let (mut best, mut errors, mut deadline) = (None, Vec::new(), None);
+        let mut best = None;
+        let mut errors = Vec::new();
+        let mut deadline = None;
         loop {
             let next = match deadline {
                 Some(deadline) => timeout_at(deadline, responses.next()).await.ok().flatten(),
@@ -45,11 +47,13 @@ impl Finder<'_> {
             let Some((status, address, client)) = next else { break };
             match status {
                 Ok(Status { role: Role::Voter, leader, member_id, .. }) if leader.0 != 0 => {
-                    let rank = (failed == Some(&address), leader == member_id);
+                    let has_failed = failed == Some(&address);
+                    let is_leader = leader == member_id;
+                    let rank = (has_failed, is_leader);
                     if best.as_ref().is_none_or(|(best, _)| rank < *best) {
                         best = Some((rank, (address, client)));
                     }
-                    if rank == (false, false) {
+                    if !has_failed && !is_leader {
                         break;
                     }
                     deadline.get_or_insert_with(|| Instant::now() + BETTER_CANDIDATE_TIMEOUT);
@@ -59,8 +63,7 @@ impl Finder<'_> {
             }
         }
         errors.sort();
-        best.map(|(_, found)| found)
-            .ok_or_else(|| format!("no member can be watched: {}", errors.join("; ")))
+        best.map(|(_, found)| found).ok_or_else(|| format!("no member can be watched: {}", errors.join("; ")))
     }
 
     async fn clients(&self) -> Result<Vec<(String, Client)>, String> {
@@ -72,10 +75,16 @@ impl Finder<'_> {
                 let found =
                     found.map_err(|error| format!("no member has an address in `{service}`: {error}"))?;
                 found
-                    .map(|address| members.client(url, address.to_string()).map(|client| (address.to_string(), client)))
+                    .map(|address| {
+                        members.client(url, address.to_string()).map(|client| (address.to_string(), client))
+                    })
                     .collect()
             }
-            None => self.urls.iter().map(|url| members.member(url).map(|client| (url.to_string(), client))).collect(),
+            None => self
+                .urls
+                .iter()
+                .map(|url| members.member(url).map(|client| (url.to_string(), client)))
+                .collect(),
         };
         all.map_err(|error| error.to_string())
     }

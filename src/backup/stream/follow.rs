@@ -67,10 +67,14 @@ struct RevisionRead {
 impl Streamer<'_> {
     /// Watches a member, and reconnects whenever the watch is interrupted. Only returns on a disk error.
     pub(super) async fn follow(&self) -> io::Error {
-        let (mut failed, mut pending_break, mut last_logged) = (None, None, String::new());
+        let mut failed = None;
+        let mut pending_break = None;
+        let mut last_logged = String::new();
         loop {
             let ended = match self.finder.find(failed.as_deref()).await {
-                Ok((address, client)) => self.watch_member(failed.insert(address), &client, &mut pending_break).await,
+                Ok((address, client)) => {
+                    self.watch_member(failed.insert(address), &client, &mut pending_break).await
+                }
                 Err(why) => Err(Interruption::Member(why)),
             };
             // Close the segment now. If the cluster is lost for good, it holds the last writes.
@@ -111,7 +115,9 @@ impl Streamer<'_> {
             let late = || Interruption::Member(format!("{address} did not confirm a read within a second"));
             timeout(SECOND, self.read_revision(client)).await.map_err(|_| late())?
         };
-        let (mut current_read, mut pending_reads, mut last_progress) = (pin!(next_read()), VecDeque::new(), Instant::now());
+        let mut current_read = pin!(next_read());
+        let mut pending_reads = VecDeque::new();
+        let mut last_progress = Instant::now();
         let mut divergence = pin!(self.wait_for_divergence(client));
         self.spool_changes(&later)?;
         loop {
@@ -127,11 +133,15 @@ impl Streamer<'_> {
                 }
             }
             // Once the watch reaches a read's revision, the log is complete up to the time of that read.
-            while let Some(read) = pending_reads.pop_front_if(|read| read.revision <= self.last_spooled_revision()) {
+            while let Some(read) =
+                pending_reads.pop_front_if(|read| read.revision <= self.last_spooled_revision())
+            {
                 if read.cluster_id != cluster_id {
                     return Err(Interruption::Member(format!("{address} is of another cluster now")));
                 }
-                self.spool.borrow_mut().position.iter_mut().for_each(|position| position.end.complete = read.sent_at);
+                if let Some(position) = &mut self.spool.borrow_mut().position {
+                    position.end.complete = read.sent_at;
+                }
                 last_progress = Instant::now();
             }
             if last_progress.elapsed() > STALL_TIMEOUT {
@@ -159,7 +169,8 @@ impl Streamer<'_> {
     fn spool_changes(&self, changes: &[Written]) -> Result<(), Interruption> {
         let now = self.clock.now();
         for changes in changes.chunk_by(|left, right| left.record.revision == right.record.revision) {
-            let (revision, last) = (changes[0].record.revision, self.last_spooled_revision());
+            let revision = changes[0].record.revision;
+            let last = self.last_spooled_revision();
             if revision != last + 1 {
                 return Err(Interruption::Break(Break::Gap(format!(
                     "revision {revision} came after {last}"
@@ -168,7 +179,9 @@ impl Streamer<'_> {
             self.spool.borrow_mut().add(changes, now)?;
             let mut leases = self.leases.borrow_mut();
             let room = MAX_PENDING_LEASES.saturating_sub(leases.len());
-            leases.extend(changes.iter().map(|change| change.record.lease).filter(|lease| *lease != 0).take(room));
+            leases.extend(
+                changes.iter().map(|change| change.record.lease).filter(|lease| *lease != 0).take(room),
+            );
         }
         Ok(())
     }
@@ -176,7 +189,8 @@ impl Streamer<'_> {
     /// Fetches what watch events lack: lease TTLs, which are returned, and the database size, which goes in the
     /// spool. A lease whose lookup fails or times out stays queued for the next segment.
     pub(super) async fn fetch_leases_and_size(&self, client: &Client) -> Vec<Lease> {
-        let (mut granted, leases) = (Vec::new(), self.leases.borrow().clone());
+        let mut granted = Vec::new();
+        let leases = self.leases.borrow().clone();
         let fetch_leases = async {
             let lookups = stream::iter(leases).map(async |id| (id, client.granted(id).await));
             let mut answers = pin!(lookups.buffer_unordered(CONCURRENT_LEASE_LOOKUPS));
@@ -189,7 +203,9 @@ impl Streamer<'_> {
         let fetch_size = async {
             let Ok(status) = client.status().await else { return };
             let in_use = status.db_size_in_use.unsigned_abs();
-            self.spool.borrow_mut().position.iter_mut().for_each(|position| position.end.in_use = in_use);
+            if let Some(position) = &mut self.spool.borrow_mut().position {
+                position.end.in_use = in_use;
+            }
         };
         let _late = timeout(LOOKUP_TIMEOUT, async { tokio::join!(fetch_leases, fetch_size) }).await;
         granted

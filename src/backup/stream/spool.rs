@@ -58,8 +58,10 @@ pub struct Spool {
     pub position: Option<Position>,
     /// The open segment, and when it received its first revision.
     open: Option<(Encoder<File>, Instant)>,
-    /// When the last segment was closed, and the time up to which it has every write.
-    closed: (Instant, i64),
+    /// When the last segment was closed.
+    last_closed_at: Instant,
+    /// The time up to which the closed segments have every write.
+    closed_complete: i64,
     waiting: VecDeque<Waiting>,
 }
 
@@ -70,7 +72,8 @@ impl Spool {
         let read = |entry: fs::DirEntry| {
             let file = entry.file_name();
             let (timeline, name) = file.to_str()?.split_once('+')?;
-            let (timeline, name) = (TimelineName::parse(timeline)?, SegmentName::parse(name)?);
+            let timeline = TimelineName::parse(timeline)?;
+            let name = SegmentName::parse(name)?;
             Some(Waiting {
                 path: entry.path(),
                 timeline,
@@ -83,23 +86,37 @@ impl Spool {
         waiting.sort_by_key(|segment| (segment.timeline, segment.name));
         // A power failure may leave truncated files. Delete the first damaged segment and all that follow it, because
         // they cannot be replayed across the gap.
-        let whole = |segment: &Waiting| {
+        let read_position = |segment: &Waiting| {
             let packed = input::file(&segment.path, limit::SEGMENT).ok()?;
             let end = Segment::decode(&packed, segment.timeline.cluster_id, &segment.name).ok()?.end;
             Some(Position { timeline: segment.timeline, end })
         };
-        let (whole, position) = waiting.iter().map_while(whole).enumerate().last().unzip();
-        waiting.drain(whole.map_or(0, |last| last + 1)..).try_for_each(|segment| fs::remove_file(segment.path))?;
-        let (folder, closed) = (folder.to_owned(), (Instant::now(), 0));
-        let mut spool = Spool { folder, position: None, open: None, closed, waiting: waiting.into() };
-        position.into_iter().for_each(|position| spool.resume(position));
+        let mut intact = 0;
+        let mut position = None;
+        for end in waiting.iter().map_while(read_position) {
+            intact += 1;
+            position = Some(end);
+        }
+        waiting.drain(intact..).try_for_each(|segment| fs::remove_file(segment.path))?;
+        let mut spool = Spool {
+            folder: folder.to_owned(),
+            position: None,
+            open: None,
+            last_closed_at: Instant::now(),
+            closed_complete: 0,
+            waiting: waiting.into(),
+        };
+        if let Some(position) = position {
+            spool.resume(position);
+        }
         Ok(spool)
     }
 
     /// Prepares to write the segment that follows `position`, which is the end of a closed segment.
     pub fn resume(&mut self, mut position: Position) {
-        (position.end.first, position.end.before) = (position.end.last + 1, position.end.fingerprint.clone());
-        self.closed.1 = position.end.complete;
+        position.end.first = position.end.last + 1;
+        position.end.before = position.end.fingerprint.clone();
+        self.closed_complete = position.end.complete;
         self.position = Some(position);
     }
 
@@ -117,15 +134,18 @@ impl Spool {
         // Round up, so that a restore to a given time never includes a later write.
         let arrived = now.as_millisecond() + 1;
         encoder.add(Stamp { revision: end.last + 1, arrived, absent: end.complete }, changes)?;
-        (end.last, end.fingerprint) = (end.last + 1, fingerprint(changes));
+        end.last += 1;
+        end.fingerprint = fingerprint(changes);
         Ok(())
     }
 
     /// Whether it is time to close a segment.
     pub fn is_due(&self) -> bool {
         match &self.open {
-            Some((encoder, since)) => encoder.bytes >= MAX_SEGMENT_BYTES || since.elapsed() >= MAX_SEGMENT_AGE,
-            None => self.closed.0.elapsed() >= HEARTBEAT_INTERVAL,
+            Some((encoder, since)) => {
+                encoder.bytes >= MAX_SEGMENT_BYTES || since.elapsed() >= MAX_SEGMENT_AGE
+            }
+            None => self.last_closed_at.elapsed() >= HEARTBEAT_INTERVAL,
         }
     }
 
@@ -137,15 +157,23 @@ impl Spool {
     pub fn close(&mut self, leases: &[Lease], now: Timestamp) -> io::Result<()> {
         let Some(Position { timeline, end }) = self.position.clone() else { return Ok(()) };
         let open = self.folder.join("open");
-        let encoder =
-            self.open.take().map_or_else(|| File::create(&open).map(Encoder::new), |open| Ok(open.0))?;
+        let encoder = match self.open.take() {
+            Some((encoder, _)) => encoder,
+            None => Encoder::new(File::create(&open)?),
+        };
         let bytes = encoder.finish(leases, &end)?.metadata()?.len();
         let closed = Timestamp::from_millisecond(now.as_millisecond() + 1).unwrap_or(now);
         let name = SegmentName::new(end.first, end.last, closed);
         let path = self.folder.join(format!("{timeline}+{name}"));
         fs::rename(open, &path)?;
-        self.waiting.push_back(Waiting { path, timeline, name, bytes, previous_complete: self.closed.1 });
-        self.closed.0 = Instant::now();
+        self.waiting.push_back(Waiting {
+            path,
+            timeline,
+            name,
+            bytes,
+            previous_complete: self.closed_complete,
+        });
+        self.last_closed_at = Instant::now();
         self.resume(Position { timeline, end });
         Ok(())
     }
@@ -179,7 +207,11 @@ impl Spool {
 
     /// Returns the time up to which the bucket has every write, in Unix milliseconds.
     pub fn stored(&self) -> Option<i64> {
-        let unstored = self.waiting.front().map(|segment| segment.previous_complete).or(self.has_open().then_some(self.closed.1));
+        let unstored = self
+            .waiting
+            .front()
+            .map(|segment| segment.previous_complete)
+            .or(self.has_open().then_some(self.closed_complete));
         unstored.or(Some(self.position.as_ref()?.end.complete))
     }
 }

@@ -84,7 +84,8 @@ impl Streamer<'_> {
         // Read the revision after listing the bucket. Otherwise another streamer could upload a later revision in
         // between, and the cluster would appear to have been rolled back.
         let RevisionRead { sent_at, revision, .. } = self.read_revision(client).await?;
-        let (mut why, mut parents) = (None, Vec::new());
+        let mut why = None;
+        let mut parents = Vec::new();
         for candidate in candidates {
             match candidate.try_continue(client, revision).await {
                 Ok((position, begun)) => {
@@ -94,7 +95,9 @@ impl Streamer<'_> {
                 }
                 Err(Interruption::Break(how)) => {
                     let may_be_parent = matches!(how, Break::Gap(_)) && !candidate.is_abandoned;
-                    parents.extend(may_be_parent.then_some(candidate.timeline));
+                    if may_be_parent {
+                        parents.push(candidate.timeline);
+                    }
                     why.get_or_insert(how.to_string());
                 }
                 Err(other) => return Err(other),
@@ -115,8 +118,8 @@ impl Streamer<'_> {
             begun => begun?,
         };
         let timeline = TimelineName::new(cluster_id, revision, self.clock.now());
-        let (fingerprint, in_use) =
-            (begun.fingerprint.clone(), client.status().await?.db_size_in_use.unsigned_abs());
+        let fingerprint = begun.fingerprint.clone();
+        let in_use = client.status().await?.db_size_in_use.unsigned_abs();
         let end = End {
             cluster_id: cluster_id.0,
             last: revision,
@@ -137,8 +140,10 @@ impl Streamer<'_> {
     /// Returns the cluster's timelines in the bucket that no other timeline continues.
     async fn candidates_in_bucket(&self, cluster_id: Id) -> Result<Vec<Candidate>, Interruption> {
         let retry_later = |error: &dyn ToString| Interruption::Member(error.to_string());
-        let catalog = self.track_bucket_failures(self.log.outline().await).map_err(|error| retry_later(&error))?;
-        let (judge, mut candidates) = (Judge::of(&catalog.known), Vec::new());
+        let catalog =
+            self.track_bucket_failures(self.log.outline().await).map_err(|error| retry_later(&error))?;
+        let judge = Judge::of(&catalog.known);
+        let mut candidates = Vec::new();
         for index in judge.lineage.open_timelines(cluster_id) {
             let timeline = &catalog.timelines[index];
             let end = match recipe::read(self.log.bucket, &timeline.newest).await {
@@ -166,13 +171,12 @@ impl Streamer<'_> {
             let timeline = self.spool.borrow().timeline()?;
             let listed = self.log.hour(&timeline, &hour(self.clock.now())).await.ok()?;
             let newest = listed.into_iter().max_by_key(|segment| segment.name)?;
-            let (last, own) = (newest.name.last, self.spool.borrow().position.clone()?.end);
-            let differs = match last == own.last && !own.fingerprint.is_empty() {
-                true => {
-                    recipe::read(self.log.bucket, &newest).await.ok()?.fingerprint_of(last)?
-                        != own.fingerprint
-                }
-                false => last > self.read_revision(client).await.ok()?.revision,
+            let last = newest.name.last;
+            let own = self.spool.borrow().position.clone()?.end;
+            let differs = if last == own.last && !own.fingerprint.is_empty() {
+                recipe::read(self.log.bucket, &newest).await.ok()?.fingerprint_of(last)? != own.fingerprint
+            } else {
+                last > self.read_revision(client).await.ok()?.revision
             };
             differs.then_some(last)
         };
