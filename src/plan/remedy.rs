@@ -23,8 +23,12 @@ use jiff::Timestamp;
 use serde::Serialize;
 
 use super::{
-    Blocked, Code, Intent, Plan, Restore, Wait, data::restore, model::given::Given, needed,
-    ownership::restored, plan,
+    Blocked, Code, Intent, Plan, Restore, Wait,
+    data::restore,
+    model::{facts::folder_editors, given::Given},
+    needed,
+    ownership::restored,
+    plan,
 };
 use crate::{
     desired::Desired,
@@ -305,10 +309,15 @@ struct PlannedAdvice {
 
 impl PlannedAdvice {
     /// Plans the intent, adds the flags that lift what blocks the plan (see `is_lifted`), and plans again until no
-    /// flag is added. A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet.
+    /// flag is added. A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet,
+    /// and takes back an edited `data-folder`, which it has to change.
     fn with(given: Given<'_>, mut intent: Intent) -> Self {
         intent.adopt_restored |=
             intent.restore.is_some() && restored::has_objects(given.desired, &given.observed.live);
+        if intent.restore.is_some() {
+            let bootstrap = given.observed.live.object(&given.desired.names.bootstrap());
+            intent.take.extend(bootstrap.into_iter().flat_map(folder_editors));
+        }
         loop {
             let (before, plan) = (intent.clone(), plan(given.desired, given.observed, &intent, given.now));
             // Only a lost CA is given up. If a CA merely differs from a certificate, the CA may be the right one.
