@@ -39,7 +39,7 @@ fn soak_an_old_bootstrap_config_map_never_brings_back_old_data_unasked() {
     place.types(&advised(&place, "Next: ")).expect(0);
     place.is_settled(3);
 
-    place.write(&format!("{}hibernate = true\n", members(3)));
+    place.write(&members(3).replace("[cluster]\n", "[cluster]\nhibernate = true\n"));
     place.apply(&["--allow-downtime"]);
     point_at_original_data(&place);
     place.write(&members(3));
@@ -118,9 +118,12 @@ fn soak_a_restored_stack_is_released_and_adopted_with_its_real_folder() {
     let place = restored("again", 1);
     let folder = place.get("configmap", "again-bootstrap")["data"]["data-folder"].clone();
     runs(&place, "release", &["--auto-approve"]).expect(0);
-    place.write(&format!("{}[inherited]\ndata_dir = \"other\"\n", members(1)));
+    let selector = &place.get("statefulset", "again")["spec"]["selector"]["matchLabels"];
+    let labels = selector.to_string().replace(':', "=");
+    let inherited = format!("{}[inherited]\nlabels = {labels}\n", members(1));
+    place.write(&format!("{inherited}data_dir = \"other\"\n"));
     says(&runs(&place, "plan", &[]).expect(3), &["etcdctl-stack/folders", folder.as_str().expect("a name")]);
-    place.write(&format!("{}[inherited]\ndata_dir = {folder}\n", members(1)));
+    place.write(&format!("{inherited}data_dir = {folder}\n"));
     let refused = runs(&place, "plan", &[]).expect(3);
     let flags = [after(&refused.stdout, " adopt it  "), vec!["--allow-downtime"]].concat();
     runs(&place, "apply", &flags).expect(0);

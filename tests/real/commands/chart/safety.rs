@@ -172,8 +172,8 @@ fn soak_a_release_that_would_roll_data_back_stores_the_route_to_the_original_dat
     let file = saved(&place);
     place.etcdctl(&["put", "key", "new"]).expect(0);
     interrupted_in(&place, &[&["--restore", &file], &ALLOWED[..]].concat(), "into a new folder");
-    place.helm("uninstall shop --wait").expect(0);
-    place.helm(&format!("install {release}")).expect(1);
+    place.by_name("destroy", "--auto-approve").expect(0);
+    place.helm(&format!("upgrade {release}")).expect(1);
 
     let status = place.by_name("status", "");
     says(&status, &["a release never rolls data back"]);
