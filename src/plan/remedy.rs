@@ -237,13 +237,12 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 /// `None` if there is nothing of the kind to repair, or if the cluster has no quorum and no added flag brings its
 /// members back.
 fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    // A pending restore gives every member new data, and cannot be combined with a repair.
-    if plain_plan.is_applicable()
-        && restore::pending(given.desired, &given.observed.live, given.intended).is_some()
-    {
+    let (replace, maintain) = (causes::to_replace(given), causes::has_free_space(given));
+    // A pending restore gives every member new data, and cannot be combined with either repair.
+    let is_restoring = restore::pending(given.desired, &given.observed.live, given.intended).is_some();
+    if is_restoring && (maintain || !replace.is_empty()) {
         return None;
     }
-    let (replace, maintain) = (causes::to_replace(given), causes::has_free_space(given));
     let names = replace.iter().cloned().collect::<Vec<_>>().join(", ");
     let purpose = match (replace.is_empty(), maintain) {
         (true, false)

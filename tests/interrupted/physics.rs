@@ -332,6 +332,7 @@ impl State {
         }
         self.foundings += 1;
         self.alarms.clear();
+        self.folders.copies.remove(&self.folders.in_use);
         self.watch_new_cluster();
         let id = id_of(&[&url, token]);
         let member = Listed { id, urls: vec![url], ordinal: Some(ordinal), name, role: Role::Voter };

@@ -174,6 +174,11 @@ impl<W: World> Run<'_, W> {
     async fn recorded_claims(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
             if let Some(doubt) = self.doubt_about_claim(*ordinal).await? {
+                // A run can be killed between promoting a member and recording it. Beside a quorum, that member's
+                // start risks nothing: without its data, the sealed cluster keeps it out.
+                if doubt == Doubt::Unrecorded && self.try_list(None).await?.is_ok() {
+                    continue;
+                }
                 let (holder, name) = (self.names.holder(*ordinal), self.names.member(*ordinal));
                 return Err(Halt::because(format!(
                     "{holder} {doubt}: {name} would come back without its data"

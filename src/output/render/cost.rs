@@ -108,8 +108,9 @@ pub fn in_total(plan: &Plan) -> String {
     let data = match plan.needs().data_loss.len() {
         0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
         0 if at_risk > 0 => risk,
-        0 if let Some(keys) =
-            plan.keys.as_ref().filter(|_| plan.intended.put_back.is_some() && plan.needs().rollback) =>
+        0 if let Some(keys) = plan.keys.as_ref().filter(|keys| keys.reset + keys.delete > 0)
+            && plan.intended.put_back.is_some()
+            && plan.needs().rollback =>
         {
             format!("Resets or deletes {}.", count(keys.reset + keys.delete, "key"))
         }

@@ -218,7 +218,8 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
         .reading
         .and_then(|reading| reading.versions().into_iter().min())
         .unwrap_or(desired.stack.version);
-    if asked.cluster_id.is_some() && !roster.has_quorum() {
+    let is_stopped = given.bootstrapped && observed.members == Members::NotRunning;
+    if is_stopped || asked.cluster_id.is_some() && !roster.has_quorum() {
         let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
         let help = if run.is_some_and(|run| run.intended.put_back.is_some()) {
             format!(

@@ -18,7 +18,7 @@
 
 use crate::{
     desired::{Names, VOLUME_RECORD, restored_folder},
-    value::member::Id,
+    value::{member::Id, source::Phase},
     world::observed::{Claim, DormantCluster, Journal, Served, VolumeRecord, journal::Source},
 };
 
@@ -124,9 +124,10 @@ impl<'a> Annotations<'a> {
 }
 
 /// Whether the PVCs were annotated with a new cluster after the record was written, as in a restore by an earlier
-/// release. If the record has no current cluster, the annotation could be the older of the two.
+/// release. If the record has neither a cluster nor a move, the annotation could be the older of the two.
 fn is_superseded(record: &VolumeRecord, annotations: &Annotations<'_>) -> bool {
-    has_cluster(&record.journal) && annotations.cluster_id.is_some_and(|id| !record.journal.knows_cluster(id))
+    let is_comparable = has_cluster(&record.journal) || record.journal.moving.is_some();
+    is_comparable && annotations.cluster_id.is_some_and(|id| !record.journal.knows_cluster(id))
 }
 
 fn has_cluster(journal: &Journal) -> bool {
@@ -214,6 +215,10 @@ fn follow_bootstrap(journal: &mut Journal, served: &mut Served, folder: &str) {
         if let Some(run) = &mut journal.run {
             run.intended.restore = None;
         }
+    }
+    // A move only switches to its copy once the source has stopped, even if an earlier release left the record behind.
+    if let Some(moving) = &mut journal.moving {
+        moving.phase = Phase::Stopped;
     }
     journal.use_folder(folder);
 }

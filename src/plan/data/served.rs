@@ -95,28 +95,35 @@ fn gap_of_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
 /// What `status` says about data that the members have left, or are about to leave, and how to get it back.
 pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
     let live = &observed.live;
-    if let Some(gap) = gap(desired, observed) {
-        return Some(gap.of("the next start would serve"));
-    }
     if let Some(gap) = unapproved_gap(desired, observed) {
         return Some(gap.of("the members serve"));
     }
-    let journal = live.journal.found()?;
+    let gap = gap(desired, observed).map(|gap| gap.of("the next start would serve"));
+    let restore = live.journal.found().and_then(Journal::unfinished_restore);
     let roster = Roster::of(&desired.names, observed);
-    if journal.unfinished_restore()?.instead_of.is_none() || roster.has_quorum() {
-        return None;
+    if restore.is_none_or(|restore| restore.instead_of.is_none()) || roster.has_quorum() {
+        return gap;
     }
-    let is_pending = restore::pending(desired, live, &journal.unfinished()?.intended).is_some();
-    if is_pending && !restore::is_beyond_repair(desired, live, &roster) {
+    if can_abandon(desired, live) && !restore::is_beyond_repair(desired, live, &roster) {
+        let first = gap.unwrap_or_else(|| "a restore is unfinished".to_owned());
         return Some(format!(
-            "a restore is unfinished. To give it up, {} starts the members with the data that they have",
+            "{first}. {} drops the restore, and starts the members with the data that they have",
             Command::abandon()
         ));
     }
-    let way_back = Command::apply(previous::intent(desired, live)?);
-    Some(format!(
-        "a restore is unfinished. To give it up, {way_back} returns to the data that the members had before"
-    ))
+    gap.or_else(|| {
+        let way_back = Command::apply(previous::intent(desired, live)?);
+        Some(format!("a restore is unfinished. {way_back} returns to the data that the members had before"))
+    })
+}
+
+/// Whether `--abandon` undoes the unfinished restore: it has not switched the members yet, and the data that they
+/// point at may be the newest.
+pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
+    let run = live.journal.found().and_then(Journal::unfinished);
+    let is_pending = run.is_some_and(|run| restore::pending(desired, live, &run.intended).is_some());
+    is_pending
+        && !record(desired, live).is_ok_and(|record| record.served.excludes(&data_folder(desired, live)))
 }
 
 /// Says which writes a plan gives up, as in "gives up any writes that a.db lacks". Advice that includes

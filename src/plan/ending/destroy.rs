@@ -82,7 +82,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
         goes.disconnect = clients::disconnect(desired, observed, &goes);
     }
     // The run writes a journal if there is none, and that would miss the deleted data.
-    let records = live.has_records() || !goes.claims.is_empty();
+    let records = live.has_records() || !goes.claims.is_empty() || plan.recorded.is_some();
     goes.records = records && goes.namespace.is_none() && left_claims(live, &goes).next().is_none();
     warn_of_what_stays(plan, desired, observed, roster, &goes);
     let found = |target: &Target| live.object(&target.key);

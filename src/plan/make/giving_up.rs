@@ -42,6 +42,9 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
 /// Refuses `--abandon` once the members point at the restored data, because dropping the run would start that data
 /// all the same. `None` if a start would leave out no writes, or if there is no way back to advise.
 fn cannot_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
+    if served::can_abandon(desired, &observed.live) {
+        return None;
+    }
     let gap = served::gap(desired, observed)?;
     let (way_back, finish) = (Command::apply(gap.way_back?), Command::apply(Intent::default()));
     Some(Blocked::because(

@@ -22,7 +22,7 @@ use crate::{
         Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Wait,
         data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
         members::{cluster_health, evidence},
-        model::{blocked::saves, given::Given},
+        model::{blocked::saves, facts::recorded_cluster, given::Given},
         objects::between_moves::settled,
         ownership::field_owner,
     },
@@ -150,7 +150,12 @@ fn refused(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
 /// Whether too few voters have data to ever form a quorum again, or the members have been down for long enough that
 /// a person may stop waiting for them.
 fn may_be_given_up(given: Given<'_>) -> bool {
-    lost_in_pods::beyond_repair(given).is_some()
+    let live = &given.observed.live;
+    // Without any pod there is no data left, even if nothing records who the members were.
+    let is_gone = live.pods.found().is_some_and(Vec::is_empty)
+        && matches!(recorded_cluster(given.desired, live), Ok(Some(_)));
+    is_gone
+        || lost_in_pods::beyond_repair(given).is_some()
         || stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now)
 }
 

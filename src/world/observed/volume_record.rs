@@ -121,10 +121,9 @@ fn pvcs_can_identify_members(journal: &Journal, claims: &[Claim], active_folder:
     let bootstrap_uid = journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
     let recorded_uids: Vec<&String> =
         journal.members.values().map(|member| &member.claim_uid).chain(bootstrap_uid).collect();
-    claims
-        .iter()
-        .filter(|claim| recorded_uids.contains(&&claim.uid))
-        .all(|claim| claim.cluster_id == Some(cluster_id))
+    let is_annotated = |claim: &Claim| claim.cluster_id == Some(cluster_id);
+    claims.iter().any(is_annotated)
+        && claims.iter().filter(|claim| recorded_uids.contains(&&claim.uid)).all(is_annotated)
 }
 
 /// Returns true if the active cluster or a dormant one was restored from the snapshot with this SHA-256.

@@ -53,6 +53,8 @@ impl Person {
         let stack_serves = state.is_reached_by_clients() && state.alarms.is_empty();
         let source_serves = state.source.as_ref().is_some_and(|source| source.takes_writes());
         let has_data = !state.clients.last_served.is_empty() && !state.claims.is_empty();
+        // A snapshot may be all that is known of a cluster whose creation was killed and whose journal was deleted.
+        let may_roll_back = self.has_changed_data || text.contains("--restore /snapshots/");
         let lies = [
             (status.state == State::Absent && has_data, "a stack with data is called absent"),
             (
@@ -65,7 +67,7 @@ impl Person {
                 status.remedy.as_ref().is_some_and(hides_a_rollback),
                 "it does not say which writes its advice gives up",
             ),
-            (text.contains("--allow-rollback") && !self.has_changed_data, "there is nothing to roll back"),
+            (text.contains("--allow-rollback") && !may_roll_back, "there is nothing to roll back"),
         ];
         match lies.into_iter().find(|(is_told, _)| *is_told) {
             Some((_, why)) => Err(format!("`status` is wrong: {why}\n{text}")),
@@ -160,13 +162,17 @@ impl Person {
     pub fn insists(&mut self, mut intent: Intent) -> Result<Option<String>, String> {
         for _ in 0..12 {
             let plan = self.world.plan_with(&intent);
+            let mut texts = plan.blocked.iter().flat_map(|reason| &reason.help).chain(&plan.warnings);
+            if texts.any(|text| text.contains("to the number of PVCs with data")) {
+                return Ok(Some("which PVCs have data".to_owned()));
+            }
             if self.types(&intent, None)? {
                 return Ok(None);
             }
             let Blocked { code, help, .. } = plan.blocked.first().ok_or("not everything could be read")?;
             let help = help.clone().unwrap_or_default();
             let is_stopped = self.world.read().source.as_ref().map(|source| source.is_stopped);
-            if QUESTIONS.contains(&code.as_str()) || help.ends_with("the number of PVCs with data") {
+            if QUESTIONS.contains(&code.as_str()) {
                 return Ok(Some(code.clone()));
             } else if help.starts_with("adopt it") && intent.adopt.is_empty() {
                 intent.adopt = self.released();
@@ -184,6 +190,8 @@ impl Person {
                 self.world.by_hand(|state| state.source.iter_mut().for_each(|it| it.is_stopped = true));
             } else if let Some(next) = self.commands_in(&help).into_iter().find(|next| *next != intent) {
                 intent = next;
+            } else if help.contains("continue with `--skip-snapshot`") && !intent.skip_snapshot {
+                intent.skip_snapshot = true;
             } else if !self.reverts_the_file() {
                 return Err(format!("a dead end: {code}"));
             }

@@ -133,7 +133,7 @@ impl Person {
             return;
         }
         self.diary.push(format!("  it names {:?}", data_folder(&copy)));
-        state.end_allowance();
+        state.clients.allowed_start = None;
         state.use_folder(&copy);
         let data = copy.body["data"].clone();
         state.objects.entry(copy.key.clone()).or_insert(copy).body["data"] = data;

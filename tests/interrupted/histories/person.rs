@@ -127,7 +127,7 @@ pub struct Person {
     pub hazard_dice: Option<Dice>,
     pub hazards: Hazards,
     pub has_lost_a_volume: bool,
-    /// Whether a restore, a recovery or a move has begun.
+    /// Whether a restore, a recovery or a move has begun, or most volumes were lost.
     pub has_changed_data: bool,
     /// Copies of the bootstrap ConfigMap, by the data directory that they name.
     pub config_maps: BTreeMap<String, Object>,
@@ -279,6 +279,8 @@ impl Person {
                 let delete = state.claims.keys().map(|one| Named::from(&state.names.claim(*one))).collect();
                 return Some(Intent { end: Some(Ending::Destroy), delete, skip_snapshot: true, ..none });
             }
+            // `--adopt` cannot take back a stack without volumes that was released half way through a run.
+            Release if file.is_in_memory => return None,
             Release => {
                 return Some(Intent { end: Some(Ending::Release), abandon: self.dice.percent(50), ..none });
             }
@@ -373,6 +375,7 @@ impl Person {
         let is_at_rest = state.journal.as_ref().is_some_and(|journal| journal.unfinished().is_none());
         drop(state);
         if is_healthy && is_at_rest {
+            self.has_changed_data = true;
             let left = self.dice.below(3);
             self.diary.push(format!("  only the volume of orders-{left} is left"));
             (0..3).filter(|ordinal| *ordinal != left).for_each(|ordinal| self.world.lose_claim(ordinal));

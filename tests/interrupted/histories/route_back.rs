@@ -42,7 +42,7 @@ impl Person {
         let run = state.journal.as_ref().and_then(|journal| journal.unfinished());
         let is_restoring = run
             .and_then(|run| run.intended.restore.as_ref())
-            .is_some_and(|restore| restore.instead_of.is_some());
+            .is_some_and(|restore| restore.instead_of.as_ref() == Some(&state.folders.in_use));
         let is_interrupted = is_restoring || state.folders.in_use != state.clients.last_folder;
         let volumes = state.data_in(&state.clients.last_folder);
         let voters = volumes.iter().map(|data| data.log.voters().count()).max().unwrap_or(0);

@@ -10,7 +10,7 @@
 use crate::{
     desired::{CLUSTER_ID, Desired},
     plan::model::facts::replicas,
-    value::member::quorum,
+    value::member::{Role, quorum},
     world::{
         observed::{Claim, Live, journal::Source},
         roster::{Known, Roster},
@@ -81,7 +81,7 @@ pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
         && is_only_volume
         && !Claim::has_volume(claims, uid)
         && !is_recreated
-        && !roster.has_quorum()
+        && !roster.members().any(|known| known.answer().is_some_and(|status| status.role == Role::Voter))
 }
 
 /// Whether enough voters have their data to elect a leader at any moment, if the fault passes. Such a cluster could
