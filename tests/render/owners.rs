@@ -63,8 +63,7 @@ fn a_conflict_fits_forty_columns() {
              2026-11-20T18:25:21Z
     meaning  it decides how many members
              a drain may evict at once
-    take it  --take
-             'PodDisruptionBudget/orders:spec.minAvailable@kubectl-edit'
+    take it  --take 'PodDisruptionBudget/orders:spec.minAvailable@kubectl-edit'
   help: put their value into the stack
         file, take the field back, or
         leave it to them under
