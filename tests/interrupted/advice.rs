@@ -2,6 +2,7 @@
 //! commands, or is told that no copy of the data is left. No advice comes twice, and no write is lost
 //! that a volume or a snapshot still has. The exceptions are claims that are all being deleted (see
 //! [`End`]), and a single member that has lost its node or a member with foreign data, which each take one more.
+//! So does a lost node while a deleted Secret keeps a majority down.
 //!
 //! The user types `Next:` without thinking, and takes a last resort only if its condition is true in the world. `Next:`
 //! never deletes a PVC or a node with kubectl, and never starts a recovery that waiting or new pods would have spared.
@@ -367,7 +368,10 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
     let is_only_node = world.desired.stack.members == 1 && faults.contains(&Incident::NodeLost(0));
     // Stopping a member with foreign data is a command of its own.
     let has_foreign = faults.iter().any(|fault| matches!(fault, Incident::Foreign(_)));
-    let most = 3 + usize::from(is_only_node) + usize::from(has_foreign);
+    // The node, its PVC, the Secret and the replacement each take a command.
+    let lacks_node_and_secret = faults.contains(&Incident::Unmounted)
+        && faults.iter().any(|fault| matches!(fault, Incident::NodeLost(_)));
+    let most = 3 + usize::from(is_only_node || lacks_node_and_secret) + usize::from(has_foreign);
     let mut person = OnCall { world, edits: BTreeMap::new(), told: Vec::new(), commands: 0, most };
     let end = person.follow().and_then(|end| {
         let has = person.world.read().furthest().unwrap_or_default();
