@@ -10,7 +10,11 @@ use crate::{
         helm::{Allow, IN_JOBS, RENDERED, Release},
         parse_stored,
     },
-    value::{canonical::sha256, object::Named},
+    value::{
+        canonical::sha256,
+        object::Named,
+        shell::{inert, quoted},
+    },
     world::observed::{Intended, Live, Observed},
 };
 
@@ -64,7 +68,8 @@ pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values:
     ];
     let costs = Vec::from_iter(costs.into_iter().flatten()).join(", and ");
     format!(
-        "the plan {costs}. To allow this one change, upgrade with the same values and `--set {values}tool.allow.once={once}`"
+        "the plan {costs}. To allow this one change, upgrade with the same values and `--set {}`",
+        quoted(&format!("{values}tool.allow.once={once}"))
     )
 }
 
@@ -89,7 +94,7 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Strin
     }
     let changed = last_release(live).filter(|release| !is_same(stack, &release.text()));
     Vec::from_iter(changed.map(|release| {
-        format!("Helm release {} manages this stack, and its next upgrade will undo what this file changes: put the change into its values", release.name)
+        format!("Helm release {} manages this stack, and its next upgrade will undo what this file changes: put the change into its values", inert(&release.name))
     }))
 }
 

@@ -14,6 +14,7 @@ use crate::{
         Blocked, Code, Command,
         model::{facts::data_folder, given::Given},
     },
+    value::shell::backquoted,
     world::observed::Journal,
 };
 
@@ -28,7 +29,8 @@ pub fn reason(given: Given<'_>) -> Option<Blocked> {
         (
             Code::BootstrapClaim,
             format!(
-                "the restored data in the folder `{folder}` was only on PVC `{claim}`, which was deleted or replaced"
+                "the restored data in the folder {} was only on PVC `{claim}`, which was deleted or replaced",
+                backquoted(&folder)
             ),
         )
     } else if journal.cluster_id.is_none() && journal.founding.is_none() {
@@ -37,7 +39,9 @@ pub fn reason(given: Given<'_>) -> Option<Blocked> {
         (
             Code::OtherDataFolder,
             format!(
-                "`data-folder` in `{bootstrap}` points the members at the folder `{folder}`, but their cluster is recorded in the folder `{recorded}`"
+                "`data-folder` in `{bootstrap}` points the members at the folder {}, but their cluster is recorded in the folder {}",
+                backquoted(&folder),
+                backquoted(recorded)
             ),
         )
     } else {

@@ -32,6 +32,7 @@ use crate::{
     value::{
         member::{Contents, Id},
         quantity::Quantity,
+        shell::backquoted,
         source::Phase,
     },
     world::{
@@ -297,7 +298,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
             };
             let old = match deletes_claims {
                 true => "Once the small volumes are deleted, the saved snapshot is the only copy until the first member runs".to_owned(),
-                false => format!("What the remaining members have now stays on their volumes, in the folder `{folder}`"),
+                false => format!("What the remaining members have now stays on their volumes, in the folder {}", backquoted(folder)),
             };
             format!(
                 "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a billion. {old}",
@@ -316,16 +317,19 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
         {
             format!(
                 "do not count on undoing this restore, because not every member still has its data. Whatever is left \
-             stays on the volumes, in the folder `{folder}`"
+             stays on the volumes, in the folder {}",
+                backquoted(folder)
             )
         }
         Source::Snapshot { .. } if changes_version(given) => format!(
             "`--restore previous` cannot undo this restore, because it also changes the etcd version. The current data \
-             stays on the members' volumes, in the folder `{folder}`"
+             stays on the members' volumes, in the folder {}",
+            backquoted(folder)
         ),
         Source::Snapshot { .. } => format!(
-            "what the members have now stays on their volumes, in the folder `{folder}`: `--restore previous` returns to \
-             it. Until a member is replaced, its volume holds both databases"
+            "what the members have now stays on their volumes, in the folder {}: `--restore previous` returns to \
+             it. Until a member is replaced, its volume holds both databases",
+            backquoted(folder)
         ),
         Source::Folder(_) => {
             "revisions may go back too: restart every client that watches keys, or it will silently miss changes"
