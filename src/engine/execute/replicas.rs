@@ -153,16 +153,21 @@ impl<W: World> Run<'_, W> {
     ///
     /// A member that has lost its claim since counts too, because its pod only waits without data. The step's
     /// preconditions say which claims are needed. A claim that may hold other data makes the answer `false`,
-    /// except in a `--restore previous`, whose plan has named the members that will lack their data.
+    /// unless the plan has named its member as lacking data: in a `--replace` or a `--restore previous`.
     async fn are_recorded(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
         for ordinal in ordinals.clone() {
             // If the journal was deleted, a higher ordinal's claim shows that there was such a member.
             let is_member = self.journal.members.contains_key(&self.names.member(ordinal))
                 || self.journal.members.is_empty() && ordinal + 1 < ordinals.end;
+            let is_replaced = self
+                .journal
+                .unfinished()
+                .is_some_and(|run| run.intended.replace.contains_key(&self.names.member(ordinal)));
             match self.doubt_about_claim(ordinal).await? {
                 None => {}
                 Some(Doubt::Absent) if is_member => {}
-                Some(Doubt::Another | Doubt::Unrecorded) if is_member && self.journal.is_returning() => {}
+                Some(Doubt::Another | Doubt::Unrecorded)
+                    if is_member && (is_replaced || self.journal.is_returning()) => {}
                 Some(_) => return Ok(false),
             }
         }

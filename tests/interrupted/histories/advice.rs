@@ -25,7 +25,7 @@ pub enum End {
 }
 
 /// Reasons that ask whether data is needed, or where it is.
-const QUESTIONS: [&str; 2] = ["plan::claim_exists", "plan::stateful_set_gone"];
+const QUESTIONS: [&str; 3] = ["plan::claim_exists", "plan::two_clusters", "plan::stateful_set_gone"];
 
 /// Whether the help offers to drop an unfinished run that is in the way of this restore.
 fn must_abandon(help: &str, intent: &Intent) -> bool {

@@ -98,7 +98,11 @@ impl Person {
     }
 
     fn can_stop_by_hand(&self) -> bool {
-        self.has_changed_data && !self.file.is_in_memory && self.world.read().replicas() > 0
+        let state = self.world.read();
+        // A voter that was promoted but not recorded is not started again, and only `--recover` gets past that.
+        let recorded = state.journal.as_ref().map_or(0, |journal| journal.members.len());
+        let lacks_second_voter = self.world.voters() == 2 && recorded < 2;
+        self.has_changed_data && !self.file.is_in_memory && state.replicas() > 0 && !lacks_second_voter
     }
 
     pub fn stops_the_members(&mut self) {

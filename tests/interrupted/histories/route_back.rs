@@ -24,7 +24,12 @@ impl Person {
         for intent in commands {
             let mut person = self.clone();
             person.diary = vec![format!("tries {:?}", etcdctl_stack::output::render::asked(&intent))];
-            let outcome = person.insists(intent).and_then(|_| person.waits(20));
+            let question = person.insists(intent);
+            // An earlier release can leave PVCs of two clusters, and without the journal, nothing tells them apart.
+            if question == Ok(Some("plan::two_clusters".to_owned())) {
+                return Ok(());
+            }
+            let outcome = question.and_then(|_| person.waits(20));
             let state = person.world.read();
             let has_data = state.furthest().is_some_and(|log| log.keys.starts_with(&original));
             if outcome.is_ok() && state.leader.is_some() && has_data {
