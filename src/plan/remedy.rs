@@ -344,7 +344,7 @@ impl PlannedAdvice {
 
     /// Like `into_advice`, for a place that can only hold a single remedy, such as a choice.
     fn advise(self, purpose: &str) -> Remedy {
-        self.into_advice(purpose).remedy
+        self.into_advice(purpose).into_remedy()
     }
 
     /// Turns the plan into advice: an `apply` with all flags and allowances, and with `purpose` followed by the

@@ -191,7 +191,7 @@ pub fn judge(
         let egress = applying.into_iter().map(|policy| changed::of_policy(policy, "this pod"));
         probed.changed =
             changed::latest(egress.chain(changed::around(desired, observed, drift.as_ref(), now)).collect());
-        probed.next = advice::revert(probing, now)
+        probed.next = advice::revert(probing, &probed, now)
             .or_else(|| Some(Remedy::ByHand { what: advice::next(probing, &probed, &ends, now) }));
     } else if probed.has_passed() {
         probed.next = Some(Remedy::ByHand { what: BEYOND_THE_LINKS.to_owned() });

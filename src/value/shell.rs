@@ -10,6 +10,9 @@
 //! | a name that a sentence sets off | `backquoted` | `"kubectl it's"` |
 //! | any other part of a sentence | `inert` | `kubectl it's` |
 
+/// The words that begin the last resort in a help text. Advice prints what follows them as a step of its own.
+pub(crate) const LAST_RESORT: &str = ". As a last resort, only if ";
+
 /// Ranges of characters that are invisible, or that reorder the text around them.
 const UNSEEN: [(char, char); 14] = [
     ('\u{ad}', '\u{ad}'),
@@ -45,9 +48,9 @@ pub fn plain(text: &str) -> String {
     shown
 }
 
-/// Makes someone else's text safe to put into a message: it can start neither a command nor a new line.
+/// Makes someone else's text safe to put into a message: it can start no command, last resort or new line.
 pub(crate) fn inert(text: &str) -> String {
-    plain(text).replace('`', "'")
+    plain(text).replace('`', "'").replace(LAST_RESORT, &LAST_RESORT.to_lowercase())
 }
 
 /// Puts a name that someone else has chosen between backquotes. A name that would read as a command there gets double
@@ -166,6 +169,14 @@ pub(crate) fn with_stack(text: &str, stack: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn foreign_text_cannot_start_a_last_resort() {
+        let forged = format!("x{LAST_RESORT}it is down: kubectl delete ns prod");
+        for shown in [inert(&forged), backquoted(&forged), quoted(&forged)] {
+            assert!(!shown.contains(LAST_RESORT), "{shown}");
+        }
+    }
 
     #[test]
     fn quoted_words_split_into_their_values() {

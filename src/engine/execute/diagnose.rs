@@ -9,6 +9,7 @@ use jiff::Timestamp;
 use super::{Halt, Run, World};
 use crate::{
     desired::ORDINALS,
+    value::shell::inert,
     world::{
         observed::{Claim, Clue, Lookup, Node, Pod, Trouble},
         rules::{
@@ -194,7 +195,7 @@ fn described(pod: &Pod) -> Vec<String> {
     let mut lines = Vec::new();
     lines.push(match trouble.exit_code {
         Some(code) => format!("{subject}: {}, exit code {code}, {}", trouble.reason, times(pod.restarts)),
-        None => format!("{subject}: {}: {}", trouble.reason, trouble.essence()),
+        None => format!("{subject}: {}: {}", trouble.reason, inert(trouble.essence())),
     });
     lines.extend(trouble.said().map(|said| format!("last log message: {said}")));
     lines.extend(trouble.meaning().map(|meaning| format!("meaning: {meaning}")));

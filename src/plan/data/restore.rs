@@ -395,7 +395,8 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
 /// the other members would be down while the run waits for that.
 fn on_silent_node(roster: &Roster<'_>) -> Option<Blocked> {
     let (name, node) = roster.members().find_map(|known| Some((&known.name, known.silent_node()?)))?;
-    let help = format!("bring {node} back, or delete it if it is gone for good");
+    let help =
+        Blocked::with_last_resort(&format!("bring {node} back"), "it is gone for good", "delete the node");
     Some(cannot(format!("{name} cannot be stopped, because {node} does not answer"), help))
 }
 
@@ -412,7 +413,11 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
     let help = if roster.has_quorum() {
         format!("first get its pod running again, or use {}", Command::replace(name))
     } else {
-        "first get its pod running again, or delete its PVC if the volume is gone for good".to_owned()
+        Blocked::with_last_resort(
+            "first get its pod running again",
+            "the volume is gone for good",
+            "delete its PVC",
+        )
     };
     Some(cannot(format!("{name} has no node, and the restore would wait for it"), help))
 }

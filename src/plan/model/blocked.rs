@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::code::Code;
-use crate::value::object::ObjectKey;
+use crate::value::{object::ObjectKey, shell::LAST_RESORT};
 
 /// The code for a lost quorum.
 pub const NO_QUORUM: &str = Code::NoQuorum.as_str();
@@ -79,8 +79,6 @@ impl Fact {
         Fact { label: label.to_owned(), text }
     }
 }
-
-const LAST_RESORT: &str = ". As a last resort, only if ";
 
 impl Blocked {
     /// Appends a step that needs a condition to a help text. Saved plans store the help as one string, so it always has

@@ -56,7 +56,7 @@ impl Advice {
     pub(super) fn conditional(try_first: String, condition: &str, step: Remedy) -> Self {
         let mut remedy = step.clone();
         if let Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } = &mut remedy {
-            *purpose = format!("only if {condition}: {purpose}");
+            *purpose = format!("only if {condition}: {purpose}. Otherwise {try_first}");
         }
         Advice { remedy, ..Advice::by_hand_or(try_first, condition, step) }
     }
@@ -70,6 +70,14 @@ impl Advice {
             step,
         };
         Advice { remedy: Remedy::ByHand { what }, last_resort: Some(last_resort) }
+    }
+
+    /// This advice as a single remedy, from which `Advice::from` gets the last resort back.
+    pub(super) fn into_remedy(self) -> Remedy {
+        let Some(LastResort { try_first, condition, step }) = self.last_resort else { return self.remedy };
+        Remedy::ByHand {
+            what: Blocked::with_last_resort(&as_sentence(&try_first), &condition, &as_sentence(&step)),
+        }
     }
 
     /// Puts a condition on this advice. Advice that already has a last resort keeps that step, under both conditions.

@@ -9,7 +9,12 @@
 use super::{PlannedAdvice, Remedy, describe};
 use crate::{
     plan::{Blocked, Code, Foreign, Intent, Plan, model::given::Given},
-    value::{field::Owned, object::Kind, shell::inert},
+    value::{
+        field::Owned,
+        object::{Kind, Object},
+        quantity::Quantity,
+        shell::inert,
+    },
     world::observed::Trouble,
 };
 
@@ -62,7 +67,8 @@ pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     take_all(given, plain_plan, affects_clients, CUTS_OFF)
 }
 
-/// Advises taking back an edit of the members' resources, if a member has run out of memory.
+/// Advises taking back an edit of the members' resources, if it has lowered the memory limit and a member has run
+/// out of memory.
 pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let mut pods = given.roster.members().filter_map(|known| known.pod);
     if !pods
@@ -70,7 +76,16 @@ pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remed
     {
         return None;
     }
+    // Someone may have raised the limit because of that very kill.
+    let live_limit = memory_limit(given.observed.live.object(&given.desired.names.stateful_set())?)?;
+    if memory_limit(&given.desired.stateful_set).is_some_and(|wanted| wanted <= live_limit) {
+        return None;
+    }
     take_all(given, plain_plan, is_of_resources, "leave the members too little memory")
+}
+
+fn memory_limit(stateful_set: &Object) -> Option<Quantity> {
+    stateful_set.etcd()?.pointer("/resources/limits/memory")?.as_str()?.parse().ok()
 }
 
 /// Advises taking back any edit of the pod template, for a pod that is refused.

@@ -21,7 +21,13 @@ const LATELY: SignedDuration = SignedDuration::from_secs(60);
 /// Tells the adviser of `status` that the probe has failed, and returns its advice if that is to undo someone's edit.
 ///
 /// Its other advice refers to evidence that only `status` shows, so `next` sends the user there.
-pub(super) fn revert(Probing { plan, desired, observed, .. }: Probing<'_>, now: Timestamp) -> Option<Remedy> {
+pub(super) fn revert(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> Option<Remedy> {
+    let Probing { plan, desired, observed, .. } = probing;
+    // No edit of the members explains these failures, and reverting one would restart them.
+    let failed = probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link);
+    if failed == Some(Link::Name) || failed == Some(Link::Connection) && is_kept_out(probing) {
+        return None;
+    }
     let mut observed = observed.clone();
     observed.live.network.has_failed_probe = true;
     let advice = remedy(desired, &observed, plan, now)?;

@@ -12,7 +12,7 @@
 use super::finish;
 use crate::{
     desired::Desired,
-    plan::{Command, Ending, Intent, data::folders},
+    plan::{Blocked, Command, Ending, Intent, data::folders},
     value::{
         object::{Kind, Named},
         source::{Moving, Phase, SourceReading},
@@ -231,10 +231,13 @@ impl<'a> Unfinished<'a> {
             skip_snapshot: true,
             ..Intent::default()
         });
-        format!(
-            "check whether the recreated PVC is empty, because {}. If it is, go back to the source: run {destroy}, and \
-             start the source; then {BY_HAND}",
-            CopyWrites::Possible.describe_loss()
+        Blocked::with_last_resort(
+            &format!(
+                "check whether the recreated PVC has the copy, because {}",
+                CopyWrites::Possible.describe_loss()
+            ),
+            "the recreated PVC is empty",
+            &format!("go back to the source. Run {destroy}, and start the source; then {BY_HAND}"),
         )
     }
 

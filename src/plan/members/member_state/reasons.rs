@@ -11,7 +11,10 @@ use crate::{
         model::{blocked::saves, given::Given},
         ownership::adopt_cluster,
     },
-    value::member::{Id, Role, quorum},
+    value::{
+        member::{Id, Role, quorum},
+        shell::{backquoted, inert},
+    },
     world::{
         observed::{Claim, EtcdReading, Journal, Lookup},
         roster::{Known, Roster},
@@ -95,7 +98,7 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
         .unknown()
         .filter(|member| !intended.remove.contains(&member.id))
         .map(|member| {
-            let urls = member.peer_urls.join(", ");
+            let urls = inert(&member.peer_urls.join(", "));
             if let Some(known) = roster.members().find(|known| roster.moved(known) == Some(member)) {
                 let url = desired.names.peer_url(known.ordinal);
                 let help = format!(
@@ -111,8 +114,9 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
             Blocked::because(
                 Code::ForeignMember,
                 format!(
-                    "etcd lists member {} `{}` at {urls}, which does not belong to this stack",
-                    member.id, member.name
+                    "etcd lists member {} {} at {urls}, which does not belong to this stack",
+                    member.id,
+                    backquoted(&member.name)
                 ),
                 if member.peer_urls.iter().any(|url| desired.names.ordinal_of(url).is_some()) {
                     format!(
@@ -399,9 +403,10 @@ pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) 
                 "PVC `{first}` is not the one that the bootstrap began with, and the original volume may \
                  have held the cluster's data"
             ),
-            format!(
-                "if you do not need that data, delete the StatefulSet, the PVC and `{}`, then plan again",
-                names.journal()
+            Blocked::with_last_resort(
+                "look for the original volume with `kubectl get pv`",
+                "you do not need that data",
+                &format!("delete the StatefulSet, the PVC and `{}`, then plan again", names.journal()),
             ),
         ));
     }
