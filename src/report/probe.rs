@@ -104,13 +104,20 @@ pub fn pointless(
     probing @ Probing { desired, status, sender, namespace_labels, .. }: Probing<'_>,
 ) -> Option<String> {
     match status.state {
-State::Absent => Some("the stack has not been created".to_owned()),
-State::Hibernating => Some("the stack hibernates".to_owned()),
-_ if !probes::is_refused(desired, sender, namespace_labels) => None,
-_ if probes::is_left_out(desired, probing.any_pod()) => Some(format!("`network.allow_clients` keeps the namespace `{}` out{}", sender.namespace, alternative(desired))),
-_ => Some("`network.allow_clients` does not admit this pod. Give it the labels of a pod that is admitted, with \
-             `--label NAME=VALUE`".to_owned()),
-}
+        State::Absent => Some("the stack has not been created".to_owned()),
+        State::Hibernating => Some("the stack hibernates".to_owned()),
+        _ if !probes::is_refused(desired, sender, namespace_labels) => None,
+        _ if probes::is_left_out(desired, probing.any_pod()) => Some(format!(
+            "`network.allow_clients` keeps the namespace `{}` out{}",
+            sender.namespace,
+            alternative(desired)
+        )),
+        _ => Some(
+            "`network.allow_clients` does not admit this pod. Give it the labels of a pod that is \
+             admitted, with `--label NAME=VALUE`"
+                .to_owned(),
+        ),
+    }
 }
 
 /// A sentence that names a probe which can run, to follow a refusal. Empty if none is known.

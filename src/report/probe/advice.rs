@@ -60,7 +60,10 @@ pub(super) fn next(
     let differs = status.pending.state == PendingState::Changes;
     let only_service_fails = ends.len() > 1 && ends[1..].iter().all(|(_, end)| *end == End::Passed);
     let restarted = restarted_members(probing, now).join(", ");
-    let is_closed = ends.iter().any(|(_, end)| matches!(end, End::Failed(Link::Connection, error) if error.ends_with("EOF") || error.ends_with("reset by peer")));
+    let is_closed = ends.iter().any(|(_, end)| match end {
+        End::Failed(Link::Connection, error) => error.ends_with("EOF") || error.ends_with("reset by peer"),
+        _ => false,
+    });
     let labels = "If a policy admits pods by their labels, give this one the application's with `--label`";
     let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
         _ if is_stale => "run `etcdctl-stack apply FILE`, which writes the application's Secret again".to_owned(),

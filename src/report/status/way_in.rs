@@ -41,9 +41,11 @@ pub fn links(
         return Vec::new();
     }
     let how_to_check = match probes::command(desired) {
-Some(command) => format!("see `{command}`"),
-None => "a probe needs a namespace that has a client's Secret, and a pod that `network.allow_clients` admits".to_owned(),
-};
+        Some(command) => format!("see `{command}`"),
+        None => "a probe needs a namespace that has a client's Secret, and a pod that \
+                 `network.allow_clients` admits"
+            .to_owned(),
+    };
     // With whatever could not be read that would have given a note about this link.
     let untried_and = |unread: Option<String>| {
         let unread = unread.map(|what| format!("; {what}")).unwrap_or_default();
