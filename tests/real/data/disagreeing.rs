@@ -125,7 +125,8 @@ fn soak_a_restored_stack_is_released_and_adopted_with_its_real_folder() {
     says(&runs(&place, "plan", &[]).expect(3), &["etcdctl-stack/folders", folder.as_str().expect("a name")]);
     place.write(&format!("{inherited}data_dir = {folder}\n"));
     let refused = runs(&place, "plan", &[]).expect(3);
-    let flags = [after(&refused.stdout, " adopt it  "), vec!["--allow-downtime"]].concat();
+    let adoptions = after(&refused.stdout, " --adopt ").into_iter().flat_map(|object| ["--adopt", object]);
+    let flags: Vec<&str> = adoptions.chain(["--allow-downtime"]).collect();
     runs(&place, "apply", &flags).expect(0);
     assert_eq!(has(&place, "key"), "new");
 }

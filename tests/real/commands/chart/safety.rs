@@ -177,7 +177,8 @@ fn soak_a_release_that_would_roll_data_back_stores_the_route_to_the_original_dat
 
     let status = place.by_name("status", "");
     says(&status, &["a release never rolls data back"]);
-    place.types(&quoted(&status.stderr, "etcdctl-stack apply")[0]).expect(0);
+    let stored = place.get("configmap", "shop-etcd-refusal")["data"].to_string();
+    place.types(&quoted(&stored, "etcdctl-stack apply")[0]).expect(0);
     place.helm(&format!("upgrade {release}")).expect(0);
     assert_eq!(has(&place, "key"), "new");
 }
