@@ -193,6 +193,7 @@ fn typed(word: &str) -> &str {
         "KIND/NAME" => "Secret/orders",
         "ID" | "{revision}" => "7",
         "CHART" => "bitnami/etcd",
+        "{verb}" => "destroy",
         "{next}" => "history",
         _ if word.contains(['{', '.']) || word == "FILE" => "/dev/null/orders",
         _ => word,

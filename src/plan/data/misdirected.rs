@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::folders;
 use crate::{
-    desired::{Desired, set_folder},
+    desired::{Desired, data_folder, set_folder},
     plan::{Blocked, Code},
     value::shell::{backquoted, quoted},
     world::{
@@ -35,6 +35,7 @@ impl Misdirected {
             return None;
         }
         let bootstrap = desired.names.bootstrap();
+        let named = live.object(&bootstrap).and_then(data_folder).filter(|named| *named != running)?;
         let mut patch = json!({ "data": {} });
         set_folder(&mut patch["data"], &desired.names, running);
         let patch = patch.to_string();
@@ -53,7 +54,7 @@ impl Misdirected {
                 "the members run on the folder {}, but `data-folder` in `{bootstrap}` names {}: a member \
                  that restarts would come back with other data",
                 backquoted(running),
-                backquoted(journal.folder.as_deref()?)
+                backquoted(named)
             ),
             patch: arguments.map(str::to_owned).into(),
         })
