@@ -84,10 +84,7 @@ impl State {
             self.keep_edit(&mut stored);
             self.generation(&mut stored, live.as_ref());
         }
-        // An apply keeps an annotation that was added by a patch.
-        if let Some(snapshot) = live.as_ref().and_then(|live| live.annotation(MISSING_KEYS)) {
-            stored.body["metadata"]["annotations"][MISSING_KEYS] = json!(snapshot);
-        }
+        self.keep_patched_annotation(&mut stored);
         let is_window = object.key == self.names.bootstrap();
         if let (true, Some(live)) = (is_window, live.filter(|live| live.body["data"] != stored.body["data"]))
         {
@@ -98,6 +95,13 @@ impl State {
         }
         self.objects.insert(object.key.clone(), stored);
         Ok(())
+    }
+
+    /// An apply, or its dry run, keeps the annotation that a run has added with a patch.
+    pub fn keep_patched_annotation(&self, object: &mut Object) {
+        if let Some(snapshot) = self.objects.get(&object.key).and_then(|live| live.annotation(MISSING_KEYS)) {
+            object.body["metadata"]["annotations"][MISSING_KEYS] = json!(snapshot);
+        }
     }
 
     /// What another manager added is kept by an apply that does not name it.

@@ -54,6 +54,7 @@ impl Simulator {
                 let conflicts = state.conflicts(&object);
                 let key = object.key.clone();
                 state.keep_edit(&mut object);
+                state.keep_patched_annotation(&mut object);
                 let answer = match conflicts.is_empty() || adopted.contains(&key) {
                     _ if state.forbids(&object) => Proposal::Rejected {
                         message: "updates to statefulset spec are forbidden".into(),
