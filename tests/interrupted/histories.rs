@@ -136,6 +136,13 @@ fn the_advice_ends_after_rare_histories() {
     );
 }
 
+/// Each once ended in a dead end, or without a route back.
+#[test]
+fn the_advice_ends_after_rare_histories_with_hazards() {
+    let seeds = [93, 324, 1401, 1682, 2307, 6726, 7540, 8969, 10538, 11097, 11431, 14235, 17360, 19070];
+    nothing_wrong(&seeds.into_iter().filter_map(|seed| history(seed).err()).collect::<Vec<_>>());
+}
+
 /// Both histories restore into a new stack, are killed, and then ask for a prefix.
 #[test]
 fn keys_are_not_put_back_into_a_restore_that_has_not_started() {

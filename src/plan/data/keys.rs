@@ -244,6 +244,11 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
         let help = "finish that first: `status` says how";
         return Some(cannot("keys cannot be put back into restored data that has not started yet", help));
     }
+    // A move creates the client Service early, and keys are put back as soon as that exists.
+    if !given.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) {
+        let help = format!("first create the cluster with {}", Command::apply(Intent::default()));
+        return Some(cannot("keys cannot be put back into a stack that only a move has prepared", help));
+    }
     if oldest < WATCHES_FROM {
         let reason = format!(
             "putting keys back needs etcd {WATCHES_FROM} or newer: {oldest} may hide a delete from this tool"

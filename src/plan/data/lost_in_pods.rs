@@ -8,7 +8,11 @@
 //! cluster with its keys.
 
 use crate::{
-    plan::{Blocked, Code, Command, Ending, Intent, data::way_back, model::given::Given},
+    plan::{
+        Blocked, Code, Command, Ending, Intent,
+        data::way_back,
+        model::{facts::recorded_cluster, given::Given},
+    },
     value::{
         member::{Role, quorum},
         repair::Repair,
@@ -89,9 +93,13 @@ pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> Stri
 /// quorum or may regain it.
 pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let roster = given.roster;
+    // If the journal was deleted, only the pods show who the members are.
+    let are_unrecorded = roster.members().all(|known| known.record.is_none())
+        && matches!(recorded_cluster(given.desired, &given.observed.live), Ok(Some(_)));
     // A learner may have all the data, but it has no vote. Nor has a member that was removed.
     let votes = |known: &&Known<'_>| match roster.reading {
         Some(_) => known.is_voter(),
+        None if are_unrecorded => known.pod.is_some(),
         None => known.record.is_some(),
     };
     let (with_data, lost): (Vec<_>, Vec<_>) =

@@ -217,7 +217,7 @@ fn follow_bootstrap(journal: &mut Journal, served: &mut Served, folder: &str) {
         }
     }
     // A move only switches to its copy once the source has stopped, even if an earlier release left the record behind.
-    if let Some(moving) = &mut journal.moving {
+    if let Some(moving) = journal.moving.as_mut().filter(|moving| moving.phase > Phase::Open) {
         moving.phase = Phase::Stopped;
     }
     journal.use_folder(folder);

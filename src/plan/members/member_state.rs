@@ -266,6 +266,15 @@ fn gone(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
 fn listed(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     let Given { observed, roster, .. } = given;
     let by_claims = known_by_claims(given);
+    // After the journal was deleted, an interrupted run may have recorded only the member that was joining.
+    let highest_recorded =
+        roster.members().filter(|known| known.record.is_some()).map(|known| known.ordinal).max();
+    let is_left_out = |known: &Known<'_>| {
+        known.record.is_none()
+            && Some(known.ordinal) < highest_recorded
+            && known.may_hold_data()
+            && !given.intended.replace.contains_key(&known.name)
+    };
     let listed = |known: &Known<'_>| match &observed.members {
         Members::Read(_) => known.listed.map(|member| (member.id, listed_state(member))),
         Members::NotRunning if !by_claims.is_empty() => {
@@ -274,6 +283,7 @@ fn listed(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
         Members::Failed(_) if !by_claims.is_empty() => {
             (by_claims.contains(&known.ordinal) && known.pod.is_some()).then_some((NOT_KNOWN, Listed::Voter))
         }
+        Members::NotRunning if is_left_out(known) => Some((NOT_KNOWN, Listed::Voter)),
         Members::NotRunning | Members::Failed(_) => known.record.map(|one| (one.id, Listed::Voter)),
     };
     roster.members().filter_map(|known| Some((known.ordinal, listed(known)?))).collect()

@@ -291,7 +291,7 @@ fn of_another_cluster(live: &Live, found: &Object) -> Option<String> {
     let is_behind = match &named {
         Some(Ok(id)) => journal.is_some_and(|journal| journal.is_dormant(*id)),
         Some(Err(_)) => false,
-        None => live.is_restored(),
+        None => live.is_restored() || journal.is_some_and(|journal| journal.previous().is_some()),
     };
     // `release` deletes the journal.
     let of_claims = || live.claims.found()?.iter().find_map(|claim| claim.cluster_id);

@@ -133,7 +133,7 @@ impl Person {
             let Some(next) = abandoning.or_else(|| reader.commands_in(help).into_iter().next()) else {
                 break;
             };
-            if *last == next {
+            if *last == (Intent { abandon: last.abandon || next.abandon, ..next.clone() }) {
                 break;
             }
             if refused.contains(&next) || refused.len() > MOST {

@@ -127,7 +127,7 @@ pub struct Person {
     pub hazard_dice: Option<Dice>,
     pub hazards: Hazards,
     pub has_lost_a_volume: bool,
-    /// Whether a restore, a recovery or a move has begun, or most volumes were lost.
+    /// Whether a restore, a recovery or a move has begun, or volumes were deleted, which may take one.
     pub has_changed_data: bool,
     /// Copies of the bootstrap ConfigMap, by the data directory that they name.
     pub config_maps: BTreeMap<String, Object>,
@@ -465,6 +465,8 @@ impl Person {
         let continues = last.is_some_and(|run| {
             run.intended.restore.is_some() && run.intended.restore == plan.intended.restore
         });
+        let run_before = last.cloned();
+        let was_allowed = state.clients.may_go_back;
         if !continues {
             state.end_allowance();
         }
@@ -478,6 +480,10 @@ impl Person {
         let ended = world.run_as(plan, resumed.or(plan.digest.clone().map(|it| it.0)).expect("a digest"));
         let mut state = world.state.borrow_mut();
         state.faults.clear();
+        // A run that ends before it has recorded itself leaves the earlier run unfinished, with its allowance.
+        if state.journal.as_ref().and_then(|journal| journal.unfinished()) == run_before.as_ref() {
+            state.clients.may_go_back |= was_allowed;
+        }
         if let Some((_, ordinal)) = self.hazards.lost_volume {
             // If the run has ended before that call, the volume is lost now.
             if state.blow.take().is_some() {
@@ -490,6 +496,7 @@ impl Person {
         }
         // `--allow-data-loss` has covered these.
         if plan.intended.end == Some(Ending::Destroy) && state.claims.len() < claims {
+            self.has_changed_data |= !state.claims.is_empty();
             (state.clients.last_served, state.clients.have_left_the_source) = (Vec::new(), false);
             if state.claims.is_empty() {
                 state.forget_deleted_data();

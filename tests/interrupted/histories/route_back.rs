@@ -50,8 +50,10 @@ impl Person {
             .is_some_and(|restore| restore.instead_of.as_ref() == Some(&state.folders.in_use));
         let is_interrupted = is_restoring || state.folders.in_use != state.clients.last_folder;
         let volumes = state.data_in(&state.clients.last_folder);
-        let voters = volumes.iter().map(|data| data.log.voters().count()).max().unwrap_or(0);
-        let intact = volumes.iter().filter(|data| data.log.voters().any(|voter| voter.id == data.id));
+        // The volume of a member that has left still has an older member list.
+        let Some(newest) = volumes.iter().max_by_key(|data| data.log.index) else { return false };
+        let voters = newest.log.voters().count();
+        let intact = volumes.iter().filter(|data| newest.log.voters().any(|voter| voter.id == data.id));
         is_interrupted
             && state.leader.is_none()
             && !state.clients.last_served.is_empty()

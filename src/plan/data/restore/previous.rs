@@ -101,6 +101,10 @@ impl Voters {
             _ if is_annotated(ordinal) => true,
             (Some(member), _) => Claim::has_volume(claims, &member.claim_uid),
             (None, Some(uid)) if ordinal == 0 => Claim::has_volume(claims, uid),
+            // Nothing shows which PVC the only member had, so the present one is not known to be another.
+            (None, _) if cluster.cluster_id.is_some() && all.len() == 1 => {
+                live.claim(&names.claim(0).name).is_some()
+            }
             (None, _) if cluster.cluster_id.is_some() => annotated_id(ordinal).is_some(),
             (None, _) => cluster.founding.is_some(),
         };
