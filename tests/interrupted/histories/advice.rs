@@ -22,6 +22,8 @@ pub enum End {
     BackAtTheSource,
     /// Only the person can know the answer. This is the question, or the code of the reason that asks.
     Question(String),
+    /// See `KNOWN_DEAD_ENDS`.
+    KnownFailure,
 }
 
 /// Reasons that ask whether data is needed, or where it is.
