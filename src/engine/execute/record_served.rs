@@ -113,7 +113,7 @@ impl<W: World> Run<'_, W> {
         // A restore may have ended after it switched folders, but before it recorded the person's choice. Unless
         // this plan resumes that restore, the choice is recorded here, whatever else the plan is for.
         let switched = |restored: &Restored| restored.instead_of.as_deref() != Some(self.folder_in_use());
-        let last = self.journal.unfinished().and_then(|run| run.intended.restore.as_ref());
+        let last = self.journal.unfinished_restore();
         let is_dropped =
             last.is_some_and(|last| switched(last) && plan.intended.restore.as_ref() != Some(last));
         if has_changed_folders || is_dropped { self.record_choice().await } else { Ok(()) }

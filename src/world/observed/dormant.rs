@@ -89,7 +89,7 @@ impl Journal {
 
     /// The version of the data in this folder, if an unfinished restore replaces that data.
     pub fn version_being_replaced(&self, folder: &str) -> Option<&str> {
-        let restored = self.unfinished()?.intended.restore.as_ref()?;
+        let restored = self.unfinished_restore()?;
         if restored.instead_of.as_deref() == Some(folder) { restored.old_version.as_deref() } else { None }
     }
 
