@@ -164,7 +164,7 @@ impl<W: World> Run<'_, W> {
         self.apply(&claim, &Expects::Uid(live_claim.uid), &[Fill::ClusterId], &take).await
     }
 
-    /// Writes the journal, and then the part of it that has to outlive it. Does nothing once this run
+    /// Writes the journal, and then the annotations on the peer Service and the PVCs. Does nothing once this run
     /// has deleted the journal and the lock.
     pub(super) async fn write_journal(&mut self) -> Result<(), Halt> {
         if !self.world.has_records() {

@@ -23,7 +23,7 @@ pub(crate) struct Advice {
     /// All of the advice as one remedy, with any condition in its text. Programs written against earlier releases read
     /// only this.
     pub remedy: Remedy,
-    /// The same advice in its parts; `None` if it has no condition.
+    /// The harmless step, the condition and the risky step, separately. `None` if the advice has no condition.
     pub last_resort: Option<LastResort>,
 }
 

@@ -14,7 +14,7 @@ pub enum Caller {
     /// Gives every allowance that the plan asks for.
     #[default]
     Person,
-    /// The same person with a release that neither reads nor updates the record on the PVCs.
+    /// Gives every allowance too, but runs a release that neither reads nor updates the record on the PVCs.
     EarlierRelease,
     /// Cannot give `--allow-rollback`.
     ChartJob,

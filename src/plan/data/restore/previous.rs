@@ -72,7 +72,7 @@ pub fn intent(desired: &Desired, live: &Live) -> Option<Intent> {
 /// The voters of a dormant cluster, by ordinal.
 pub struct Voters {
     pub all: BTreeSet<usize>,
-    /// Those whose volumes were deleted or replaced.
+    /// The voters whose volumes were deleted or replaced.
     pub lost: BTreeSet<usize>,
 }
 
