@@ -1,9 +1,8 @@
 //! Issues and reads certificates.
 //!
-//! The caller passes a [`Request`], its [`Signer`] and the current time to
-//! [`certify`], and gets [`Credentials`]; or it gets the [`Facts`] of an existing
-//! certificate. Nothing here knows about Kubernetes, files or the clock. This is the
-//! only user of `rcgen`, `x509-parser` and `time`.
+//! [`certify`] takes a [`Request`], a [`Signer`] and the current time, and returns [`Credentials`]. Parsing an
+//! existing certificate gives its [`Facts`]. This module does not access Kubernetes, files or the clock. It is
+//! the only user of `rcgen`, `x509-parser` and `time`.
 
 mod facts;
 mod identity;
@@ -30,7 +29,7 @@ pub(crate) use identity::identity;
 pub use renew::renew;
 use renew::trusted;
 
-/// Why a certificate cannot be issued or read. The caller adds which one.
+/// An error from issuing or reading a certificate. The caller must say which certificate it concerns.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Error {
     /// The text contains no certificate.
@@ -39,39 +38,39 @@ pub enum Error {
     /// The text contains no key.
     #[error("no `PRIVATE KEY` block in the PEM text")]
     NoKey,
-    /// The key has a password.
+    /// The private key is protected by a password.
     #[error("the private key is encrypted; store it without a password (`openssl pkey -in KEY`)")]
     EncryptedKey,
-    /// The PEM text or the block in it cannot be read.
+    /// The PEM encoding or the certificate inside it is malformed.
     #[error("not a certificate: {0}")]
     NotCertificate(String),
-    /// The key cannot be read, or is of a kind that cannot sign here.
+    /// The private key is malformed or of an unsupported type.
     #[error("not a usable private key: {0}; export it as PKCS#8 (`openssl pkcs8 -topk8 -nocrypt -in KEY`)")]
     NotKey(String),
-    /// For servers only. Such a certificate is no longer an error: it has [`Usage::Server`].
+    /// The certificate is for servers only. This is no longer an error, and is reported as [`Usage::Server`].
     #[deprecated(note = "never returned: check for `Usage::Server`")]
     #[error("the certificate is for servers only")]
     ServesOnly,
-    /// For neither servers nor clients.
-    // These words are among the facts of a Secret, which digests cover.
+    /// The certificate's extended key usage allows neither server nor client authentication.
+    // Do not reword this message. It is stored in a Secret's facts, which are part of a plan's digest.
     #[error("the certificate is not for an authority, a TLS server or a TLS client")]
     NoUsage,
-    /// The signing certificate must not sign others.
+    /// The signing certificate is not a CA certificate.
     #[error("the CA's certificate is not a CA certificate (basic constraints: CA is false)")]
     NotAuthority,
-    /// The authority's key belongs to another certificate.
+    /// The CA's private key does not match its certificate.
     #[error("the CA's private key does not belong to its certificate")]
     KeyMismatch,
-    /// The authority is not self-signed, so the one above it must renew it.
+    /// The CA is an intermediate CA, so only its parent CA can renew it.
     #[error("its certificate was signed by another CA, which has to renew it")]
     OfAnother,
-    /// Nothing that it signs would be accepted.
+    /// The CA expired at the given time.
     #[error("the CA's certificate expired at {0}; renew it first")]
     AuthorityEnded(Timestamp),
-    /// Called for the wrong kind of certificate.
+    /// A CA was requested from the function that issues leaves, or the reverse.
     #[error("{0:?} cannot be issued in this way")]
     WrongUsage(Usage),
-    /// The end of validity is beyond what a certificate can say.
+    /// The requested number of days puts the expiry beyond the latest date that X.509 supports.
     #[error("a validity of {0} days ends after the year 9999")]
     TooLong(u32),
     /// A name cannot be written into a certificate, or signing failed.
@@ -79,24 +78,26 @@ pub enum Error {
     Issue(String),
 }
 
-/// Who signs a certificate, and where an authority comes from: `Some` is one to copy.
+/// Selects how a certificate is issued. Where a variant has an `Option<Credentials>`, `Some` imports that CA
+/// instead of generating a certificate.
 #[derive(Debug)]
 pub enum Signer {
-    /// Itself, with a new key: it is a new authority.
+    /// Create a self-signed CA with a new key.
     Itself(Option<Credentials>),
-    /// Itself, with the same key: this authority is renewed. A copy with another key replaces it at once.
+    /// Renew the given CA with the same key. An imported CA with a different key replaces it immediately.
     Again(Credentials, Option<Credentials>),
-    /// Itself, with a new key: it is about to replace this authority.
+    /// Start a rotation by creating a new CA and storing it alongside the given CA.
     Next(Credentials, Option<Credentials>),
-    /// Nobody: the authority that was about to replace this one does so now.
+    /// Finish a rotation by replacing the given CA with its successor. Nothing is signed.
     TakesOver(Credentials),
-    /// This authority.
+    /// Sign a leaf certificate with the given CA.
     Authority(Credentials),
-    /// The authority that is about to replace this one.
+    /// Sign a leaf certificate with the given CA's successor during a rotation.
     ByNext(Credentials),
 }
 
-/// Issues what the Secret of a certificate holds. `None` if that was just done.
+/// Issues a certificate and returns the new contents of its Secret. Returns `None` if the requested change to a
+/// CA has already been made, so retrying is safe.
 pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Option<Credentials>, Error> {
     let issued = match signer {
         Signer::Itself(copied) => {
@@ -126,7 +127,7 @@ pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Opti
         Signer::TakesOver(Credentials { next: Some(next), ca_pem, .. }) => bundled(next, None, ca_pem, now),
         Signer::Authority(authority) => signed(request, &own(&authority), &authority, now),
         Signer::ByNext(authority) => {
-            // Without one, it has taken over.
+            // If there is no successor, the rotation has finished and the current CA is the new CA.
             let next = authority.next.clone().unwrap_or_else(|| own(&authority));
             signed(request, &next, &authority, now)
         }
@@ -134,25 +135,28 @@ pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Opti
     issued.map(Some)
 }
 
-/// An authority and the next one, with those of the `known` certificates that either still needs.
+/// Builds the contents of a CA's Secret. Its bundle keeps only the `known` certificates that the CA or its
+/// successor still needs.
 fn bundled(pair: Pair, next: Option<Pair>, known: String, now: Timestamp) -> Result<Credentials, Error> {
     let Pair { certificate_pem, key_pem } = pair;
     let all = Credentials { ca_pem: known, certificate_pem, key_pem, next };
     Ok(Credentials { ca_pem: trusted(&all, now)? + &renew::related_authorities(&all)?, ..all })
 }
 
-/// A new authority, or the one to copy with those above it.
+/// Generates a CA, or imports `copied`. Returns the CA and the PEM certificates of its parent CAs.
 fn created(request: &Request, copied: Option<Credentials>, now: Timestamp) -> Result<(Pair, String), Error> {
     let Some(copied) = copied else { return Ok((authority(request, now)?, String::new())) };
     let Pair { certificate_pem, key_pem } = own(&copied);
     let one = Pair { certificate_pem: renew::first(&certificate_pem)?, key_pem };
-    // Fails if it cannot sign.
+    // Check that the imported CA can sign certificates.
     issuer(&one)?;
     Ok((one, renew::related_authorities(&copied)?))
 }
 
-/// A leaf, and the authorities to trust. Members only trust the one that signs clients'
-/// certificates. Clients need those above it as well: OpenSSL accepts no other chain.
+/// Issues a leaf certificate together with its CA bundle.
+///
+/// Members trust only the issuing CA. Clients also get its parent CAs, because OpenSSL requires a chain that
+/// ends at a root.
 fn signed(
     request: &Request,
     signer: &Pair,
@@ -164,7 +168,7 @@ fn signed(
         trusted.push_str(&renew::related_authorities(authority)?);
     }
     let mut leaf = leaf(request, signer, now)?;
-    // Clients that only trust the root need what leads there.
+    // Append the intermediate CA for clients that trust only the root.
     if !renew::is_self_signed(&signer.certificate_pem)? {
         leaf.certificate_pem.push_str(&renew::first(&signer.certificate_pem)?);
     }
@@ -177,8 +181,7 @@ fn own(credentials: &Credentials) -> Pair {
     Pair { certificate_pem, key_pem }
 }
 
-/// Issues a self-signed authority with a new P-256 key, which can only sign
-/// leaves.
+/// Issues a self-signed CA with a new P-256 key. The CA can sign only leaf certificates.
 pub fn authority(request: &Request, now: Timestamp) -> Result<Pair, Error> {
     if request.usage != Usage::Authority {
         return Err(Error::WrongUsage(request.usage));
@@ -191,8 +194,8 @@ pub fn authority(request: &Request, now: Timestamp) -> Result<Pair, Error> {
     Ok(Pair { certificate_pem: certificate.pem(), key_pem: key.serialize_pem() })
 }
 
-/// Issues a leaf with a new P-256 key. It never outlives its authority, because a
-/// chain is only valid as long as all of its certificates.
+/// Issues a leaf certificate with a new P-256 key. It expires no later than its CA, because a chain is valid
+/// only while all of its certificates are.
 pub fn leaf(request: &Request, authority: &Pair, now: Timestamp) -> Result<Pair, Error> {
     let purposes = purposes(request.usage)?;
     let (issuer, authority_ends) = issuer(authority)?;
@@ -219,8 +222,8 @@ fn purposes(usage: Usage) -> Result<Vec<ExtendedKeyUsagePurpose>, Error> {
     }
 }
 
-/// The authority as an issuer, and when it expires. `rcgen` does not check
-/// whether it is allowed to sign, or whether the key belongs to it.
+/// Returns an `rcgen` issuer for the CA, and the CA's expiry time. Also checks that the certificate is a CA and
+/// that the key matches, which `rcgen` does not do.
 fn issuer(authority: &Pair) -> Result<(Issuer<'static, KeyPair>, Timestamp), Error> {
     let der = facts::first_certificate(authority.certificate_pem.as_bytes())?;
     let certificate = facts::parse(&der)?;
@@ -254,9 +257,9 @@ fn params(
     Ok(params)
 }
 
-/// Sixteen unpredictable bytes that are different for each certificate: the hash
-/// of the key, which is new unless an authority is renewed, and of the time. The
-/// top bit is clear, because serial numbers are positive (RFC 5280, 4.1.2.2).
+/// Derives a 16-byte serial number from a hash of the public key and the time. The time is included because a
+/// renewed CA keeps its key. The top bit is cleared because serial numbers must be positive (RFC 5280,
+/// 4.1.2.2).
 fn serial(key: &KeyPair, now: Timestamp) -> SerialNumber {
     let of = [key.public_key_raw(), &now.as_second().to_be_bytes()].concat();
     let mut bytes = Sha256::digest(of)[..16].to_vec();
@@ -273,7 +276,7 @@ fn ends(request: &Request, now: Timestamp) -> Result<Timestamp, Error> {
     now.checked_add(SignedDuration::from_hours(hours)).map_err(|_| Error::TooLong(request.days))
 }
 
-/// Certificates count whole seconds.
+/// Converts a timestamp for `rcgen`, truncating it to the whole seconds that certificates store.
 fn offset(moment: Timestamp) -> Result<OffsetDateTime, Error> {
     OffsetDateTime::from_unix_timestamp(moment.as_second()).map_err(issue)
 }
@@ -285,7 +288,7 @@ fn issue(error: impl fmt::Display) -> Error {
 #[cfg(test)]
 mod tests;
 
-/// 160 random bits, in letters and digits that need no quotes anywhere.
+/// Generates a password with 160 random bits. It contains only letters and digits, so it never needs quoting.
 pub(crate) fn password() -> Option<Vec<u8>> {
     let mut bytes = [0; 20];
     rustls::crypto::ring::default_provider().secure_random.fill(&mut bytes).ok()?;

@@ -1,4 +1,4 @@
-//! Compares each desired object with what is there.
+//! Compares each desired object with the live object in Kubernetes.
 
 use std::collections::BTreeMap;
 
@@ -59,9 +59,9 @@ pub use memory::lower_memory_limit;
 pub struct Comparison {
     /// Objects to create or change.
     pub changes: Vec<Change>,
-    /// Objects that are already as wanted.
+    /// Objects that already match the stack file.
     pub unchanged: Vec<ObjectKey>,
-    /// Objects to delete, because the stack file no longer names them.
+    /// The keys and UIDs of objects to delete because they are no longer in the stack file.
     pub pruned: Vec<(ObjectKey, String)>,
     /// Certificates to issue.
     pub issues: BTreeMap<ObjectKey, IssueReason>,
@@ -69,32 +69,32 @@ pub struct Comparison {
     pub recreated: BTreeMap<ObjectKey, Recreated>,
     /// Why the plan is blocked.
     pub blocked: Vec<Blocked>,
-    /// What could not be read.
+    /// The reads and dry runs that failed.
     pub unread: Vec<Unread>,
-    /// What a reviewer should know.
+    /// Warnings to show with the plan.
     pub warnings: Vec<String>,
-    /// What happens to the pod template.
+    /// How the pod template changes.
     pub template: Template,
-    /// Whether members cannot be asked, or cannot reach each other, until certificates
-    /// are issued. Then only these are planned.
+    /// Whether bad certificates prevent this tool or the peers from connecting to the members. If so, the plan
+    /// only issues certificates.
     pub cut_off: bool,
 }
 
-/// Compares every object.
+/// Compares all of the stack's objects, and checks that the changes are safe for the members and their clients.
 pub fn compare(given: Given<'_>) -> Comparison {
     let Given { desired, observed, .. } = given;
     let mut result = Comparison::default();
     result.namespace(given);
     if namespace_goes(desired, &observed.live) {
-        // Everything in it would be rejected for this one reason.
+        // A terminating namespace would reject every object, so report the problem only once.
         return result;
     }
     for object in desired.objects().into_iter().filter(|object| object.key != desired.namespace.key) {
         result.object(given, object);
     }
-    // Without pods, certificates are issued before the first one starts anyway.
+    // Bad certificates only cut off members that are running with them. New pods start after the certificates
+    // are issued, and members that await adoption do not use our certificates.
     let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
-    // Members of another tool do not use ours.
     let runs = observed.members != Members::NotRunning && theirs.is_none();
     result.cut_off = runs
         && result
@@ -119,7 +119,7 @@ pub fn compare(given: Given<'_>) -> Comparison {
     result
 }
 
-/// Compares only these objects.
+/// Compares only the objects in `keys`.
 pub fn only(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
     let mut result = Comparison::default();
     for object in given.desired.objects().into_iter().filter(|object| keys.contains(&object.key)) {
@@ -129,7 +129,7 @@ pub fn only(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
     result
 }
 
-/// Whether members cannot be asked, or have no quorum, until this is issued.
+/// Returns true if the members are unreachable, or have no quorum, until this certificate is issued.
 fn cuts_off(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
     let names = &desired.names;
     let used = [
@@ -150,8 +150,8 @@ fn cuts_off(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
     used && !works
 }
 
-/// Whether this is a certificate that members present, and it does not name one that has a pod. Whoever connects to
-/// that member refuses it.
+/// Returns true if `key` holds the server or peer certificate, and that certificate lacks the host name of a
+/// member with a pod. Connections to that member fail TLS verification.
 fn lacks_a_member(Given { desired, observed, roster, .. }: Given<'_>, key: &ObjectKey) -> bool {
     let names = &desired.names;
     let side = Side::BOTH.into_iter().find(|side| names.mounted(*side) == *key);
@@ -161,15 +161,15 @@ fn lacks_a_member(Given { desired, observed, roster, .. }: Given<'_>, key: &Obje
     })
 }
 
-/// Failed reads without which no step can be decided. Those with a check of their own,
-/// such as nodes that may not be listed, are not included.
+/// Returns the failed reads that make planning impossible. Reads that have their own check, such as listing
+/// nodes, are not included.
 pub fn unread(observed: &Observed) -> impl Iterator<Item = Unread> {
     let Live { journal, claims, pods, .. } = &observed.live;
     let failed = [Unread::of("the journal", journal), Unread::of("PVCs", claims), Unread::of("pods", pods)];
     failed.into_iter().flatten()
 }
 
-/// Why members that should answer could not be asked.
+/// Returns the error from querying the members, if they were expected to respond.
 pub fn silent_members(observed: &Observed, should_answer: bool) -> Option<Unread> {
     match &observed.members {
         Members::Failed(reason) if should_answer => Some(Unread::members(reason)),
@@ -177,7 +177,7 @@ pub fn silent_members(observed: &Observed, should_answer: bool) -> Option<Unread
     }
 }
 
-/// The next pod and claim, if it is unknown what admission says about them.
+/// Returns an error for each dry run of the next pod or PVC that could not be performed.
 fn missing_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
     let Given { desired, observed, .. } = given;
     let next = next_pod(desired, &observed.live).into_iter().chain(next_claim(desired, &observed.live));
@@ -232,7 +232,7 @@ impl Comparison {
         self.ours(given, object, found, adopted);
     }
 
-    /// Compares an object that is this stack's, or becomes so.
+    /// Compares an object that the stack owns, or is about to create or adopt.
     fn ours(&mut self, given: Given<'_>, object: &Object, found: Option<&Object>, adopted: Option<&Object>) {
         let Given { desired, observed, .. } = given;
         let secret = desired.secrets.iter().find(|secret| secret.object.key == object.key);
@@ -252,7 +252,7 @@ impl Comparison {
             Some(found) if !unchangeable.is_empty() => {
                 recreate::refused(desired, &observed.live, found, &unchangeable)
             }
-            // A recreated object has no other owner by then.
+            // Field ownership only matters if the Secret is kept. Recreating it removes other field managers.
             Some(found) if issue.is_some() => field_owner::foreign_certificates(given, object, found),
             _ => Vec::new(),
         };
@@ -292,7 +292,7 @@ impl Comparison {
         self.changes.push(one);
     }
 
-    /// Notes what a change of the StatefulSet means for the members.
+    /// Works out how a change to the StatefulSet affects its pod template.
     fn stateful_set(&mut self, given: Given<'_>, one: &mut Change, found: Option<&Object>, after: Value) {
         match found {
             Some(found) if immutable::is_replaced(&given.desired.stateful_set, found) => {
@@ -315,9 +315,9 @@ impl Comparison {
         unchangeable: &[Unchangeable],
     ) -> Verdict {
         let Given { desired, observed, now, .. } = given;
-        // A founder that has started depends on the authorities it found.
+        // Once the first member has started during bootstrap, it depends on the CAs that it loaded.
         let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
-        // The members of another tool use none of ours.
+        // Members that await adoption do not use our CAs.
         let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
         let held =
             given.has_run() && theirs.is_none() && !adopt_cluster::was_deleted_early(desired, &observed.live)
@@ -328,7 +328,7 @@ impl Comparison {
             Judge { desired, live: &observed.live, rotate: &given.intended.rotate, bootstrapped: held, now };
         let verdict = match judge.judge(secret) {
             Verdict::Good if !unchangeable.is_empty() => recreate::certificate(secret, unchangeable),
-            // An authority's key exists nowhere else.
+            // Recreating an immutable CA Secret would lose the only copy of its private key.
             Verdict::Issue(_) if secret.authority.is_none() && frozen.is_some() => {
                 recreate::certificate(secret, frozen.as_slice())
             }
@@ -342,8 +342,7 @@ impl Comparison {
         verdict
     }
 
-    /// An authority signed by another one is renewed there, so warn in time before it
-    /// expires.
+    /// Warns about an expiring CA that this tool cannot renew, such as an intermediate CA.
     fn warn_of_the_end(&mut self, given: Given<'_>, secret: &SecretRequest) {
         let Given { desired, observed, now, .. } = given;
         let before = desired.stack.tls.renew_before_days;
@@ -355,7 +354,7 @@ impl Comparison {
         }
     }
 
-    /// Objects that earlier runs created and that the stack file no longer names.
+    /// Plans the deletion of objects that earlier runs created but that are no longer in the stack file.
     fn left_over(&mut self, given: Given<'_>) {
         for LeftOver { object, goes } in left_over(given.desired, &given.observed.live) {
             match goes {
@@ -371,7 +370,7 @@ impl Comparison {
         }
     }
 
-    /// Fields in `[ownership]` that belong to no object of this stack.
+    /// Warns about entries in `[ownership]` that refer to objects outside this stack.
     fn no_object(&mut self, desired: &Desired) {
         let ownership = &desired.stack.ownership;
         let objects = desired.objects();
@@ -383,10 +382,10 @@ impl Comparison {
         }
     }
 
-    /// The port and the headless Service are part of the address by which etcd knows each member.
+    /// Blocks a change to the peer port or the headless Service, because both are part of every member's peer URL.
     fn peer_address(&mut self, given: Given<'_>) {
         let (names, live) = (&given.desired.names, &given.observed.live);
-        // While there is a StatefulSet, its Service is an immutable field.
+        // If the StatefulSet exists, a change to its `serviceName` is already reported as an immutable field.
         let is_gone = live.object(&names.stateful_set()).is_none();
         let moves = |url: &&str| is_gone && names.ordinal_of(url).is_none();
         let wanted = given.desired.stack.ports.peer;
@@ -408,7 +407,7 @@ impl Comparison {
         }
     }
 
-    /// Members look for their data there when they start.
+    /// Blocks a change to the data or WAL directory, because restarted members would not find their data.
     fn data_folder(&mut self, given: Given<'_>) {
         let Given { desired, observed, bootstrapped, .. } = given;
         let live = observed.live.object(&desired.names.bootstrap()).and_then(data_folder);
@@ -436,7 +435,7 @@ impl Comparison {
         }
     }
 
-    /// The token only matters when the cluster is bootstrapped.
+    /// Warns that changing `cluster.token` has no effect after bootstrap.
     fn token(&mut self, given: Given<'_>) {
         let Given { desired, observed, bootstrapped, .. } = given;
         let live = observed.live.object(&desired.names.bootstrap()).and_then(token);
@@ -457,7 +456,7 @@ impl Comparison {
     }
 }
 
-/// For a new object, the only fields listed are those that admission adds.
+/// Builds the change that creates an object. It lists only the fields that admission adds.
 fn create(object: &Object, confidence: Confidence, after: &Value, defaults: Defaults) -> Change {
     let sent = &object.body;
     let mut fields =

@@ -1,4 +1,4 @@
-//! Who may connect: certificates, their authorities, and etcd's users and roles.
+//! Plans changes to certificates, CAs, and etcd's users and roles.
 
 pub mod access;
 pub mod after_restore;

@@ -1,4 +1,4 @@
-//! What a certificate contains, and who signed it.
+//! Parses certificates and finds out which CA signed them.
 
 use std::{collections::BTreeSet, net::IpAddr};
 
@@ -22,19 +22,17 @@ use crate::value::{
     certificate::{Authority, Handshake, Refused},
 };
 
-/// Returns the facts of the first certificate in a PEM text.
+/// Parses the first certificate in `certificate_pem`, and checks it against a private key and a CA.
 ///
-/// Without a key, `key_matches` is false. The authority can be a bundle, as while
-/// an authority is being renewed: it is enough if one of them signed the
-/// certificate. Without an authority, the certificate must be a self-signed
-/// authority.
+/// Without `key_pem`, `key_matches` is false. `authority_pem` can be a bundle, in which case any of its CAs may
+/// be the signer. Without `authority_pem`, `signed_by` is set only for a self-signed CA.
 pub fn facts(
     certificate_pem: &[u8],
     key_pem: Option<&[u8]>,
     authority_pem: Option<&[u8]>,
 ) -> Result<Facts, Error> {
     let der = &first_certificate(certificate_pem)?;
-    // The certificates that follow it may lead to the authority.
+    // Any further certificates may be intermediate CAs.
     let chain: Vec<_> =
         CertificateDer::pem_slice_iter(certificate_pem).filter_map(Result::ok).skip(1).collect();
     let certificate = parse(der)?;
@@ -58,7 +56,7 @@ pub fn facts(
     })
 }
 
-/// Each certificate in a bundle of authorities, up to the first that cannot be read.
+/// Parses the certificates in a CA bundle, stopping at the first invalid certificate.
 pub fn authorities(bundle_pem: &[u8]) -> Vec<Authority> {
     let blocks = CertificateDer::pem_slice_iter(bundle_pem);
     blocks.map_while(|der| authority(&der.ok()?).ok()).collect()
@@ -75,7 +73,8 @@ pub(crate) fn authority(der: &CertificateDer<'_>) -> Result<Authority, Error> {
     })
 }
 
-/// What a member said in a handshake, with names that people can read.
+/// Summarizes a member's TLS handshake. `presents` is the member's certificate, and `accepts` lists the names
+/// of the CAs that it trusts, both in DER.
 pub fn handshake(
     presents: Option<&[u8]>,
     accepts: Option<&[Vec<u8>]>,
@@ -100,7 +99,7 @@ fn sha256(bytes: &[u8]) -> String {
     hex(&Sha256::digest(bytes))
 }
 
-/// The first `CERTIFICATE` block; other blocks before it are skipped.
+/// Returns the first `CERTIFICATE` block, skipping PEM blocks of other types.
 pub(super) fn first_certificate(pem: &[u8]) -> Result<CertificateDer<'static>, Error> {
     CertificateDer::from_pem_slice(pem).map_err(no_certificate)
 }
@@ -117,7 +116,7 @@ fn common_name(name: &X509Name<'_>) -> String {
     name.iter_common_name().next().and_then(|name| name.as_str().ok()).unwrap_or_default().to_owned()
 }
 
-/// The common name alone if there is nothing else, as in the authorities made here.
+/// Formats a distinguished name. Omits `CN=` if the common name is the only attribute, as in the CAs we generate.
 fn full_name(name: &X509Name<'_>) -> String {
     let all = name.to_string();
     match name.iter_attributes().count() {
@@ -126,7 +125,7 @@ fn full_name(name: &X509Name<'_>) -> String {
     }
 }
 
-/// Names of other kinds (e-mail, URI) mean nothing to etcd and are left out.
+/// Returns the DNS and IP SANs. etcd ignores other kinds, such as email addresses and URIs.
 fn names(certificate: &X509Certificate<'_>) -> Result<(BTreeSet<String>, BTreeSet<IpAddr>), Error> {
     let (mut dns, mut addresses) = (BTreeSet::new(), BTreeSet::new());
     let Some(extension) = certificate.subject_alternative_name().map_err(not_certificate)? else {
@@ -152,7 +151,7 @@ fn address(bytes: &[u8]) -> Result<IpAddr, Error> {
     address.map_err(|_| Error::NotCertificate(format!("it contains an address of {} bytes", bytes.len())))
 }
 
-/// No extended key usage at all means any (RFC 5280, 4.2.1.12).
+/// Classifies a certificate by its usage. Without an extended key usage, any use is allowed (RFC 5280, 4.2.1.12).
 fn usage(certificate: &X509Certificate<'_>) -> Result<Usage, Error> {
     if certificate.is_ca() {
         return Ok(Usage::Authority);
@@ -169,7 +168,7 @@ fn usage(certificate: &X509Certificate<'_>) -> Result<Usage, Error> {
     }
 }
 
-/// The key of the authority that signed a certificate, or the last one of its chain.
+/// Returns the public key hash of the trusted CA that signed the certificate, directly or through `chain`.
 fn signed(
     certificate: &X509Certificate<'_>,
     chain: &[CertificateDer<'_>],
@@ -188,7 +187,7 @@ fn signed(
             return Ok(Some(key));
         }
     }
-    // An intermediate authority.
+    // No trusted CA signed the certificate directly, so try the intermediate CAs.
     for (index, der) in chain.iter().enumerate() {
         let above = parse(der)?;
         if signed_by(certificate, &above).is_some() {

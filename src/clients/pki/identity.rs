@@ -1,7 +1,7 @@
-//! A client's certificate with its key, as the TLS library presents it.
+//! Loads a client certificate and its private key for rustls.
 //!
-//! That library parses the certificate to compare the keys, and refuses X.509 version 1. `openssl x509 -req` issues
-//! that version, and so does MicroK8s. Servers in Go accept it, so the keys are compared here instead.
+//! rustls normally checks that the key matches the certificate, but its parser rejects X.509 version 1. Both
+//! `openssl x509 -req` and MicroK8s issue that version, and Go servers accept it, so we do the check ourselves.
 
 use rustls::{crypto::ring::default_provider, sign::CertifiedKey};
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject as _};
@@ -11,7 +11,7 @@ use super::facts::{first_certificate, parse};
 const KEY_TYPES: &str = "this tool cannot sign with a private key of this type: use a certificate with RSA of 2048 to \
                          4096 bits, ECDSA P-256 or P-384, or Ed25519";
 
-/// The certificates and the key in these PEM texts, or why they cannot be used.
+/// Loads a certificate chain and its private key from PEM. Fails if the key is unsupported or does not match.
 pub(crate) fn identity(certificate_pem: &[u8], key_pem: &[u8]) -> Result<CertifiedKey, String> {
     let first = first_certificate(certificate_pem).map_err(|error| format!("{error} of the client"))?;
     let public = parse(&first).map_err(|error| error.to_string())?.public_key().raw.to_vec();

@@ -1,8 +1,6 @@
-//! Converts users' private keys to the only form that the signing library
-//! accepts.
+//! Converts private keys to PKCS#8, the only format that `rcgen` accepts.
 //!
-//! That is PKCS#8. SEC1 and PKCS#1 contain the same key without its algorithm, so
-//! it is wrapped here in a structure that names it.
+//! SEC1 and PKCS#1 keys do not identify their algorithm, so we wrap them in a PKCS#8 structure that does.
 
 use rcgen::KeyPair;
 use rustls_pki_types::{
@@ -13,8 +11,7 @@ use x509_parser::{certificate::X509Certificate, public_key::PublicKey};
 
 use super::Error;
 
-/// Object identifiers, as DER holds them: rsaEncryption, id-ecPublicKey,
-/// prime256v1, secp384r1 (RFC 8017, RFC 5480).
+/// The DER-encoded OIDs of rsaEncryption, id-ecPublicKey, prime256v1 and secp384r1 (RFC 8017, RFC 5480).
 const RSA: &[u8] = &[0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01];
 const EC: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01];
 const P256: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07];
@@ -39,12 +36,12 @@ pub(super) fn read(pem: &[u8], certificate: &X509Certificate<'_>) -> Result<KeyP
     KeyPair::try_from(&key).map_err(|error| Error::NotKey(error.to_string()))
 }
 
-/// Whether the key is the certificate's own, by their public halves.
+/// Returns true if the key pair and the certificate have the same public key.
 pub(super) fn belongs(key: &KeyPair, certificate: &X509Certificate<'_>) -> bool {
     key.public_key_raw() == certificate.public_key().subject_public_key.data.as_ref()
 }
 
-/// PKCS#8 says so in the label, the older forms in a header.
+/// Detects an encrypted key. PKCS#8 marks encryption in the PEM label, while the older formats use a header.
 fn is_encrypted(pem: &[u8]) -> bool {
     let text = String::from_utf8_lossy(pem);
     text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED")
@@ -61,14 +58,14 @@ fn curve(certificate: &X509Certificate<'_>) -> Result<&'static [u8], Error> {
     }
 }
 
-/// `PrivateKeyInfo` of RFC 5208: version 0, algorithm, key.
+/// Builds a `PrivateKeyInfo` (RFC 5208), which consists of version 0, the algorithm and the key.
 fn wrap(algorithm: &[u8], parameter: &[u8], key: &[u8]) -> PrivatePkcs8KeyDer<'static> {
     let algorithm = element(0x30, &[&element(0x06, algorithm), parameter].concat());
     let body = [element(0x02, &[0]), algorithm, element(0x04, key)].concat();
     PrivatePkcs8KeyDer::from(element(0x30, &body))
 }
 
-/// One DER element; an RSA key of 65535 bytes or more does not exist.
+/// Encodes a DER element. `body` must be shorter than 64 KiB, which is enough for any RSA key.
 pub(super) fn element(tag: u8, body: &[u8]) -> Vec<u8> {
     let [.., high, low] = body.len().to_be_bytes();
     let mut bytes = vec![tag];

@@ -1,5 +1,6 @@
-//! An authority's next certificate, for the same key and name: clients that trust
-//! the old one accept what the new one signs, and vice versa.
+//! Renews CAs and builds their trust bundles.
+//!
+//! A renewed CA keeps its key and name, so its leaves verify against both the old and the new CA certificate.
 
 use jiff::{SignedDuration, Timestamp};
 use pem::{EncodeConfig, LineEnding, Pem};
@@ -13,18 +14,16 @@ use super::{
     params,
 };
 
-/// If a new certificate would be valid for less than this longer than the
-/// existing one, it was just renewed: the answer was lost, but the renewal is
-/// done.
+/// A renewal is skipped if it would extend the CA's validity by less than this. That happens when a successful
+/// renewal is retried because its response was lost.
 const DONE: SignedDuration = SignedDuration::from_hours(12);
 
-/// Issues another certificate for the key of an authority, valid for the days of
-/// the request. If the existing one was just renewed, it is returned.
+/// Issues a new certificate for a CA's existing key, valid for `request.days`. Returns the CA unchanged if it
+/// was just renewed.
 ///
-/// The name is copied byte by byte, because Go compares bytes: members reject the
-/// same text in another string type. The issuing library cannot do that, so it
-/// only provides the new times and serial number, and everything else is copied
-/// from the old certificate.
+/// The name must be copied byte for byte, because Go treats the same text in a different ASN.1 string type as a
+/// different name. `rcgen` cannot do that, so it only provides the validity period, serial number and signature
+/// algorithm. Everything else is copied from the old certificate.
 pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair, Error> {
     let old = facts::first_certificate(authority.certificate_pem.as_bytes())?;
     let certificate = facts::parse(&old)?;
@@ -53,8 +52,7 @@ pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair
     Ok(Pair { certificate_pem: text(&der), key_pem: authority.key_pem.clone() })
 }
 
-/// The key of an authority, after checking that it belongs to this certificate,
-/// and that this is a CA certificate.
+/// Returns a CA's private key. Fails if `certificate` is not a CA certificate or the key does not match it.
 pub(super) fn own_key(authority: &Pair, certificate: &X509Certificate<'_>) -> Result<KeyPair, Error> {
     if !certificate.is_ca() {
         return Err(Error::NotAuthority);
@@ -66,12 +64,10 @@ pub(super) fn own_key(authority: &Pair, certificate: &X509Certificate<'_>) -> Re
     Ok(key)
 }
 
-/// The certificates to trust for an authority, the newest first: its own, and those in its
-/// bundle that have the same key and are currently valid. Then those of the authority that
-/// is about to replace it.
+/// Builds the trust bundle for a CA: its current certificate, then its older certificates that have the same
+/// key and are still valid. During a rotation, the new CA's certificates follow.
 ///
-/// Nothing else in the bundle is trusted: with the root above the authority,
-/// everyone under that root would be accepted as a client.
+/// Parent CAs are left out. If members trusted the root, they would accept every client certificate under it.
 pub(super) fn trusted(authority: &Credentials, now: Timestamp) -> Result<String, Error> {
     let of_one = |certificate_pem: &str| of_its_key(certificate_pem, &authority.ca_pem, now);
     let mut all = of_one(&authority.certificate_pem)?;
@@ -81,24 +77,22 @@ pub(super) fn trusted(authority: &Credentials, now: Timestamp) -> Result<String,
     Ok(all)
 }
 
-/// Whether an authority is not below another one.
 pub(super) fn is_self_signed(certificate_pem: &str) -> Result<bool, Error> {
     let der = facts::first_certificate(certificate_pem.as_bytes())?;
     Ok(issuer(&facts::parse(&der)?).is_none())
 }
 
-/// Whether two certificates are for the same key.
+/// Returns true if both certificates have the same public key.
 pub(super) fn have_one_key(one: &str, other: &str) -> bool {
     let key = |pem: &str| facts::authorities(pem.as_bytes()).into_iter().next().map(|first| first.key_sha256);
     key(one) == key(other)
 }
 
-/// The first certificate of a PEM text.
 pub(super) fn first(pem: &str) -> Result<String, Error> {
     facts::first_certificate(pem.as_bytes()).map(|der| text(&der))
 }
 
-/// The authorities above one and the next one, as far as they are stored with them.
+/// Returns the parent CAs of a CA and of its successor, as PEM. Only certificates stored in `authority` are searched.
 pub(super) fn related_authorities(authority: &Credentials) -> Result<String, Error> {
     let next = authority.next.iter().map(|next| &next.certificate_pem);
     let (mut keys, mut issuers) = (Vec::new(), Vec::new());
@@ -124,7 +118,7 @@ pub(super) fn related_authorities(authority: &Credentials) -> Result<String, Err
     Ok(all)
 }
 
-/// The name of the authority above; `None` for a root.
+/// Returns the DER-encoded name of the certificate's issuer, or `None` for a root CA.
 fn issuer(certificate: &X509Certificate<'_>) -> Option<Vec<u8>> {
     let name = certificate.issuer().as_raw();
     (name != certificate.subject().as_raw()).then(|| name.to_vec())
@@ -151,12 +145,12 @@ fn text(der: &[u8]) -> String {
     pem::encode_config(&Pem::new("CERTIFICATE", der), config)
 }
 
-/// The parts of a certificate that are signed (RFC 5280, 4.1).
+/// Returns the fields of `tbsCertificate`, the signed part of a certificate (RFC 5280, 4.1).
 fn body(certificate: &[u8]) -> Result<Vec<&[u8]>, Error> {
     content(content(certificate)?.first().copied().unwrap_or_default())
 }
 
-/// The elements inside a DER element, each complete.
+/// Splits a DER element into its children, each including its tag and length.
 fn content(outer: &[u8]) -> Result<Vec<&[u8]>, Error> {
     let read = |bytes| Any::from_der(bytes).map_err(facts::not_certificate);
     let mut rest = read(outer)?.1.data;

@@ -18,7 +18,7 @@ fn new_authority(subject: &str) -> Pair {
     authority(&request(subject, Usage::Authority, 3650), NOW).unwrap()
 }
 
-/// An authority that another one has signed.
+/// Creates an intermediate CA signed by `root`.
 fn below(root: &Pair, request: &Request) -> Pair {
     let (key, (issuer, _)) = (new_key().unwrap(), issuer(root).unwrap());
     let mut params = params(request, &key, NOW, ends(request, NOW).unwrap()).unwrap();
@@ -221,7 +221,7 @@ fn a_key_never_reaches_debug_output() {
     assert!(shown.contains("BEGIN CERTIFICATE") && !shown.contains("PRIVATE") && !shown.contains(body));
 }
 
-/// The whole name as it is written, and the public key.
+/// Returns the raw bytes of the certificate's subject, issuer and public key.
 fn identity_of(pair: &Pair) -> [Vec<u8>; 3] {
     let der = facts::first_certificate(pair.certificate_pem.as_bytes()).unwrap();
     let certificate = facts::parse(&der).unwrap();
@@ -256,12 +256,12 @@ fn an_authority_keeps_its_key_name_and_permissions_when_it_is_renewed() {
             ..was
         };
         assert_eq!(is, wanted);
-        // A client that trusts one of the two accepts what the other signs.
+        // A leaf signed with either CA certificate verifies against the other.
         for (signs, trusts) in [(&old, &new), (&new, &old)] {
             let leaf = leaf(&server(), signs, NOW).unwrap();
             assert!(facts_of(&leaf, Some(trusts)).unwrap().signed_by.is_some());
         }
-        // The answer was lost, and the request is repeated.
+        // Retrying the renewal, as after a lost response, changes nothing.
         let soon = later + SignedDuration::from_mins(1);
         assert_eq!(renew(&new, &days, soon), Ok(new.clone()));
     }
@@ -311,7 +311,7 @@ fn the_signer_decides_which_authorities_are_trusted() {
     let new = issue(&ca, Signer::Again(old.clone(), None)).unwrap();
     assert_eq!(new.ca_pem, [new.certificate_pem.as_str(), &old.certificate_pem].concat());
     assert_eq!(new.key_pem, old.key_pem);
-    // The answer was lost, and the request is repeated.
+    // Retrying the renewal, as after a lost response, changes nothing.
     assert!(issue(&ca, Signer::Again(new.clone(), None)).is_none());
 
     let leaf = issue(&server(), Signer::Authority(new.clone())).unwrap();
@@ -335,7 +335,7 @@ fn everybody_trusts_both_authorities_until_the_next_one_takes_over() {
     assert_eq!((&both.certificate_pem, &both.key_pem), (&old.certificate_pem, &old.key_pem));
     let created = both.next.clone().expect("the next one");
     assert_eq!(both.ca_pem, [old.certificate_pem.as_str(), &created.certificate_pem].concat());
-    // The answer was lost, and the request is repeated.
+    // Retrying the rotation, as after a lost response, changes nothing.
     assert!(issue(&next, Signer::Next(both.clone(), None)).is_none());
 
     let [before, after] = [Signer::Authority(both.clone()), Signer::ByNext(both.clone())]
@@ -350,7 +350,7 @@ fn everybody_trusts_both_authorities_until_the_next_one_takes_over() {
     assert_eq!((signer(&leaf), leaf.ca_pem), ("ca 2".to_owned(), alone.ca_pem));
 }
 
-/// Leaf, issuing authority and root, as a company keeps them.
+/// Uses a typical corporate chain: a root CA, an issuing CA and a leaf.
 #[test]
 fn an_imported_authority_signs_and_only_clients_trust_those_above_it() {
     let root = new_authority("root");
@@ -370,7 +370,7 @@ fn an_imported_authority_signs_and_only_clients_trust_those_above_it() {
         .map(|request| issue(&request, Signer::Authority(ours.clone())).unwrap().ca_pem);
     assert_eq!([client, member], [whole.clone(), issuing.certificate_pem.clone()]);
 
-    // It replaces a generated one, and is replaced by that again.
+    // Rotate from a generated CA to the imported CA, and then back to a generated CA.
     let generated = issue(&ca, Signer::Itself(None)).unwrap();
     let both = issue(&ca, Signer::Next(generated, Some(copied.clone()))).unwrap();
     let at_once = issue(&ca, Signer::Again(both.clone(), Some(copied))).unwrap();

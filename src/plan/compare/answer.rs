@@ -1,4 +1,4 @@
-//! What the API server says about each object, and what follows.
+//! Interprets the API server's response to the dry run of each object.
 
 use serde_json::Value;
 
@@ -15,8 +15,8 @@ use crate::{
 };
 
 impl Comparison {
-    /// The object as it would be stored, and how certain that is; `None` once a refusal
-    /// has been reported.
+    /// Returns the object as the API server would store it, and whether a dry run verified that. If the dry run
+    /// did not succeed, adds any problem to the comparison and returns `None`.
     pub(super) fn proposal(&mut self, given: Given<'_>, object: &Object) -> Option<(Confidence, Value)> {
         let Given { observed, intended, .. } = given;
         let key = &object.key;

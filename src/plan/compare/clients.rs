@@ -1,5 +1,5 @@
-//! Clients that members will refuse, because `[tls.client]` changes what these need to
-//! connect.
+//! Detects changes that would lock out clients. The table shows the old `[tls.client]` mode, the new mode, and
+//! the result:
 //!
 //! ```text
 //! off                         mutual                       blocked: it cuts off every client
@@ -31,7 +31,8 @@ impl Comparison {
         let running = given.observed.live.object(&wanted.key).map(|set| given.observed.live.as_started(set));
         let mut before = running.as_deref().and_then(accepted_clients).unwrap_or_default();
         let after = accepted_clients(wanted).unwrap_or_default();
-        // Another tool may set options where they cannot be seen, but its members show them.
+        // During an adoption, the TLS options may not be visible in the pod template, so rely on the members'
+        // handshakes.
         let theirs = adopt_cluster::theirs(given.desired, &given.observed.live, &given.intended.adopt);
         if let Some(loaded) = theirs.and(given.observed.client_authorities()) {
             before.remove(&Shows::Tls);
@@ -74,7 +75,7 @@ impl Comparison {
         ));
     }
 
-    /// Clients that a new policy keeps out.
+    /// Warns that a new or changed NetworkPolicy blocks clients that are missing from `network.allow_clients`.
     pub(super) fn unlisted_clients(&mut self, given: Given<'_>) {
         let Given { desired, observed: Observed { live, .. }, .. } = given;
         let network = desired.stack.network.as_ref().and_then(|network| network.clients.as_ref());
@@ -90,7 +91,7 @@ impl Comparison {
     }
 }
 
-/// Why members would refuse clients that they accept now, once they restart from our template.
+/// Blocks an adoption if the members would stop trusting a client CA after restarting with our pod template.
 fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[String]) -> Option<Blocked> {
     let trusts = &observed.live.secrets.get(&desired.names.mounted(Side::Client))?.trusts;
     let lost = loaded.iter().find(|name| trusts.iter().all(|one| one.name != **name))?;
@@ -108,12 +109,12 @@ fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
     })
 }
 
-/// Why the members would refuse this tool while auth stays enabled.
+/// Blocks the plan if auth stays enabled but the new TLS mode would prevent this tool from logging in.
 fn locks_us_out(given: Given<'_>) -> Option<Blocked> {
     let is_ours = given.observed.live.journal.found().is_some_and(|journal| journal.auth.enabled);
     let (stays_on, help) = match given.roster.reading.and_then(|reading| reading.auth.found()) {
         Some(auth) => (auth.enabled && !is_ours, "and give clients certificates with `[[tls.users]]`"),
-        // Only running members can disable it.
+        // Auth cannot be disabled while the members are down.
         None => (is_ours, "at least until the members are running and auth can be disabled"),
     };
     (stays_on && !can_log_in(given.desired)).then(|| {

@@ -1,8 +1,8 @@
-//! Limits on the disk of members that keep their data on their nodes.
+//! Checks the ephemeral storage limits of members that keep their data on the node's disk.
 //!
-//! Such a limit makes no write fail. The kubelet evicts the pod, whatever the disruption budget says,
-//! and deletes its data. All members have the same log, so they reach a limit together.
-//! (`localStorageEviction` in `pkg/kubelet/eviction/eviction_manager.go` of Kubernetes)
+//! Exceeding such a limit does not make writes fail. Instead, the kubelet evicts the pod and deletes its data,
+//! regardless of the PodDisruptionBudget. All members store the same log, so they reach the limit together. See
+//! `localStorageEviction` in Kubernetes' `pkg/kubelet/eviction/eviction_manager.go`.
 
 use serde_json::Value;
 
@@ -18,7 +18,8 @@ use crate::{
 };
 
 impl Comparison {
-    /// No member is given such a limit. If members have it already, that must not hold up their repair.
+    /// Blocks a plan that would roll out a disk limit low enough to cause evictions. If the cluster exists and
+    /// its pod template is unchanged, only warns, so that repairs can proceed.
     pub(super) fn disk_limit(&mut self, Given { desired, observed, bootstrapped, .. }: Given<'_>) {
         if !desired.stack.storage.is_on_node() {
             return;
@@ -31,7 +32,7 @@ impl Comparison {
         if !bootstrapped || self.template != Template::Stays {
             self.blocked.extend(of_file.or(added));
         } else if of_file.is_none() {
-            // A limit in the file is among the dangers, which every plan lists.
+            // Every plan already warns about a limit that is set in the stack file.
             self.warnings.extend(added.map(Blocked::into_warning));
         }
     }
@@ -44,7 +45,7 @@ fn in_stack_file(desired: &Desired) -> Option<Blocked> {
     Some(reason.about(&key))
 }
 
-/// What a LimitRange, a policy or the platform makes of a member's pod.
+/// Checks a pod's dry run for a low disk limit added by a LimitRange, an admission policy or the platform.
 fn by_admission(desired: &Desired, answer: &Proposal) -> Option<Blocked> {
     let (stack, lowest) = (&desired.stack, desired.stack.lowest_disk_limit());
     // Some platforms replace the limit with the request.
@@ -74,8 +75,8 @@ fn evicts(cause: &str, help: String) -> Blocked {
     Blocked::because(Code::PodRefused, reason, help)
 }
 
-/// The limit of any container counts for the whole pod: the sum of those that run together, or that of
-/// one that runs before them.
+/// Returns the pod's effective disk limit. This is the sum over its containers and sidecars, or the highest
+/// limit of an init container if that is larger.
 fn pod_limit(spec: &Value) -> Option<Quantity> {
     let limit = |container: &Value| container["resources"]["limits"][DISK].as_str()?.parse::<Quantity>().ok();
     let (sidecars, before): (Vec<&Value>, Vec<&Value>) =

@@ -1,5 +1,5 @@
-//! Certificates that another program issues: etcd exits at start, or refuses everybody, if
-//! they do not fit.
+//! Validates the externally issued certificates in `[tls.existing]`. With an unsuitable certificate, etcd exits
+//! at startup or rejects every connection.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ use crate::{
     world::rules::certificates::{Flaw, whole},
 };
 
-/// With fewer days left, and in the last quarter of its life, someone should have renewed it.
+/// A certificate's renewal is overdue when less than this many days, and less than a quarter of its lifetime, remain.
 const FORGOTTEN: i64 = 14;
 
 impl Comparison {
@@ -51,7 +51,7 @@ impl Comparison {
 /// Why a Secret cannot be used.
 struct Unusable {
     reason: String,
-    /// `None` if the Secret lacks one of its parts.
+    /// Advice for the user. `None` selects the default advice, which lists the keys that the Secret needs.
     help: Option<String>,
 }
 
@@ -59,7 +59,8 @@ fn unusable<T>(reason: impl Into<String>, help: impl Into<String>) -> Result<T, 
     Err(Unusable { reason: reason.into(), help: Some(help.into()) })
 }
 
-/// The warnings about a Secret that members mount on these sides, or why it cannot be used at all.
+/// Validates a Secret, and returns any warnings if it is usable. `sides` says whether members mount it for
+/// client connections, peer connections, both or neither.
 fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<String>, Unusable> {
     let Some(held) = given.observed.live.secrets.get(key) else {
         return unusable(
@@ -100,7 +101,7 @@ fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<Strin
     Ok(warnings)
 }
 
-/// Whether the certificate is for what members and this tool do with it.
+/// Fails if the certificate's extended key usage or common name does not suit how members or this tool use it.
 fn check_usage(given: Given<'_>, key: &ObjectKey, facts: &Facts, sides: &[Side]) -> Result<(), Unusable> {
     let is_ours = *key == given.desired.names.operator_secret();
     match facts.usage {
@@ -139,7 +140,7 @@ fn check_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Result<(), Un
     )
 }
 
-/// Warns if other holders of a certificate from the peer authority can pose as members.
+/// Warns if anyone with a certificate from the peer CA can pose as a member.
 pub fn open_peer_port(desired: &Desired) -> Option<String> {
     let provided = desired.stack.tls.existing.peer.as_ref()?;
     let advice = match desired.waiting.contains(&NewDefault::PeerNames) {
@@ -159,7 +160,7 @@ pub fn open_peer_port(desired: &Desired) -> Option<String> {
     })
 }
 
-/// Warns if the peer port, which knows no users, accepts the certificates of clients.
+/// Warns if the peer port accepts client certificates. That port does not enforce auth.
 fn clients_pass_for_members(given: Given<'_>) -> Option<String> {
     let Given { desired, observed, .. } = given;
     let [client, peer] = Side::BOTH.map(|side| observed.live.secrets.get(&desired.names.mounted(side)));
@@ -171,20 +172,20 @@ fn clients_pass_for_members(given: Given<'_>) -> Option<String> {
     })
 }
 
-/// Whether auth is to be enabled, or a run has enabled it.
+/// Returns true if the stack file enables auth, or an earlier run enabled it.
 fn checks_permissions(given: Given<'_>) -> bool {
     let journal = given.observed.live.journal.found();
     given.desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled)
         || journal.is_some_and(|journal| journal.auth.enabled)
 }
 
-/// The names of members that a certificate lacks. Clients accept a wildcard. Peers would
-/// depend on reverse DNS, so each name has to be there.
+/// Returns the members' host names that the certificate lacks. A wildcard is enough for clients. Peers would
+/// need reverse DNS to match a wildcard, so a peer certificate must list each name.
 fn missing(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
     let names = &given.desired.names;
     let members = usize::from(given.desired.stack.members).min(ORDINALS);
     let is_named = |host: &String| {
-        // Members that came with such a certificate have found each other by it.
+        // Allow a wildcard for an adopted cluster, whose members already connect to each other with it.
         let may_be_wild = !sides.contains(&Side::Peer) || !names.inherited.is_nothing();
         facts.dns_names.contains(host) || (may_be_wild && facts.is_for(host))
     };
@@ -192,7 +193,7 @@ fn missing(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
     Vec::from_iter(hosts.filter(|host| !is_named(host)).collect::<BTreeSet<_>>())
 }
 
-/// The host that members advertise, if clients cannot verify a certificate for it.
+/// Returns the advertised host if the certificate is not valid for it.
 fn uncovered_address<'a>(given: Given<'a>, facts: &Facts) -> Option<&'a str> {
     let advertised = given.desired.stack.service.advertised.as_ref()?;
     let host = &advertised.host;

@@ -1,11 +1,13 @@
-//! A default memory limit that the namespace does not allow. Nothing in the stack file points to it, and a
-//! stack that is restored gets it even if it ran with a lower one.
+//! Explains what to do when the namespace rejects the default memory limit.
+//!
+//! This can surprise users: the limit does not appear in the stack file, and a restored stack gets the current
+//! default even if it used to run with less.
 
 use super::Comparison;
 use crate::{desired::Desired, plan::model::given::Given, value::object::Kind, world::observed::Proposal};
 
 impl Comparison {
-    /// The rejection itself is reported with the checks.
+    /// Suggests a lower memory limit if the pod was rejected for its limit. The plan's checks report the rejection.
     pub(super) fn memory_limit(&mut self, Given { desired, observed, .. }: Given<'_>) {
         let is_too_high = |answer: &Proposal| {
             matches!(answer, Proposal::Rejected { message, .. }
@@ -17,7 +19,7 @@ impl Comparison {
     }
 }
 
-/// How to get by with less, if the limit is the default for tiny values.
+/// Suggests a lower memory limit if the stack uses the default, which is sized for a database of tiny values.
 pub fn lower_memory_limit(desired: &Desired) -> Option<String> {
     let stack = &desired.stack;
     let (limit, lower) =

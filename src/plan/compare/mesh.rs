@@ -1,8 +1,8 @@
-//! Members in a service mesh.
+//! Checks that members can connect to each other in a service mesh.
 //!
-//! If it checks addresses, etcd only accepts a peer whose address is in its certificate, or is that of a name in it
-//! (`checkCertSAN` in `client/pkg/transport/listener_tls.go`). Behind a sidecar, every peer has the
-//! sidecar's address.
+//! When etcd checks peer addresses, a peer's IP address must be in its certificate, or a DNS name in the
+//! certificate must resolve to it (`checkCertSAN` in `client/pkg/transport/listener_tls.go`). Behind a sidecar,
+//! every connection appears to come from the sidecar's address.
 
 use super::Comparison;
 use crate::{
@@ -16,7 +16,8 @@ use crate::{
 };
 
 impl Comparison {
-    /// A sidecar in the dry-run of a pod blocks the plan. Labels that ask for one are only a warning.
+    /// Checks whether a sidecar would break peer connections. This blocks the plan if the pod's dry run shows
+    /// the sidecar, and only warns if labels merely request its injection.
     pub(super) fn mesh(&mut self, given: Given<'_>) {
         let Given { desired, observed, .. } = given;
         let seen = admitted_pod(desired, observed).and_then(Mesh::of);

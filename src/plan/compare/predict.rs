@@ -1,9 +1,8 @@
-//! What the API server would store, when it cannot be asked.
+//! Predicts dry-run results without contacting the API server.
 //!
-//! Follows the rules of server-side apply: what is sent is merged into what is live, and
-//! a field of ours that is no longer sent and has no other owner is removed. A different
-//! value for a field that someone else owns is a conflict. Validation and admission are
-//! not predicted.
+//! The prediction follows the rules of server-side apply. The applied object is merged into the live object. A
+//! field that only we own is removed when we stop sending it. Changing a field that another manager owns is a
+//! conflict. Validation and admission are not predicted.
 //! <https://kubernetes.io/docs/reference/using-api/server-side-apply/>
 //!
 //! ```text
@@ -30,7 +29,7 @@ mod merge;
 
 use merge::Merge;
 
-/// The answer to each question about an existing object, as far as it can be predicted.
+/// Predicts the dry-run result for each desired object that already exists.
 pub fn predict(desired: &Desired, live: &Live, intent: &Intent) -> BTreeMap<ObjectKey, Proposal> {
     if intent.end.is_some() {
         // Deleting or releasing a stack needs no dry-runs.
@@ -48,18 +47,18 @@ pub fn predict(desired: &Desired, live: &Live, intent: &Intent) -> BTreeMap<Obje
     applied.chain(adopted).collect()
 }
 
-/// What applying this to the live object would result in.
+/// Simulates a server-side apply of `sent` to `live`.
 fn apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<&Owner>, Vec<&Owner>) = owners.iter().partition(|owner| owner.is_us());
     let merge = Merge { kind: sent.key.kind, defaults };
     let mut body = merge.merge_into(&sent.body, &live.body);
     let mut gone: Vec<&Path> = ours.iter().flat_map(|owner| &owner.fields).collect();
-    // A list item is removed as a whole before its fields are looked for.
+    // A list item's path comes before the paths of its fields, so the whole item is removed first.
     gone.retain(|path| path.get(&sent.body).is_none() && !is_foreign(&others, path));
     gone.iter().for_each(|path| merge.remove_unset_field(path, &mut body));
     let conflicts = conflicts(&others, &live.body, &body);
-    // Without the managers that a real answer names, every difference is the stack's.
+    // We do not predict `managedFields`. Without them, every difference is attributed to the stack.
     if let Some(metadata) = body.get_mut("metadata").and_then(Value::as_object_mut) {
         metadata.remove("managedFields");
     }
@@ -71,15 +70,15 @@ fn apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal {
     }
 }
 
-/// Whether someone else owns a field, or a part of it.
+/// Returns true if another field manager owns the field or anything inside it.
 fn is_foreign(others: &[&Owner], field: &Path) -> bool {
     others.iter().flat_map(|owner| &owner.fields).any(|path| path.is_within(field))
 }
 
-/// The fields of others that would get another value.
+/// Returns the fields owned by other managers whose values would change.
 fn conflicts(others: &[&Owner], live: &Value, after: &Value) -> Vec<Conflict> {
     let changes = |path: &&Path| path.get(after).is_some_and(|value| path.get(live) != Some(value));
-    // No one owns a list item as a whole.
+    // Conflicts apply to the fields of a list item, never to the item itself.
     let is_field = |path: &&Path| path.words().last().is_some_and(|word| !word.starts_with('['));
     let of_one = |owner: &&Owner| {
         let fields: Vec<String> =
@@ -93,7 +92,7 @@ fn conflicts(others: &[&Owner], live: &Value, after: &Value) -> Vec<Conflict> {
     all
 }
 
-/// The object once its makers have handed it over to us.
+/// Returns the live object as it will be after adoption has transferred field ownership to this tool.
 fn after_adoption(sent: &Object, live: &Object) -> Object {
     let predecessors = takeover::predecessors(&live.body, &sent.body);
     let mut given = live.clone();
@@ -120,8 +119,7 @@ mod tests {
         Object { key, body: json!({ "metadata": metadata, "spec": spec }) }
     }
 
-    /// Two labels, one of which another manager also owns, and a variable of theirs in
-    /// our container.
+    /// Builds a StatefulSet in which other managers share the label `b` and `args`, and own the variable `THEIRS`.
     fn live() -> Object {
         let theirs = json!({ "f:containers": { "k:{\"name\":\"etcd\"}": { "f:env": {
             "k:{\"name\":\"THEIRS\"}": { ".": {}, "f:name": {}, "f:value": {} },
@@ -164,7 +162,7 @@ mod tests {
         let stored = predicted(json!({ "labels": {} }), json!({ "containers": [etcd] }));
         let theirs =
             json!({ "name": "etcd", "args": ["--x=1"], "env": [{ "name": "THEIRS", "value": "2" }] });
-        // The server's default comes back.
+        // `revisionHistoryLimit` reverts to the API server's default.
         let spec = json!({ "revisionHistoryLimit": 10, "containers": [theirs] });
         let object = object(json!({ "labels": { "b": "2" } }), spec);
         assert_eq!(stored, Proposal::Accepted { object, warnings: Vec::new() });

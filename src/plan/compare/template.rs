@@ -1,9 +1,8 @@
-//! The pod template as it will be, and which pods already have it.
+//! Predicts the new pod template, and finds out whether existing pods already use it.
 //!
-//! The StatefulSet's controller keeps earlier templates as named revisions, and each pod
-//! carries the name of its own. A template that is restored gets its old revision back,
-//! as long as it is identical: pods that were not restarted in between need no restart.
-//! (`getStatefulSetRevisions` in `pkg/controller/statefulset` of Kubernetes)
+//! The StatefulSet controller keeps earlier templates as named revisions, and labels each pod with its
+//! revision. Reverting to an identical template reuses the old revision, so pods that still have it need no
+//! restart. See `getStatefulSetRevisions` in Kubernetes' `pkg/controller/statefulset`.
 //!
 //! ```text
 //! orders-6c   the template before an edit, and after it is undone   orders-0, orders-1
@@ -21,21 +20,21 @@ use crate::{
     world::observed::Live,
 };
 
-/// What happens to the pod template.
+/// How a plan changes the pod template.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Template {
-    /// Nothing.
+    /// The template is unchanged.
     #[default]
     Stays,
-    /// It will be this one, as the API server would store it.
+    /// The template changes to this value, as the API server would store it.
     Becomes(Value),
-    /// It changes, but the whole result is not known.
+    /// The template changes, but the exact result is unknown.
     Changes,
 }
 
 impl Template {
-    /// What a change to the StatefulSet makes of it. `stored` is the API server's answer,
-    /// which includes what others set.
+    /// Predicts the pod template after a change to the StatefulSet. `stored` is the dry-run result, which
+    /// includes foreign fields.
     pub fn after(one: &Change, live: &Object, stored: Value, removals: &[Removal]) -> Template {
         let in_template = |field: &FieldChange| field.path.starts_with("spec.template");
         if !one.fields.iter().any(in_template) {
@@ -49,7 +48,7 @@ impl Template {
         }
     }
 
-    /// The revision that the template will have.
+    /// Returns the existing revision that the changed template will reuse, if any.
     pub fn revision<'a>(&self, live: &'a Live, stateful_set: &Object) -> Option<&'a str> {
         match self {
             Template::Becomes(template) => revision(live, stateful_set, template),
@@ -58,8 +57,8 @@ impl Template {
     }
 }
 
-/// The revision of a template, if it has existed before: the newest equal one, as the
-/// controller chooses it. A template with hidden values cannot be compared.
+/// Returns the newest revision that equals `template`, which is the revision that the controller would reuse.
+/// Returns `None` if there is no match, or if the template has redacted values and cannot be compared.
 pub fn revision<'a>(live: &'a Live, stateful_set: &Object, template: &Value) -> Option<&'a str> {
     if template.to_string().contains(&json!(NOT_SHOWN).to_string()) {
         return None;
@@ -71,7 +70,7 @@ pub fn revision<'a>(live: &'a Live, stateful_set: &Object, template: &Value) -> 
     equal.max_by_key(|one| one.number).map(|one| one.name.as_str())
 }
 
-/// The template of a StatefulSet once the foreign fields to remove are gone.
+/// Returns the pod template in `stored` after deleting the foreign fields in `removals`.
 fn without(removals: &[Removal], live: &Object, mut stored: Value) -> Option<Value> {
     let owners = field::owners(&live.body);
     for removal in removals.iter().filter(|removal| removal.key == live.key) {
@@ -83,8 +82,8 @@ fn without(removals: &[Removal], live: &Object, mut stored: Value) -> Option<Val
     stored.pointer_mut("/spec/template").map(Value::take)
 }
 
-/// Removes what a JSON patch removes, and the list or table around it if the API server
-/// omits that once it is empty. An empty object stays.
+/// Simulates a JSON Patch `remove`. Like the API server, it also drops a list or map that becomes empty, but
+/// keeps an empty struct such as `securityContext`.
 fn remove_patched(body: &mut Value, pointer: &str) -> Option<()> {
     let (parent, name) = pointer.rsplit_once('/')?;
     let around = body.pointer_mut(parent)?;

@@ -1,4 +1,4 @@
-//! Who members run as, where a dry-run that passes does not mean that they will start.
+//! Checks the user ID that members run as. A wrong ID can pass the dry run and still prevent them from starting.
 
 use super::Comparison;
 use crate::{
@@ -6,10 +6,10 @@ use crate::{
     value::object::{Object, etcd_container},
 };
 
-/// The annotation with the security context constraint by which OpenShift admitted a pod.
+/// The annotation in which OpenShift records the security context constraint (SCC) that admitted a pod.
 const CONSTRAINT: &str = "openshift.io/scc";
 
-/// By default, OpenShift's ranges of user IDs begin here.
+/// The lowest user ID that OpenShift assigns by default.
 const FIRST_OF_OPENSHIFT: i64 = 1_000_000_000;
 
 impl Comparison {
@@ -33,7 +33,7 @@ impl Comparison {
             && wanted.run_as_user < FIRST_OF_OPENSHIFT
             && before != Some(wanted.run_as_user)
         {
-            // A dry-run counts the permissions of whoever asks, which the StatefulSet's pods do not have.
+            // OpenShift admits the dry run using the caller's permissions, which the StatefulSet's pods will not have.
             self.warnings.push(format!(
                 "OpenShift rejects pods that run as user {}, unless their service account is allowed to choose: \
                  set `platform_ids = true` under `[pod]`, without `run_as_user` and `fs_group`",
@@ -48,7 +48,7 @@ fn has_user(pod: &Object) -> bool {
     places.any(|place| place["securityContext"]["runAsUser"].is_i64())
 }
 
-/// The kubelet would refuse etcd's image, whose own user is root.
+/// Builds the error for a pod without a user ID. etcd's image defaults to root, so the kubelet would refuse to run it.
 fn nothing_assigns() -> Blocked {
     Blocked::because(
         Code::PodRefused,

@@ -1,7 +1,6 @@
 //! Compares the etcd version that the members run with the one the stack wants.
 //!
-//! Versions change with a rolling restart. `upgrade` has what another minor version needs
-//! besides.
+//! A version change is a rolling restart. The `upgrade` module adds the extra steps for a new minor version.
 //!
 //! ```text
 //! runs v3.6.15   wants v3.6.16                         restart
@@ -88,7 +87,8 @@ impl Comparison {
     }
 }
 
-/// When the minor version cannot change, if that is now, and what to do first.
+/// Checks whether the cluster's current state prevents a change of minor version. If so, returns a phrase that
+/// describes the state, and the help text.
 fn wrong_moment(given: Given<'_>, runs: Version) -> Option<(&'static str, String)> {
     let usable = runs.usable();
     if runs.minor == given.desired.stack.version.minor {
@@ -112,14 +112,14 @@ fn wrong_moment(given: Given<'_>, runs: Version) -> Option<(&'static str, String
     }
 }
 
-/// Whether a restore has switched folders, but has not recorded the new cluster yet.
+/// Returns true if a restore has switched data directories but has not recorded the new cluster yet.
 fn is_newly_restored(given: Given<'_>) -> bool {
     let journal = given.observed.live.journal.found();
     !given.bootstrapped
         && journal.is_some_and(|journal| journal.cluster_id.is_none() && journal.previous().is_some())
 }
 
-/// Warns if a reverted stack file leaves an unfinished change of version in place.
+/// Warns that removing `cluster.version` from the stack file does not roll back an unfinished version change.
 fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<String> {
     let (before, kept) = (observed.live.version_before()?, desired.stack.version);
     let is_half_done = match &observed.members {
@@ -135,8 +135,8 @@ fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<S
     })
 }
 
-/// Whether a change of version would begin without its checks and its snapshot. Taking back
-/// one that has brought every member down needs neither.
+/// Returns true if a version change would skip its checks and snapshot because no member responds. Rolling back
+/// a change that brought down every member is exempt.
 fn is_blind(Given { desired, observed, roster, bootstrapped, .. }: Given<'_>) -> bool {
     let fails_since = |start| {
         let mut pods = roster.members().filter_map(|known| known.pod);
@@ -150,7 +150,7 @@ fn is_blind(Given { desired, observed, roster, bootstrapped, .. }: Given<'_>) ->
     bootstrapped && roster.reading.is_none() && (roster.serves_unseen() || !takes_back)
 }
 
-/// What names the image, if the stack file does not say which etcd version is in it.
+/// If the stack file does not reveal the image's etcd version, returns the setting that selects the image.
 fn image_without_version(desired: &Desired) -> Option<String> {
     let image = &desired.stack.image;
     let is_told =
@@ -163,7 +163,7 @@ fn image_without_version(desired: &Desired) -> Option<String> {
     (!is_told).then_some(what)
 }
 
-/// Whether members would start from a different image than they have now.
+/// Returns true if the desired etcd image differs from the current image.
 fn image_changes(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let image = |object: &Object| object.etcd()?.get("image")?.as_str().map(str::to_owned);

@@ -1,10 +1,10 @@
-//! etcd's own users and roles: the wanted ones compared with those that are there.
+//! Plans changes to etcd's users and roles by comparing the stack file with the cluster.
 //!
-//! No client may lose access that it keeps. So whatever gives access comes first, and
-//! whatever takes it away comes last. Auth is only enabled once all of that is done. Then
-//! every member restarts, because watches that are already open are never checked.
+//! A client must not temporarily lose access that it has both before and after the change, so grants come first
+//! and revocations last. Auth is enabled only after both. Every member then restarts, because etcd does not
+//! check permissions on watches that are already open.
 //!
-//! Roles and users that no run has created belong to others and are kept.
+//! Roles and users that this tool did not create are kept, unless the user asks to delete them.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,24 +27,25 @@ use crate::{
     },
 };
 
-/// What happens to a role, to a user, or to auth itself.
+/// A planned change to a role, a user, or etcd's auth setting.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccessChange {
-    /// What it is about.
+    /// The role, user or setting that the change applies to.
     pub of: Subject,
-    /// What happens; `None` if it belongs to others and is kept.
+    /// The kind of change, or `None` if someone else created the subject and the plan leaves it alone.
     pub verb: Option<Verb>,
-    /// More about it, in words.
+    /// Human-readable details, such as `+ role reader`.
     pub detail: Vec<String>,
 }
 
-/// Whether this part of [`AccessChange::detail`] gives a user the role that can do everything. Saved plans
-/// store a detail as words, so their spelling is a part of that format.
+/// Returns true if this entry of [`AccessChange::detail`] grants a user the `root` role.
+///
+/// Saved plans store the details as text, so the wording matched here must not change.
 pub fn gives_root(part: &str) -> bool {
     part.trim_start_matches("+ ").strip_prefix("role ") == Some(ROOT)
 }
 
-/// What a change of access is about.
+/// The target of an `AccessChange`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Subject {
@@ -66,38 +67,39 @@ impl fmt::Display for Subject {
     }
 }
 
-/// What happens to users and roles, and what prevents it.
+/// The part of a plan that deals with users, roles and the auth setting.
 #[derive(Debug, Default)]
 pub struct Changes {
-    /// Each of them, for people.
+    /// The changes to display in the plan.
     pub shown: Vec<AccessChange>,
-    /// Gives access, then enables or disables auth. Before auth is enabled, it also takes access away.
+    /// Steps that grant access, change passwords, and enable or disable auth. If the plan enables auth, the
+    /// revocations are included here too, because they must come first.
     pub gives: Vec<Step>,
-    /// Takes access away.
+    /// Steps that revoke access.
     pub takes: Vec<Step>,
-    /// Whether all members restart: watches that are already open are never checked.
+    /// Whether all members must restart to close the watches that were opened before auth was enabled.
     pub restarts: bool,
     /// Why the plan cannot be applied.
     pub blocked: Vec<Blocked>,
-    /// What a reviewer should know.
+    /// Warnings to show with the plan.
     pub warnings: Vec<String>,
-    /// What could not be read.
+    /// The reads that failed.
     pub unread: Vec<Unread>,
-    /// Whether etcd cannot be asked yet, so that the changes are planned later.
+    /// Whether the changes are deferred to the next plan, for example because etcd cannot be queried yet.
     pub later: bool,
 }
 
-/// No changes yet: users and roles come with the data, and the next plan compares them.
+/// Defers all changes to the next plan, which can see the users and roles in the restored data.
 pub fn deferred_to_next_plan(desired: &Desired, live: &Live) -> Changes {
     Changes { later: is_managed(desired, live), ..Changes::default() }
 }
 
-/// Plans all changes. `bootstrapped` says whether there is a cluster already.
+/// Plans the changes to users, roles and auth. `bootstrapped` is true if the etcd cluster already exists.
 pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstrapped: bool) -> Changes {
     if !bootstrapped && observed.live.is_restored() {
         return deferred_to_next_plan(desired, &observed.live);
     }
-    // A new cluster has no users or roles, whatever runs made of an earlier one.
+    // A new cluster has no users or roles, so ignore those that the journal recorded for an earlier cluster.
     let journal = if bootstrapped { observed.live.journal.found() } else { None };
     let made = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
     let mut changes = Changes::default();
@@ -140,7 +142,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
     changes
 }
 
-/// Why the plan after a restore or a move will be blocked, if the data has these users.
+/// Predicts what will block the plan that follows a restore or move, given the users in the incoming data.
 pub(super) fn blocked_after(desired: &Desired, live: &Live, there: &Auth) -> Vec<Blocked> {
     let made = live.journal.found().map(Journal::users_in_other_data).unwrap_or_default();
     let (wanted, mut changes) =
@@ -150,10 +152,13 @@ pub(super) fn blocked_after(desired: &Desired, live: &Live, there: &Auth) -> Vec
     changes.blocked
 }
 
-/// Stands for the UID of a Secret that the plan has yet to store.
+/// A placeholder UID for a password Secret that the plan has not created yet.
 const GENERATED: &str = "generated";
 
-/// The passwords, with those that are about to be generated. A user that may have a password never gets another unasked.
+/// Returns the existing password Secrets, plus placeholders for those that the plan will create.
+///
+/// If a user may already have a password, its missing Secret is recreated only when the password can be
+/// recovered from the Secret that the application mounts.
 fn with_generated(
     desired: &Desired,
     live: &Live,
@@ -173,7 +178,8 @@ fn with_generated(
     all
 }
 
-/// Nothing says which API a client uses.
+/// Warns that enabling auth locks out HTTP API clients whose certificates have a common name. We cannot tell
+/// which API a client uses, so the warning lists every such user.
 fn http_warning(desired: &Desired) -> Option<String> {
     let tls = &desired.stack.tls;
     let named = tls.users.iter().filter_map(|user| user.common_name()).map(backquoted);
@@ -186,18 +192,18 @@ fn http_warning(desired: &Desired) -> Option<String> {
     ))
 }
 
-/// Whether the stack file names users and roles, or runs have created any.
+/// Returns true if the stack file has an `[auth]` section, or the journal records auth changes by earlier runs.
 pub fn is_managed(desired: &Desired, live: &Live) -> bool {
     desired.stack.auth.is_some() || live.journal.found().is_some_and(|journal| !journal.auth.is_nothing())
 }
 
-/// Whether auth was enabled after the last run: by this tool, or before it adopted the cluster.
+/// Returns true if auth was enabled when the last run finished, even if it was enabled before the adoption.
 pub fn had_auth(journal: &Journal) -> bool {
     let finished = journal.run.as_ref().filter(|run| run.finished_at.is_some());
     journal.auth.enabled || finished.is_some_and(|run| enables_auth(&run.stack))
 }
 
-/// Warns that users which runs have created may not be as they were left.
+/// Warns that, while auth was disabled, any client could have set a password for the users that this tool created.
 fn tampering_warning(wanted: &Auth, there: &Auth, made: &Made) -> Option<String> {
     let kept =
         wanted.users.keys().filter(|name| there.users.contains_key(*name) && made.users.contains_key(*name));
@@ -211,8 +217,10 @@ fn tampering_warning(wanted: &Auth, there: &Auth, made: &Made) -> Option<String>
     })
 }
 
-/// Users and roles as they are; `None` if etcd cannot be asked yet: no member runs, there is
-/// no quorum, or the operator's certificate is for another user until this plan renews it.
+/// Returns the cluster's current users and roles.
+///
+/// Returns `None` if etcd cannot be queried yet: no member is running, there is no quorum, or the operator
+/// certificate has yet to be reissued for `root`.
 fn live_auth(desired: &Desired, observed: &Observed, bootstrapped: bool) -> Result<Option<Auth>, Unread> {
     let operator = certificate_in(&observed.live, &desired.names.operator_secret());
     let is_root = operator.is_none_or(|facts| facts.subject == ROOT);
@@ -221,7 +229,7 @@ fn live_auth(desired: &Desired, observed: &Observed, bootstrapped: bool) -> Resu
         Members::Read(EtcdReading { auth: Lookup::Failed(reason), .. }) if is_root => {
             Err(Unread::read("the list of users and roles", reason))
         }
-        // A recording of a stack that had nothing to do with them.
+        // This happens with a recording of a stack that did not manage users and roles.
         Members::Read(EtcdReading { auth: Lookup::Absent, linearizable: true, .. }) => {
             Ok(Some(Auth::default()))
         }
@@ -229,8 +237,8 @@ fn live_auth(desired: &Desired, observed: &Observed, bootstrapped: bool) -> Resu
     }
 }
 
-/// Whether every member asks clients for a certificate. One that has yet to restart with other
-/// TLS settings would refuse everybody once auth is enabled, and this tool too.
+/// Returns true if every member requests a client certificate. Once auth is enabled, a member that still runs
+/// with older TLS settings would reject all clients, including this tool.
 fn ask_for_certificates(observed: &Observed) -> bool {
     let asks = |pod: &Pod| {
         let said = observed.handshakes.get(&pod.name).and_then(|said| said.get(&Side::Client));
@@ -239,7 +247,7 @@ fn ask_for_certificates(observed: &Observed) -> bool {
     observed.live.pods.found().into_iter().flatten().all(asks)
 }
 
-/// etcd only enables auth if the user `root` has the role `root`.
+/// Adds the `root` user and role where they are needed. etcd refuses to enable auth without them.
 fn with_root(mut wanted: Auth) -> Auth {
     let all = BTreeSet::from([ROOT.to_owned()]);
     if wanted.enabled {
@@ -262,7 +270,7 @@ struct Parts {
 }
 
 impl Parts {
-    /// Whether a client may lose access, also because its user is recreated.
+    /// Returns true if a client may lose access through a revocation, a new password or a recreated user.
     fn revokes(&self) -> bool {
         let deletes =
             |action: &Action| matches!(action, Action::ChangeAuth { change: Change::DeleteUser { .. }, .. });
@@ -274,18 +282,18 @@ fn action(change: Change) -> Action {
     Action::ChangeAuth { change, password: None }
 }
 
-/// What is wanted, next to what is there.
+/// The inputs for comparing the desired users and roles with those in etcd.
 struct Compared<'a> {
     wanted: &'a Auth,
     there: &'a Auth,
     made: &'a Made,
     delete: &'a BTreeSet<Named>,
-    /// Where roles and users come from that the journal does not have.
+    /// A phrase for messages that explains the origin of roles and users missing from the journal.
     origin: &'a str,
 }
 
 impl Compared<'_> {
-    /// The changes to each role and user, roles first.
+    /// Returns the changes to each role, followed by the changes to each user.
     fn parts(
         &self,
         passwords: &BTreeMap<String, Lookup<Password>>,
@@ -330,8 +338,8 @@ impl Compared<'_> {
         all
     }
 
-    /// Deletes a role or user that the stack file does not have, if a run created it or it
-    /// was asked for. etcd keeps `root` while auth is enabled.
+    /// Handles a role or user that exists in etcd but not in the stack file. It is deleted only if this tool
+    /// created it or its deletion was requested. etcd does not allow deleting `root` while auth is enabled.
     fn unwanted(&self, kind: Kind, name: &str, is_ours: bool) -> (Option<Verb>, Parts) {
         let named = Named { kind, name: name.to_owned() };
         let stays_on = self.there.enabled && !self.made.enabled;
@@ -350,7 +358,8 @@ impl Compared<'_> {
     }
 }
 
-/// Compares a role. Access that is exchanged is first raised and later lowered.
+/// Plans the changes to one role. A permission that changes from read to write, or the reverse, is first
+/// widened to both and narrowed later.
 fn role(name: &str, allows: &BTreeMap<Keys, Access>, has: Option<&BTreeMap<Keys, Access>>) -> Parts {
     let role = || name.to_owned();
     let grant = |keys: &Keys, access| action(Change::Grant { role: role(), keys: keys.clone(), access });
@@ -389,9 +398,10 @@ fn role(name: &str, allows: &BTreeMap<Keys, Access>, has: Option<&BTreeMap<Keys,
     parts
 }
 
-/// Compares a user. `known` is what is recorded about its password, if a run created it.
-/// etcd cannot add a password to a user or remove it: such a user is deleted and created
-/// again.
+/// Plans the changes to one user.
+///
+/// `recorded` is the journal's entry, which holds the version of the password Secret if the user has one. etcd
+/// cannot switch a user between having and not having a password, so that change recreates the user.
 fn user(
     name: &str,
     wanted: &User,
@@ -406,7 +416,7 @@ fn user(
     let may_stay = if had_password == secret.is_some() { has } else { None };
     let now =
         secret.and_then(|secret| changes.password(name, secret, passwords.get(secret)?, may_stay.is_some()));
-    // etcd reports success for changing the password of a user that has none, but changes nothing.
+    // A restored user may have no password. etcd would then silently ignore a password change, so recreate the user.
     let is_restored = known == Some(&Some(SecretVersion::UNKNOWN));
     let kept = if is_restored && now.is_some() { None } else { may_stay };
     let mut parts = Parts::default();
@@ -450,8 +460,10 @@ fn user(
 }
 
 impl Changes {
-    /// The version of the Secret that holds a user's password. If there is none in it, a user
-    /// that exists keeps its password, and a new one cannot be created.
+    /// Returns the version of the Secret that holds a user's password.
+    ///
+    /// If the Secret has no usable password, returns `None`, and warns for an existing user or blocks the plan
+    /// for a new user.
     fn password(
         &mut self,
         user: &str,
@@ -496,8 +508,8 @@ impl Changes {
         self.shown.push(AccessChange { of: Subject::Auth, verb, detail: vec![detail.to_owned()] });
     }
 
-    /// Disables auth, or returns the step that enables it. If others enabled it, it stays enabled.
-    /// `serves` says whether clients can have watches open.
+    /// Adds the step that disables auth, or returns the step that enables it. Never disables auth that someone
+    /// else enabled. `is_serving` is true if clients may have open watches.
     fn switch(
         &mut self,
         wanted: &Auth,
@@ -540,7 +552,7 @@ impl Changes {
         self.gives.push(Step::new(title, vec![action(Change::Disable)]));
     }
 
-    /// Turns the changes into steps, around the one that disables auth, or before the one that enables it.
+    /// Builds the steps in this order: grant access, disable auth, change passwords, revoke access, enable auth.
     fn steps(&mut self, parts: Vec<(Subject, Parts)>, enable: Option<Step>) {
         let titled = |verb: &str, subjects: Vec<&Subject>| {
             let names: Vec<String> = subjects.into_iter().map(Subject::to_string).collect();
@@ -559,7 +571,7 @@ impl Changes {
                 vec![action],
             )
         }));
-        // Users lose a role before it is deleted.
+        // Reverse the order, so that a role is revoked from its users before it is deleted.
         let takes: Vec<_> = parts.iter().rev().filter(|(_, parts)| !parts.takes.is_empty()).collect();
         if !takes.is_empty() {
             let actions = takes.iter().flat_map(|(_, parts)| parts.takes.clone()).collect();
@@ -567,7 +579,8 @@ impl Changes {
             let title = titled("revoke access:", takes.iter().map(|(of, _)| of).collect());
             self.takes.push(Step::new(title, actions).costing(costs));
         }
-        // Otherwise watches would reconnect after the restarts with the access that is to be revoked.
+        // Revoke access before enabling auth. Otherwise, watches that reconnect after the restarts would keep
+        // the old permissions.
         if let Some(enable) = enable {
             self.gives.append(&mut self.takes);
             self.gives.push(enable);

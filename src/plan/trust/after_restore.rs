@@ -1,4 +1,4 @@
-//! What other data means for etcd's users, and for their clients.
+//! Handles the effects of a restore on etcd's users and their clients.
 
 use crate::{
     desired::Desired,
@@ -7,15 +7,18 @@ use crate::{
     world::observed::{Intended, Members, Observed, journal::Source},
 };
 
-/// A token ends with a Raft index, which a member waits for before it judges the token. Other data has another
-/// index, so an old token is never refused, and its client never logs in again.
+/// Warns that clients that log in with a password must be restarted after a restore.
+///
+/// An auth token ends with a Raft index, and a member waits to reach that index before it validates the token.
+/// The restored cluster has a different index, so requests with an old token hang and the client never logs in
+/// again.
 pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
     let is_new_cluster = intended.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
     (intended.restore.is_some() || is_new_cluster).then_some(())?;
     let wanted = desired.stack.auth.clone().filter(|auth| auth.enabled).unwrap_or_default();
     let there = if let Members::Read(reading) = &observed.members { reading.auth.found() } else { None };
     let ours = wanted.users.iter().filter(|(_, user)| user.password_secret.is_some()).map(|(name, _)| name);
-    // Nothing says whether the users of others have passwords.
+    // We cannot tell whether users outside the stack file have passwords, so include them all.
     let others = there.filter(|auth| auth.enabled).into_iter().flat_map(|auth| auth.users.keys());
     let others =
         others.filter(|name| !wanted.users.contains_key(*name) && *name != crate::value::access::ROOT);
@@ -31,8 +34,9 @@ pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Int
     ))
 }
 
-/// Whether all that is left of a restore is to set users and roles as the stack file says. Its plan has announced
-/// that, but could not know the users in the snapshot.
+/// Returns true if the only remaining work of a restore is to make users and roles match the stack file.
+///
+/// The original plan announced this work, but could not list the steps without knowing the snapshot's users.
 pub fn only_sets_users(left: &Plan) -> bool {
     let sets_user = |action: &Action| {
         matches!(action, Action::ChangeAuth { change, .. } if *change != Change::Disable)

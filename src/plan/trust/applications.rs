@@ -1,5 +1,7 @@
-//! In a move, the application works until the fence, and again after `--abandon`. So a Secret that it already has changes only
-//! once the source has stopped.
+//! Delays changes to an application's Secrets during `--move-in`.
+//!
+//! The application keeps using the source cluster until writes there are blocked, and returns to it after
+//! `--abandon`. Its existing Secrets must therefore not change until the source has stopped.
 
 use crate::{
     desired::Desired,
@@ -8,12 +10,12 @@ use crate::{
     world::observed::Live,
 };
 
-/// Where among the steps the source has stopped; `None` if they do not wait for that.
+/// Returns the index just after the step that waits for the source cluster to stop, if there is such a step.
 pub fn after_the_stop<'a>(steps: impl IntoIterator<Item = &'a Step>) -> Option<usize> {
     steps.into_iter().position(|step| does(step, MovePart::Stop)).map(|index| index + 1)
 }
 
-/// Whether these steps begin a move, so that a blocked plan leaves the source as it is.
+/// Returns true if these steps start a move. Blocking such a plan is safe, because the source is still untouched.
 pub fn begin_a_move(steps: &[Step]) -> bool {
     steps.iter().any(|step| does(step, MovePart::Prepare))
 }
@@ -22,7 +24,7 @@ fn does(step: &Step, wanted: MovePart) -> bool {
     step.actions.iter().any(|action| matches!(action, Action::MoveIn { part, .. } if *part == wanted))
 }
 
-/// The Secrets with the certificates of users whose application already has one. A copy follows its original.
+/// Returns the user certificate Secrets that an application may already use, either directly or through a copy.
 pub fn secrets_in_use(desired: &Desired, live: &Live) -> Vec<ObjectKey> {
     let has_copy =
         |key: &ObjectKey| live.bound.get(key).is_some_and(|copy| copy.as_ref().is_ok_and(|it| it.exists));

@@ -1,7 +1,7 @@
-//! What the stack file will do to the users that come with other data.
+//! Predicts how the stack file will affect the users that a restore or move brings in.
 //!
-//! Users are only set once that data serves, which for a move is after its point of no return. So the first plan
-//! compares the stack file with the users of the source, or of the snapshot.
+//! Users are updated only after the members serve the new data, and by then a move cannot be undone. The first
+//! plan therefore compares the stack file with the users in the source cluster or snapshot.
 
 use super::access;
 use crate::{
@@ -14,7 +14,8 @@ use crate::{
     world::observed::journal::Source,
 };
 
-/// A restore is never blocked for its users, because the cluster may be down.
+/// Reports problems with the incoming users. They can block a move, but only cause warnings for a restore,
+/// because the cluster may be down.
 pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blocked>) {
     let (desired, live) = (given.desired, &given.observed.live);
     match (given.restore.map(|restored| &restored.source), &live.source, &live.snapshot_auth) {
@@ -44,7 +45,7 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blo
 
 pub const LIST_IT: &str = "give it a role under `auth.users`";
 
-/// The users of `tls.users` whose certificates etcd refuses with this auth, even once the stack file is applied.
+/// Returns the names in `tls.users` that etcd will reject because neither etcd nor the stack file has such a user.
 pub fn unknown<'a>(desired: &'a Desired, there: &'a Auth) -> impl Iterator<Item = &'a str> {
     let wanted = desired.stack.auth.as_ref();
     let is_checked = there.enabled && desired.checks_certificates();
@@ -55,7 +56,7 @@ pub fn unknown<'a>(desired: &'a Desired, there: &'a Auth) -> impl Iterator<Item 
     names.filter(move |name| is_checked && !is_known(name))
 }
 
-/// `origin` is what has these users.
+/// Warns about each loss of access that applying the stack file will cause. `origin` is "source" or "snapshot".
 fn differences(desired: &Desired, there: &Auth, origin: &str) -> Vec<String> {
     let mut all: Vec<String> = unknown(desired, there)
         .map(|name| {
@@ -84,7 +85,8 @@ fn differences(desired: &Desired, there: &Auth, origin: &str) -> Vec<String> {
     all
 }
 
-/// Only said of a move. After a restore, users get their passwords again as a matter of course.
+/// Warns about each user whose password a move will replace. Restores skip this warning, because they are
+/// expected to reset passwords.
 fn new_passwords<'a>(desired: &'a Desired, there: &'a Auth) -> impl Iterator<Item = String> {
     let wanted = desired.stack.auth.iter().flat_map(|auth| &auth.users);
     wanted.filter(|(name, _)| there.users.contains_key(*name)).filter_map(|(name, user)| {

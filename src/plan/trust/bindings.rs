@@ -1,6 +1,8 @@
-//! Keeps the Secrets that applications mount as current as the certificates and passwords in them.
+//! Keeps bindings up to date. A binding is the Secret that an application mounts to get etcd's address and its
+//! credentials. In another namespace, it is a copy of the user's certificate Secret (the original).
 //!
-//! A copy that was never written blocks a plan if it cannot be. Later trouble only warns, so that repairs go on.
+//! If a new binding cannot be written, the plan is blocked. A problem with an existing binding is only a
+//! warning, so that it cannot hold up a repair.
 
 use serde_json::Value;
 
@@ -16,7 +18,7 @@ use crate::{
     world::observed::{Live, Lookup},
 };
 
-/// Those that the stack file names, and those that an earlier one did.
+/// Returns the bindings in the stack file, plus the copies left over from earlier versions of the file.
 pub fn all(desired: &Desired, live: &Live) -> Vec<Binding> {
     let wanted = desired.bindings().into_iter().map(|(_, binding)| binding);
     wanted.chain(written(desired, live).filter(|old| !is_wanted(desired, old))).collect()
@@ -34,7 +36,8 @@ fn was_written(binding: &Binding, live: &Live) -> bool {
     live.object(&binding.original).and_then(copy_of).as_ref() == Some(&binding.object.key)
 }
 
-/// The Secret as it is, or why it cannot be written. A recording has only what its original says.
+/// Returns the state of the binding's Secret, or the reason why it cannot be written. Recordings do not include
+/// this state, so it is inferred from the annotation on the original Secret.
 fn writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
     let (key, is) = (&binding.object.key, was_written(binding, live));
     match live.bound.get(key) {
@@ -48,7 +51,7 @@ fn writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
     }
 }
 
-/// Each Secret that has been written, with what is wrong with it, if anything is.
+/// Returns each binding Secret that was written earlier, with a description of its problem if it has one.
 pub fn states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)> {
     let state = |binding: Binding| {
         let stale = |bound: Bound| {
@@ -67,7 +70,10 @@ pub fn states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)
         .collect()
 }
 
-/// Whether the copy has the password that this Secret has lost; `None` unless that is a generated one, and absent.
+/// Returns whether a missing generated password can be recovered from the Secret that the application mounts.
+///
+/// Returns `None` if `secret` is not a generated password, if it is not missing, or if a previously written
+/// binding is no longer accessible.
 pub fn is_in_copy(desired: &Desired, live: &Live, secret: &str) -> Option<bool> {
     let (_, binding) =
         desired.bindings().into_iter().find(|(user, _)| user.generated.as_deref() == Some(secret))?;
@@ -76,12 +82,12 @@ pub fn is_in_copy(desired: &Desired, live: &Live, secret: &str) -> Option<bool> 
     live.passwords.get(secret).is_none_or(Lookup::is_absent).then_some(bound.has_password)
 }
 
-/// Adds all of that to a plan whose other steps are known.
+/// Adds the actions that write or empty bindings. Call this after all other steps have been planned.
 pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
     let mut first = emptying(plan, written(desired, live).filter(|old| !is_wanted(desired, old)), live);
-    // Of Secrets that exist, which a move leaves alone until its source has stopped.
+    // During a move, updates to existing Secrets are delayed until the source cluster has stopped.
     let (stop, mut changes) = (applications::after_the_stop(&plan.steps), Vec::new());
-    // A cluster may be down, or a source fenced.
+    // Never block a restore or an unfinished move: the cluster may be down, or the source may be rejecting writes.
     let is_urgent = plan.intended.restore.is_some() && !applications::begin_a_move(&plan.steps);
     for (user, binding) in desired.bindings() {
         let found = writable(&binding, live);
@@ -150,7 +156,7 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
     plan.steps.splice(..0, first);
 }
 
-/// A guard writes a copy only with a certificate that it renews.
+/// Extends a guard's repair plan to update the binding of each certificate that it renews.
 pub fn add_to_repair(plan: &mut Plan, desired: &Desired, live: &Live) {
     for (_, binding) in desired.bindings() {
         if writable(&binding, live).is_ok_and(|bound| !lacks_password(&binding, &bound, live)) {
@@ -159,13 +165,14 @@ pub fn add_to_repair(plan: &mut Plan, desired: &Desired, live: &Live) {
     }
 }
 
-/// Empties each copy before the original goes that names it.
+/// Extends a `destroy` plan to empty the copied Secrets. This happens before the originals are deleted, because
+/// only the originals record where the copies are.
 pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
     let deletes_secret =
         |action: &Action| matches!(action, Action::Delete { key, .. } if key.kind == Kind::Secret);
     let at = plan.steps.iter().position(|step| step.actions.iter().any(deletes_secret)).unwrap_or(0);
     let mut steps = emptying(plan, written(desired, live), live);
-    // The approval of a `destroy` covers the originals too.
+    // Approving a `destroy` already allows deleting the originals, so the copies need no extra allowance.
     steps.iter_mut().for_each(|step| step.costs.clear());
     plan.steps.splice(at..at, steps);
     for name in desired.stack.tls.users.iter().filter_map(|user| user.generated.as_ref()) {
@@ -204,7 +211,10 @@ fn emptying(plan: &mut Plan, old: impl Iterator<Item = Binding>, live: &Live) ->
     steps
 }
 
-/// Whether the plan has to store a password first. A generated one is read when it is set, whatever its version is then.
+/// Returns true if the plan must create the Secret for a generated password.
+///
+/// Also removes the expected Secret version from the actions that set this password, so that they use whichever
+/// version exists when they run.
 fn generates(plan: &mut Plan, desired: &Desired, live: &Live, secret: &str) -> bool {
     let mut is_set = false;
     for action in plan.steps.iter_mut().flat_map(|step| &mut step.actions) {
@@ -224,7 +234,8 @@ fn lacks_password(binding: &Binding, bound: &Bound, live: &Live) -> bool {
     !bound.has_password && !binding.password.as_ref().is_none_or(has_one)
 }
 
-/// Puts `due` after the first action that writes the original, and another write after each later one.
+/// Inserts `due` after the first action that issues the binding's certificate, and a binding update after each
+/// later reissue. Returns true if anything was inserted.
 fn follow_issues(plan: &mut Plan, binding: &Binding, mut due: Vec<Action>) -> bool {
     let mut follows = false;
     for step in &mut plan.steps {
@@ -281,7 +292,7 @@ fn lacks_next_authority(plan: &Plan, desired: &Desired, live: &Live, binding: &B
     })
 }
 
-/// What the owner of the other namespace has to type.
+/// Returns advice, including kubectl commands, for a binding that cannot be written.
 fn help(desired: &Desired, live: &Live, binding: &Binding) -> String {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
     let (namespace, stack) =
@@ -301,7 +312,8 @@ fn help(desired: &Desired, live: &Live, binding: &Binding) -> String {
     }
 }
 
-/// Only the permissions of whoever plans are tried, so this is said once: when the copy or the guard is new.
+/// Warns that the guard needs permission to update a copied Secret. Planning only tests the current user's
+/// permissions, so the warning appears once, when the copy or the guard is created.
 fn for_guard(desired: &Desired, live: &Live, binding: &Binding) -> Option<String> {
     let is_new =
         !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
@@ -314,7 +326,7 @@ fn for_guard(desired: &Desired, live: &Live, binding: &Binding) -> Option<String
     })
 }
 
-/// The commands that let the guard renew this Secret, if it is in another namespace.
+/// Returns the commands that allow the guard to renew this Secret, or `None` if it is not in another namespace.
 pub fn grant_for_guard(desired: &Desired, key: &ObjectKey) -> Option<String> {
     let (_, binding) = desired.bindings().into_iter().find(|(_, binding)| binding.object.key == *key)?;
     binding.is_copy().then(|| grant(desired, &binding, ""))

@@ -1,12 +1,12 @@
-//! Which certificates to issue, and why.
+//! Decides which certificates to issue, and why.
 //!
-//! A leaf is renewed when it is about to expire, when its names changed or when it does
-//! not match its authority: etcd reads it again at each handshake, so no member restarts
+//! A leaf certificate is renewed when it is about to expire, its names change, or it does not match its CA. No
+//! member has to restart, because etcd reloads the certificate for each handshake
 //! (<https://github.com/etcd-io/etcd/issues/11555>).
 //!
-//! An authority keeps its key forever, because members trust no other until they restart.
-//! It is renewed with that key early enough that no leaf's lifetime is cut short, and its
-//! leaves get the new certificate alongside the old one.
+//! A CA keeps its key when it is renewed, because members only load CAs at startup. It is renewed early enough
+//! that it does not shorten any leaf's lifetime. The leaf Secrets then hold both the old and the new CA
+//! certificate.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -31,31 +31,31 @@ use crate::{
 /// What to do about one Secret's certificate.
 #[derive(Debug, PartialEq)]
 pub enum Verdict {
-    /// Nothing.
+    /// Leave the certificate as it is.
     Good,
-    /// Issue it, for this reason.
+    /// Issue a new certificate for the given reason.
     Issue(IssueReason),
-    /// A person has to decide.
+    /// Block the plan, because the user has to resolve the problem.
     Stop(Blocked),
 }
 
-/// What certificates are judged by.
+/// The inputs for deciding whether a certificate must be issued.
 #[derive(Clone, Copy)]
 pub struct Judge<'a> {
-    /// What is wanted.
+    /// The objects that the stack file asks for.
     pub desired: &'a Desired,
-    /// What is there.
+    /// The objects read from Kubernetes.
     pub live: &'a Live,
-    /// The keys of authorities to replace.
+    /// The public key hashes of the CAs to rotate.
     pub rotate: &'a BTreeMap<Side, String>,
-    /// Whether members have started with the authorities.
+    /// Whether members have already started with the current CAs, and so depend on them.
     pub bootstrapped: bool,
     /// The current time.
     pub now: Timestamp,
 }
 
 impl Judge<'_> {
-    /// Judges one certificate.
+    /// Decides whether the certificate in this Secret must be issued.
     pub fn judge(self, secret: &SecretRequest) -> Verdict {
         let Judge { desired, live, bootstrapped, .. } = self;
         if let Some(source) = &secret.copy_of {
@@ -79,7 +79,7 @@ impl Judge<'_> {
         }
     }
 
-    /// Judges an authority that is a copy of the one in another Secret.
+    /// Decides whether an imported CA must be copied from the Secret `source`.
     fn judge_copy(self, secret: &SecretRequest, source: &ObjectKey) -> Verdict {
         let live = self.live;
         let ours = certificate(secret, live).ok();
@@ -91,7 +91,7 @@ impl Judge<'_> {
                 ).about("tls.ca"))
         };
         let Some(theirs) = live.secrets.get(source) else {
-            // The copy is all that is needed.
+            // The source Secret is no longer needed once the CA has been copied.
             return if ours.is_some() { Verdict::Good } else { refused("it does not exist") };
         };
         let facts = match &theirs.certificate {
@@ -106,13 +106,13 @@ impl Judge<'_> {
             _ if !facts.key_matches => refused("the private key does not match the certificate"),
             _ if facts.not_after <= self.now => refused("the certificate has expired"),
             None => Verdict::Issue(IssueReason::Missing),
-            // Its root may have been added since.
+            // An identical certificate is copied again only if its root CA has since been added to the source.
             Some(ours)
                 if ours.sha256 == facts.sha256 && (ours.signed_by.is_some() || facts.signed_by.is_none()) =>
             {
                 Verdict::Good
             }
-            // Clients are already cut off, so there is nothing to hand over gradually.
+            // The current CA has expired and clients are already locked out, so skip the gradual rotation.
             Some(ours) if ours.not_after < self.now => {
                 Verdict::Issue(IssueReason::Expiring(days_left(ours, self.now)))
             }
@@ -134,7 +134,7 @@ impl Judge<'_> {
             _ if left >= 0 && is_due() => {
                 Verdict::Issue(IssueReason::Rotation(rotation::successor(&secret.request, certificate)))
             }
-            // Not self-signed: it is renewed by the authority above it.
+            // An intermediate CA can only be renewed by its parent CA.
             _ if certificate.issuer != certificate.subject => Verdict::Good,
             _ if certificate.not_before > self.now => {
                 Verdict::Issue(IssueReason::NotYet(certificate.not_before))
@@ -147,7 +147,7 @@ impl Judge<'_> {
     fn judge_leaf(self, secret: &SecretRequest, authority: &SecretRequest) -> Verdict {
         let Judge { desired, live, bootstrapped, now, .. } = self;
         let signer = self.judge(authority);
-        // Signed by the previous authority, it would not match the other leaves.
+        // A leaf signed by the previous CA would not match the leaves that the new CA signs.
         if signer == Verdict::Issue(IssueReason::Missing) {
             return Verdict::Issue(IssueReason::Broken("its CA is recreated".to_owned()));
         }
@@ -157,7 +157,8 @@ impl Judge<'_> {
         let is_known = signs.is_some_and(|signs| trusts.iter().any(|one| one.key_sha256 == signs.key_sha256));
         let is_copied_over =
             authority.copy_of.is_some() && trusts.first().is_some_and(|old| old.not_after < now);
-        // If the leaf names the present CA as its issuer, and `ca.crt` did not sign it, only `ca.crt` was replaced.
+        // If the leaf names the current CA as its issuer but does not verify against `ca.crt`, then someone
+        // replaced only `ca.crt`.
         let has_wrong_bundle = certificate_in(live, &secret.object.key)
             .zip(signs)
             .is_some_and(|(leaf, signs)| leaf.signed_by.is_none() && leaf.issuer == signs.subject);
@@ -172,7 +173,7 @@ impl Judge<'_> {
         let names = other_names(&secret.request, certificate);
         let signed_it = |one: &&Authority| certificate.signed_by.as_ref() == Some(&one.key_sha256);
         let signer_ends = trusts.iter().filter(signed_it).map(|one| one.not_after).max();
-        // Only clients get the root, which may have been added to the authority later.
+        // Only client Secrets include the root CA, which may have been imported after they were issued.
         let root =
             signs.filter(|signs| signs.issuer != signs.subject).and_then(|signs| signs.signed_by.as_ref());
         let lacks_root = authority.copy_of.is_some()
@@ -185,10 +186,10 @@ impl Judge<'_> {
         let reason = match (names, changed) {
             _ if is_another && !is_known => IssueReason::Broken("`ca.crt` is not this stack's CA".to_owned()),
             _ if certificate.not_before > now => IssueReason::NotYet(certificate.not_before),
-            // If it has expired, say that instead: members cannot be asked with it.
+            // Expiry takes priority over the next two reasons, because it means that members cannot be queried.
             (Some(text), _) if left >= 0 => IssueReason::Names(text),
             (_, Some(reason)) if left >= 0 => reason,
-            // No leaf outlives its authority: a renewed one would expire at the same time.
+            // A leaf cannot outlive its CA, so renewing this leaf would not extend its validity.
             _ if matches!(signer, Verdict::Good) && signer_ends <= Some(certificate.not_after) => {
                 return Verdict::Good;
             }
@@ -198,8 +199,7 @@ impl Judge<'_> {
         Verdict::Issue(reason)
     }
 
-    /// Whether a Secret must hold another authority, because one is about to be replaced or
-    /// just was.
+    /// Returns a reason to reissue a leaf if a pending or just finished CA rotation changes the CAs it must trust.
     fn rotation(
         self,
         authority: &SecretRequest,
@@ -219,16 +219,18 @@ impl Judge<'_> {
     }
 }
 
-/// An authority with fewer days left than this is renewed, so that its end cuts no leaf
-/// short. One that is barely valid for longer than its leaves is renewed halfway between
-/// being new and the time its leaves are due for renewal.
+/// Returns how many days before its expiry a CA is renewed.
+///
+/// This is normally early enough for every leaf to get its full lifetime. If the CA's lifetime is barely longer
+/// than a leaf's, that would renew it constantly, so the result is capped at the midpoint between `ca_days` and
+/// `renew_before_days`.
 fn due(desired: &Desired) -> i64 {
     let tls = &desired.stack.tls;
     let [ca, leaf, before] = [tls.ca_days, tls.leaf_days, tls.renew_before_days].map(i64::from);
     (leaf + before).min((ca + before) / 2)
 }
 
-/// The certificate in a Secret, or why it is unusable.
+/// Returns the certificate in a Secret, or the reason why it is unusable.
 fn certificate<'a>(secret: &SecretRequest, live: &'a Live) -> Result<&'a Facts, String> {
     let facts = live.secrets.get(&secret.object.key).and_then(|facts| facts.certificate.as_ref());
     match facts {
@@ -238,14 +240,13 @@ fn certificate<'a>(secret: &SecretRequest, live: &'a Live) -> Result<&'a Facts, 
             Err("the private key does not match the certificate".to_owned())
         }
         Some(Ok(facts)) if facts.usage == Usage::Server => Err("it is for servers only".to_owned()),
-        // An authority can sign without the root above it.
+        // An intermediate CA can sign even if its root CA is not in the Secret.
         Some(Ok(facts)) if secret.authority.is_none() && facts.issuer != facts.subject => Ok(facts),
         Some(Ok(facts)) if facts.signed_by.is_none() => Err("the CA in `ca.crt` did not sign it".to_owned()),
         Some(Ok(facts)) => Ok(facts),
     }
 }
 
-/// Whether a Secret is missing or has no keys.
 fn holds_nothing(key: &ObjectKey, live: &Live) -> bool {
     match live.objects.get(key) {
         Some(Lookup::Found(_)) => live.secrets.get(key).is_none_or(|facts| facts.keys.is_empty()),
@@ -254,8 +255,8 @@ fn holds_nothing(key: &ObjectKey, live: &Live) -> bool {
     }
 }
 
-/// Keys in a Secret that do not belong to a certificate. Issuing one into a Secret that
-/// is entirely ours would delete them.
+/// Lists the Secret's data keys that are not part of its certificate or binding. If this tool owns the whole
+/// Secret, issuing a certificate would delete those keys.
 pub fn other_keys(key: &ObjectKey, live: &Live) -> Option<String> {
     let keys = live.secrets.get(key)?.keys.iter();
     let is_mounted = live.object(key).and_then(binding::copy_of).as_ref() == Some(key);
@@ -267,17 +268,17 @@ pub fn other_keys(key: &ObjectKey, live: &Live) -> Option<String> {
     (!others.is_empty()).then(|| others.join(", "))
 }
 
-/// Days until the certificate expires; negative once it has.
+/// Returns the number of whole days until the certificate expires, which is negative if it has expired.
 pub fn days_left(facts: &Facts, now: Timestamp) -> i64 {
     days_until(facts.not_after, now)
 }
 
-/// Whole days until then; negative once it has passed.
+/// Returns the number of days from `now` to `then`, rounded down.
 pub fn days_until(then: Timestamp, now: Timestamp) -> i64 {
     (then.as_second() - now.as_second()).div_euclid(24 * 60 * 60)
 }
 
-/// How the names differ, in words; `None` if they do not.
+/// Describes how the requested subject and SANs differ from the certificate's. Returns `None` if they match.
 fn other_names(wanted: &Request, has: &Facts) -> Option<String> {
     let names = |dns: &BTreeSet<String>, ips: &BTreeSet<IpAddr>| -> BTreeSet<String> {
         dns.iter().cloned().chain(ips.iter().map(ToString::to_string)).collect()
@@ -335,18 +336,18 @@ fn broken_authority(secret: &SecretRequest, why: &str) -> Blocked {
     )
 }
 
-/// When a certificate expires, in words that follow its name.
+/// Formats a certificate's expiry as a phrase such as "expires in 3 days".
 pub fn end(days_left: i64) -> String {
     let plural = if days_left.abs() == 1 { "day" } else { "days" };
     match days_left {
-        // A day that has begun counts as a whole one.
+        // Days are rounded down, so -1 means at most 24 hours ago.
         -1 => "expired within the last day".to_owned(),
         ..-1 => format!("expired {} days ago", -days_left),
         0.. => format!("expires in {days_left} {plural}"),
     }
 }
 
-/// What is issued, and why.
+/// Returns the plan's note that explains which certificate is issued and why.
 pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
     let request = &secret.request;
     let names = request.dns_names.len() + request.ip_addresses.len();

@@ -1,5 +1,4 @@
-//! The certificates that can be renewed while nobody watches: leaves that are due, by the authority
-//! as it is.
+//! Finds the leaf certificates that the guard can renew unattended, without changing their CA.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +15,7 @@ use crate::{
     },
 };
 
-/// The certificates that expire within `tls.validity.renew_before_days`, whoever issues them.
+/// Returns the certificates that expire within `tls.validity.renew_before_days`, including externally issued ones.
 pub fn expiring<'a>(
     desired: &Desired,
     live: &'a Live,
@@ -27,7 +26,8 @@ pub fn expiring<'a>(
     all.filter(move |(_, facts)| days_left(facts, now) < before)
 }
 
-/// Those of them that a guard renews now: each once a day, and only if that makes it last longer.
+/// Returns the expiring leaf certificates that the guard should renew now. A certificate is renewed at most
+/// once a day, and only if the new certificate would expire later.
 pub fn due_leaves<'a>(
     desired: &Desired,
     live: &'a Live,
@@ -46,7 +46,7 @@ pub fn due_leaves<'a>(
     expiring(desired, live, now).filter(is_due).collect()
 }
 
-/// Whether the guard has replaced another certificate in this Secret within a day.
+/// Returns true if the guard has already replaced this Secret's certificate in the last day.
 pub fn was_renewed(live: &Live, key: &ObjectKey, leaf: &Facts, now: Timestamp) -> bool {
     let is_it = |one: &Counted| {
         one.repair == Repair::Certificates && one.subject == key.name && one.identity != leaf.sha256

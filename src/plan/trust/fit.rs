@@ -1,5 +1,5 @@
-//! Whether this tool's certificate and that of the members fit together. Another program may renew each at
-//! its own time.
+//! Checks that this tool and the members trust each other's certificates. Externally issued certificates can
+//! stop matching, because they may be renewed at different times.
 
 use crate::{
     desired::Desired,
@@ -11,19 +11,20 @@ use crate::{
     },
 };
 
-/// Why they do not, if the Secrets prove it, or members that serve cannot be asked.
+/// Returns the trust mismatch between this tool's certificate and the members' certificate, if any. A mismatch
+/// that is only suspected is reported when the members appear to serve clients but cannot be queried.
 pub fn misfit(desired: &Desired, observed: &Observed) -> Option<Misfit> {
     let names = &desired.names;
     let (server, operator) = (names.server_secret(), names.operator_secret());
-    // A plan issues the stack's own certificates again.
+    // Only externally issued certificates matter here. The plan reissues the stack's own certificates.
     (desired.uses_tls() && names.provided().contains_key(&server)).then_some(())?;
-    // A Secret without a certificate has a reason of its own.
+    // A Secret without a certificate is reported separately.
     let held = |key| Some((key, observed.live.secrets.get(key).filter(|held| held.certificate.is_some())?));
     let misfit = certificates::misfit(held(&server)?, held(&operator)?, desired.checks_certificates())?;
     (misfit.is_certain || Roster::of(names, observed).serves_unseen()).then_some(misfit)
 }
 
-/// The same as a reason to do nothing at all, if no member answers.
+/// Returns a reason to block the plan if no member responds and a certificate trust mismatch explains why.
 pub fn locked_out(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
     if roster.reading.is_some() {
         return None;

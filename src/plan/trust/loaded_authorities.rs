@@ -1,9 +1,8 @@
-//! Which authorities the running members have loaded.
+//! Works out which CAs the running members have loaded, and which members must restart to reload them.
 //!
-//! etcd reads its authorities only when it starts, and names them in each TLS handshake,
-//! one for each certificate. While an authority is being renewed there are two with the
-//! same key, and a member that has only loaded the older one works for as long as that is
-//! valid. While one is being replaced by another, members must load both.
+//! etcd loads its CAs only at startup, and lists one name per CA certificate in each TLS handshake. After a
+//! renewal, a CA has two certificates with the same key, and a member that loaded only the older certificate
+//! works until it expires. During a rotation, members must load both the old and the new CA.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,19 +19,18 @@ use crate::{
     world::observed::Observed,
 };
 
-/// Members that must restart to load other authorities.
+/// The ordinals of the members that must restart to reload their CAs.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Outlived {
-    /// They refuse every new connection, because what they have loaded is not valid or did
-    /// not sign the certificates in use.
+    /// Members that reject all new connections, because their loaded CA is invalid or did not sign the
+    /// certificates in use.
     pub refusing: BTreeSet<usize>,
-    /// What they have loaded expires within the renewal period, or is not what everybody
-    /// trusts.
+    /// Members whose loaded CAs expire within the renewal period, or differ from the CAs that they should trust.
     pub soon: BTreeSet<usize>,
 }
 
-/// The members that have loaded an authority that expires soon, is not valid, or is not in
-/// use. `rotate` has the keys of authorities to replace.
+/// Finds the members whose loaded CAs are expiring, invalid or out of date. `rotate` holds the public key
+/// hashes of the CAs to rotate.
 pub fn outlived(
     desired: &Desired,
     observed: &Observed,
@@ -62,16 +60,16 @@ pub fn outlived(
     all
 }
 
-/// What members would load if they started after this plan.
+/// The CAs that a member would load if it started after this plan was applied.
 struct Mounted<'a> {
     authorities: &'a [Authority],
-    /// Whether this plan renews the authority, so that there will be one more.
+    /// Whether this plan renews the CA, which adds a certificate that is not yet in `authorities`.
     is_renewed: bool,
-    /// The names of all authorities that members should have loaded.
+    /// The names of all CAs that members should have loaded.
     names: BTreeSet<String>,
-    /// Whether nothing is wrong with the certificate that was presented to members.
+    /// Whether the certificate that this tool presented in the handshake is valid.
     is_good: bool,
-    /// Whether another program keeps them.
+    /// Whether the certificates are issued externally, through `[tls.existing]`.
     is_provided: bool,
 }
 
@@ -113,14 +111,14 @@ impl<'a> Mounted<'a> {
         })
     }
 
-    /// Whether a member has loaded other authorities than it should have.
+    /// Returns true if the CA names in a member's handshake differ from the expected names.
     fn differs(&self, said: &Handshake) -> bool {
         let accepts = said.accepts.as_ref().map(|names| names.iter().cloned().collect());
         !self.names.is_empty() && accepts.is_some_and(|accepts: BTreeSet<String>| accepts != self.names)
     }
 
-    /// Whether another program has changed its authorities but kept their names, as cert-manager
-    /// does. That shows only in their number, or in one being younger than the pod.
+    /// Returns true if an external issuer such as cert-manager has changed the CAs but kept their names. The
+    /// only signs are a different number of CA certificates, or a CA certificate that is newer than the pod.
     fn was_reissued(&self, said: &Handshake, pod_created: Option<Timestamp>, now: Timestamp) -> bool {
         let (true, Some(loaded)) = (self.is_provided, &said.accepts) else { return false };
         let distinct: BTreeSet<&String> = self.authorities.iter().map(|one| &one.sha256).collect();
@@ -129,14 +127,13 @@ impl<'a> Mounted<'a> {
         loaded.len() != distinct.len() || self.authorities.iter().any(is_younger)
     }
 
-    /// The newest certificate that a member has loaded of an authority of which it lacks a
-    /// newer one.
+    /// If a member has missed a renewal of the CA, returns the latest certificate of that CA that it did load.
     fn loaded(&self, said: &Handshake) -> Option<&'a Authority> {
         let newest = self.authorities.first()?;
         let of_it = || self.authorities.iter().filter(|one| one.key_sha256 == newest.key_sha256);
         let loaded = said.accepts.iter().flatten().filter(|name| **name == newest.name).count();
         let lacks = (of_it().count() + usize::from(self.is_renewed)).checked_sub(loaded)?;
-        // Those that it lacks are the newest.
+        // The bundle is sorted newest first, so skip the certificates that the member has not loaded.
         if lacks > 0 { of_it().nth(lacks - usize::from(self.is_renewed)) } else { None }
     }
 }

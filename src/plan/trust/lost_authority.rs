@@ -1,6 +1,7 @@
-//! An authority whose key is gone. Nothing can be handed over gradually then: everybody gets a
-//! certificate of a new one at once, members restart together, and clients are refused until they
-//! have theirs.
+//! Replaces a CA whose private key has been lost.
+//!
+//! A gradual rotation is impossible without the key. Instead, a new CA reissues all certificates at once, the
+//! members restart together, and clients are rejected until they load their new certificates.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,12 +21,12 @@ use crate::{
     world::observed::{Intended, Live},
 };
 
-/// Whether `--allow-new-certificates` lifts this reason.
+/// Returns true if `--allow-new-certificates` overrides this reason for blocking the plan.
 fn is_reason(reason: &Blocked) -> bool {
     reason.is(Code::AuthorityLost) || reason.is(Code::AuthorityReplaced)
 }
 
-/// The sides on which certificates do not go with an authority that this tool has.
+/// Returns the sides (client, peer) whose CA is missing, or is not the CA that issued their certificates.
 fn lost(desired: &Desired, live: &Live, now: Timestamp) -> BTreeSet<Side> {
     let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
     let is_stuck =
@@ -38,7 +39,7 @@ fn side(desired: &Desired, secret: &SecretRequest) -> Option<Side> {
     Side::BOTH.into_iter().find(|side| desired.names.authority(*side) == *authority)
 }
 
-/// Resolves the permission to the sides that need it now. If none does, it means nothing.
+/// Resolves `--allow-new-certificates` to the sides whose CA is lost. The flag has no effect if no CA is lost.
 pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut Intended, now: Timestamp) {
     let has_begun = live.journal.found().is_some_and(|journal| journal.founding.is_some())
         || live.object(&desired.names.bootstrap()).is_some();
@@ -47,40 +48,40 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     }
 }
 
-/// Whether this certificate may be issued by another authority than members have loaded.
+/// Returns true if the user has allowed reissuing this certificate from a CA that the members have not loaded.
 pub fn is_given_up(given: Given<'_>, secret: &SecretRequest) -> bool {
     side(given.desired, secret).is_some_and(|side| given.intended.reissue.contains(&side))
 }
 
-/// Whether this plan has yet to issue such certificates.
+/// Returns true if replacing a lost CA was allowed, but its certificates have not all been reissued yet.
 pub fn is_pending(given: Given<'_>) -> bool {
     let reissue = &given.intended.reissue;
     !reissue.is_empty() && !reissue.is_disjoint(&lost(given.desired, &given.observed.live, given.now))
 }
 
-/// Whether members that answer now will refuse this tool until they restart.
+/// Returns true if a lost client CA is being replaced, so members will reject this tool until they restart.
 pub fn locks_us_out(intended: &Intended) -> bool {
     intended.reissue.contains(&Side::Client)
 }
 
-/// Whether the plan creates the authority for clients.
+/// Returns true if the plan generates a missing client CA.
 pub fn creates_client_authority(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
     has_own_client_authority(desired)
         && issues.get(&desired.names.client_authority()) == Some(&IssueReason::Missing)
 }
 
-/// Whether the stack makes that authority itself.
+/// Returns true if this tool generates the client CA, as opposed to importing it or using external certificates.
 pub fn has_own_client_authority(desired: &Desired) -> bool {
     let key = desired.names.client_authority();
     desired.secrets.iter().any(|secret| secret.object.key == key && secret.copy_of.is_none())
 }
 
-/// Whether the plan issues certificates under another authority than clients trust.
+/// Returns true if the plan issues certificates from a new CA that clients do not trust yet.
 pub fn locks_clients_out(intended: &Intended, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
     locks_us_out(intended) && !issues.is_empty()
 }
 
-/// What clients have to do if data that they know is served under a new authority.
+/// Returns the warning that existing clients need new certificates because the client CA is new.
 pub fn what_clients_need(desired: &Desired) -> String {
     format!(
         "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new \

@@ -1,8 +1,8 @@
-//! Replaces an authority by one with another key, and cuts off nobody.
+//! Rotates a CA to a new key without locking out any client or member.
 //!
-//! Members load authorities only when they start, and so do most clients. So first everybody
-//! trusts both, then everybody gets a certificate that the next one signed, and only then
-//! the old one goes. Secrets and TLS handshakes show how far that has got:
+//! Members and most clients load CAs only at startup. A rotation therefore makes everyone trust both CAs, then
+//! issues certificates from the new CA, and finally removes the old CA. The current stage is derived from the
+//! Secrets and from TLS handshakes:
 //!
 //! ```text
 //!             trusted      presented by      presented by
@@ -13,7 +13,7 @@
 //!             next         next              next           members restart to unload the old one
 //! ```
 //!
-//! Among themselves, members are clients and servers at once: nobody else has to restart.
+//! Rotating the peer CA needs no client restarts, because only members use that CA.
 
 use std::collections::BTreeMap;
 
@@ -31,18 +31,18 @@ use crate::{
     world::observed::{Intended, Live},
 };
 
-/// How far a side has got.
+/// The stage that a rotation of the client or peer CA has reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rotation {
-    /// Every Secret holds both authorities.
+    /// Every Secret holds both the old and the new CA.
     Trusted,
-    /// Clients, or peers, have certificates of the next one.
+    /// Clients or peers have certificates from the new CA.
     Given,
-    /// Members present such certificates.
+    /// Members present certificates from the new CA.
     Presented,
 }
 
-/// Which sides are being rotated, once the certificates that are due have been issued.
+/// Returns the stage of each CA rotation that will be in progress once the certificates in `issues` are issued.
 pub fn rotations(given: Given<'_>, issues: &BTreeMap<ObjectKey, IssueReason>) -> BTreeMap<Side, Rotation> {
     let rotation = |side| Some((side, rotation(given, issues, side)?));
     Side::BOTH.into_iter().filter_map(rotation).collect()
@@ -68,7 +68,7 @@ fn rotation(given: Given<'_>, issues: &BTreeMap<ObjectKey, IssueReason>, side: S
     Some(if is_presented { Rotation::Presented } else { Rotation::Given })
 }
 
-/// The Secret that members present on a side, and those of clients.
+/// Returns the leaf Secrets of the client or peer CA: first the Secret that members mount, then the clients' Secrets.
 pub fn leaves(
     desired: &Desired,
     side: Side,
@@ -81,18 +81,18 @@ pub fn leaves(
     (desired.secrets.iter().find(|secret| secret.object.key == desired.names.mounted(side)), clients)
 }
 
-/// The authority that is about to replace the one in this Secret.
+/// Returns the new CA that is stored in a CA's Secret during a rotation.
 pub fn next<'a>(live: &'a Live, authority: &ObjectKey) -> Option<&'a Authority> {
     live.secrets.get(authority)?.next.as_ref()
 }
 
-/// Whether the certificate in a Secret was signed by this authority.
+/// Returns true if the given CA signed the certificate in the Secret `key`.
 pub fn is_signed_by(live: &Live, key: &ObjectKey, authority: &Authority) -> bool {
     certificate_in(live, key).is_some_and(|facts| facts.signed_by.as_ref() == Some(&authority.key_sha256))
 }
 
-/// The name of the authority that replaces this one. It must be another, because members
-/// only say the names of those that they have loaded.
+/// Chooses the name of the new CA, for example "ca 2" after "ca". The names must differ, because a TLS
+/// handshake identifies a member's loaded CAs only by name.
 pub fn successor(wanted: &Request, present: &Facts) -> String {
     let number = match present.subject.strip_prefix(&wanted.subject) {
         Some(number) => number.trim().parse().unwrap_or(1) + 1,
@@ -101,19 +101,20 @@ pub fn successor(wanted: &Request, present: &Facts) -> String {
     format!("{} {number}", wanted.subject)
 }
 
-/// Whether this authority is to be replaced, and its successor does not exist yet.
+/// Returns true if a rotation of this CA was requested and the new CA has not been created yet.
 pub fn is_due(live: &Live, rotate: &BTreeMap<Side, String>, authority: &ObjectKey) -> bool {
     let asked = |facts: &Facts| rotate.values().any(|key| *key == facts.key_sha256);
     certificate_in(live, authority).is_some_and(asked) && next(live, authority).is_none()
 }
 
-/// Whether the present client authority is the one that was to be retired.
+/// Returns true if `--retire-ca` was requested for the client CA that is still in use.
 pub fn retires(desired: &Desired, live: &Live, intended: &Intended) -> bool {
     certificate_in(live, &desired.names.authority(Side::Client))
         .is_some_and(|present| intended.retire.as_ref() == Some(&present.key_sha256))
 }
 
-/// Resolves the requests to the keys that go.
+/// Resolves `--rotate-ca` and `--retire-ca` to the key hashes of the affected CAs, and stores those in
+/// `intended`. Returns a reason to block the plan for each request that cannot be met.
 pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut Intended) -> Vec<Blocked> {
     let names = &desired.names;
     let mut blocked = Vec::new();
@@ -158,7 +159,8 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     blocked
 }
 
-/// Warns that asking again creates no further authority, so nothing of the next one is revoked.
+/// Warns that repeating `--rotate-ca client` during a rotation does not create a third CA. Certificates from
+/// the new CA therefore stay valid.
 pub fn already_begun(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
     let next = next(live, &desired.names.client_authority())?;
     intended.rotate.contains_key(&Side::Client).then(|| {
@@ -170,7 +172,7 @@ pub fn already_begun(desired: &Desired, live: &Live, intended: &Intended) -> Opt
     })
 }
 
-/// What people have to do before the client authority can go.
+/// Tells the user which clients to restart before retiring the old client CA.
 pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.client_authority();
     let old = certificate_in(live, &key)?;
@@ -182,10 +184,10 @@ pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
     ))
 }
 
-/// The clients, by the Secrets that the stack has for them.
+/// Returns the phrase "every client" for a message, with the stack's client Secrets as examples.
 pub fn every_client(desired: &Desired) -> String {
     let secrets = leaves(desired, Side::Client).1.filter(|secret| {
-        // Only this tool uses it.
+        // Only this tool uses the operator Secret.
         secret.object.key != desired.names.operator_secret()
     });
     let secrets: Vec<String> = secrets.map(|secret| format!("`{}`", secret.object.key)).collect();

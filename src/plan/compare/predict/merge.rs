@@ -1,4 +1,4 @@
-//! Merges one body into another, by the lists and maps of Kubernetes' own types.
+//! Merges an applied object into a live object, using the merge strategies of Kubernetes' built-in types.
 //! <https://kubernetes.io/docs/reference/using-api/server-side-apply/#merge-strategy>
 
 use serde_json::{Map, Value, json};
@@ -8,7 +8,7 @@ use crate::{
     value::{field::Path, object::Kind},
 };
 
-/// Maps that are one value: whoever sets one of their fields sets them all.
+/// The maps that server-side apply replaces as a whole instead of merging them.
 const ATOMIC: [&str; 8] = [
     "selector",
     "labelSelector",
@@ -20,11 +20,11 @@ const ATOMIC: [&str; 8] = [
     "configMapKeyRef",
 ];
 
-/// What the API server fills into a value that is merged as a whole.
+/// The fields that the API server adds by default inside atomic values.
 const FILLED: [&str; 6] =
     ["apiVersion", "divisor", "protocol", "expirationSeconds", "status", "creationTimestamp"];
 
-/// The fields that identify a list item; none if the list is one value.
+/// Returns the fields that identify an item of this list, or an empty slice if the list is atomic.
 fn keys(kind: Kind, list: &str) -> &'static [&'static str] {
     match list {
         "containers" | "initContainers" | "env" | "volumes" | "imagePullSecrets" => &["name"],
@@ -38,23 +38,22 @@ fn keys(kind: Kind, list: &str) -> &'static [&'static str] {
     }
 }
 
-/// What a merge depends on.
+/// The context for merging one object.
 #[derive(Clone, Copy)]
 pub struct Merge {
     /// The kind of object.
     pub kind: Kind,
-    /// What the API server fills in.
+    /// The API server's default values.
     pub defaults: Defaults,
 }
 
 impl Merge {
-    /// Merges what is sent into what is live.
+    /// Returns the result of merging `sent` into `live`.
     pub fn merge_into(&self, sent: &Value, live: &Value) -> Value {
         self.value("", sent, Some(live))
     }
 
-    /// Removes a field that no one sets any more. If the API server has a default for it,
-    /// that comes back.
+    /// Removes a field that no manager sets any more, or resets it if the API server has a default for it.
     pub fn remove_unset_field(&self, field: &Path, body: &mut Value) {
         let Some(pointer) = field.pointer(body) else { return };
         match self.defaults.value(self.kind, body, &pointer) {
@@ -65,7 +64,7 @@ impl Merge {
         }
     }
 
-    /// `path` is the place as the table of defaults writes it.
+    /// Merges the value at `path`, which uses the notation of `Defaults`, such as `spec.ports[].protocol`.
     fn value(&self, path: &str, sent: &Value, live: Option<&Value>) -> Value {
         let name = path.rsplit('.').next().unwrap_or_default();
         match (sent, live) {
@@ -101,7 +100,7 @@ impl Merge {
         Value::Object(merged)
     }
 
-    /// In the order that is sent; items of others stay behind those that they followed.
+    /// Merges two lists in the order of `sent`. An item that is only in `live` stays after the item that preceded it.
     fn list(&self, path: &str, keys: &[&str], sent: &[Value], live: &[Value]) -> Value {
         let is_same =
             |one: &Value, other: &Value| keys.iter().all(|key| key_of(one, key) == key_of(other, key));
@@ -118,7 +117,7 @@ impl Merge {
     }
 }
 
-/// A key of a list item; the protocol is filled in by the server.
+/// Returns the value of a list item's merge key. `protocol` defaults to TCP, as it does on the API server.
 fn key_of(item: &Value, key: &str) -> Value {
     match item.get(key) {
         Some(value) => value.clone(),
@@ -127,7 +126,7 @@ fn key_of(item: &Value, key: &str) -> Value {
     }
 }
 
-/// Whether what is live is what is sent plus what the server filled in.
+/// Returns true if `live` equals `sent`, ignoring fields that the API server adds by default.
 fn is_filled(sent: &Value, live: &Value) -> bool {
     match (sent, live) {
         (Value::Object(sent), Value::Object(live)) => {
