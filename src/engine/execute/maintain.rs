@@ -1,5 +1,7 @@
-//! Gives free space in the databases back to the volumes. First a compaction deletes the old values of all keys.
-//! Then each member is defragmented: it writes a new copy of its database, for which its volume needs room.
+//! Compacts and defragments the members' databases to reclaim disk space.
+//!
+//! Compaction deletes the old revisions of all keys. Defragmentation then writes a new copy of a member's database,
+//! so the member's volume needs enough free space for that copy.
 
 use super::{
     Halt, Run, World,
@@ -11,8 +13,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Deletes the old values of all keys. Every voter's volume is checked for room first, so that the history is
-    /// not deleted for a defragmentation that is known to be impossible.
+    /// Compacts the key history. Checks every voter's free disk space first, so that the history is not discarded if
+    /// we already know that defragmentation cannot follow.
     pub(super) async fn compact(&mut self) -> Result<(), Halt> {
         let (membership, mut unchecked) = (self.list().await?, Vec::new());
         for ordinal in self.voters(&membership) {
@@ -32,12 +34,13 @@ impl<W: World> Run<'_, W> {
         self.record_maintained(None).await
     }
 
-    /// Waits until the member sends no snapshot, and fails if its volume has no room for a second copy of the
-    /// database. Returns `None` if there is room, and the reason if the volume could not be measured, which does
-    /// not stop the run.
+    /// Waits for the member to finish sending snapshots, then fails if its volume lacks the space for a second copy
+    /// of the database.
+    ///
+    /// If the free space cannot be measured, the run continues and this returns the reason. Otherwise returns `None`.
     async fn has_room(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
-        // A member that is defragmented while it sends a snapshot answers no client until the snapshot has ended.
+        // Defragmenting a member while it sends a snapshot blocks its clients until the transfer finishes.
         self.until_nothing_lacks(async |run| {
             Ok(match run.world.vitals(ordinal).await.is_ok_and(|vitals| vitals.snapshots > 0) {
                 true => {
@@ -60,8 +63,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Records that this member is defragmented, or with `None` that the compaction is done. If the run is
-    /// interrupted, the next run need not repeat that work.
+    /// Records that `member` has been defragmented, so that a resumed run can skip it. Pass `None` to record that the
+    /// compaction is done.
     async fn record_maintained(&mut self, member: Option<&str>) -> Result<(), Halt> {
         if let Some(run) = &mut self.journal.run {
             run.intended.maintained.get_or_insert_default().extend(member.map(str::to_owned));
@@ -69,8 +72,8 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Defragments one member. A member serves nothing meanwhile, so a leader first transfers leadership to a
-    /// member of `hand_over`, unless that list is empty.
+    /// Defragments one member, which cannot serve requests in the meantime. If it is the leader, leadership first
+    /// moves to one of the ordinals in `hand_over`, unless that list is empty.
     pub(super) async fn defragment(
         &mut self,
         ordinal: usize,

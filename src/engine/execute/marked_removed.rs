@@ -1,11 +1,11 @@
-//! Before an upgrade to etcd 3.6: does any database mark a current member as removed?
+//! Checks, before an upgrade to etcd 3.6, that no database marks a current member as removed.
 //!
 //! etcd 3.5 sets that mark by mistake when it replays a log from 3.4, and then ignores it, but etcd 3.6 rejects a
-//! marked member. No request shows the mark, and each member has its own marks, so every voter's database is read.
-//! (`server/etcdserver/api/membership/cluster.go`, `CleanupZombieMembersIfNeeded`)
+//! marked member. The API does not expose the marks, and they differ between members, so we read every voter's
+//! database. See `CleanupZombieMembersIfNeeded` in etcd's `server/etcdserver/api/membership/cluster.go`.
 //!
-//! For example, if the database of orders-2 marks the ID of orders-1, the run ends and advises replacing orders-1.
-//! A mark on an ID that etcd no longer lists is harmless.
+//! For example, if the database of orders-2 marks the ID of orders-1, the run fails and advises replacing orders-1. A
+//! mark is harmless if the ID is no longer in the member list.
 
 use std::collections::BTreeSet;
 
@@ -16,8 +16,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Fails if any voter's database marks a listed member as removed. The advice is to replace the marked members,
-    /// or, in a cluster of one member, to restore a snapshot.
+    /// Fails if any voter's database marks a current member as removed. The error advises replacing the marked
+    /// members or, in a single-member cluster, restoring a snapshot.
     pub(super) async fn nobody_marked_removed(&mut self) -> Result<(), Halt> {
         let membership = self.list().await?;
         let ids: Vec<Id> = membership.members.iter().map(|member| member.id).collect();

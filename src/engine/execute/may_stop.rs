@@ -1,11 +1,10 @@
-//! Just before a step: can the members that it stops come back, and can the others carry on without them?
+//! Checks, just before a step stops members, that they can start again and that the cluster can work without them.
 //!
-//! The plan has asked `rules::stopping` already, but the cluster may have changed since. This module reads the
-//! evidence again, and asks the same rule. Only a member that serves is protected.
+//! The planner has already applied `rules::stopping`, but the cluster may have changed since. This module applies the
+//! same rules to fresh data. Members that are not serving clients can always be stopped.
 //!
-//! For example, a step restarts orders-1, and since the plan was made, an admission policy has begun to refuse the
-//! stack's pods. The dry-run of the next pod shows that. The run waits up to 30 s, and then ends with "orders-1
-//! would not come back", while the old pod still serves.
+//! For example, a step restarts orders-1, but a new admission policy now rejects the stack's pods. A dry run of the
+//! replacement pod reveals this. The run waits for up to 30 s and then fails, leaving the old pod running.
 
 use futures::future::{OptionFuture, join_all};
 
@@ -26,8 +25,9 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Returns once nothing stands against these stops, and fails if an obstacle does not go away soon. `true`
-    /// means that it had to wait, so the caller has to check the step's preconditions again.
+    /// Waits until the members in `stops` are safe to stop, and fails if an obstacle persists.
+    ///
+    /// Returns `true` if it had to wait, in which case the caller must check the step's preconditions again.
     pub(super) async fn may_stop(&mut self, stops: &[Stop]) -> Result<bool, Halt> {
         let mut has_waited = false;
         let clear = self.until(Deadline::After(SETTLE.min(self.patience())), SECOND, async |run| {
@@ -47,14 +47,14 @@ impl<W: World> Run<'_, W> {
         Ok(has_waited)
     }
 
-    /// Reads the evidence once, and returns the first obstacle to stopping a member that serves, with that member's
-    /// name. `None` if there is no obstacle. Only the first member that needs a new pod gets a dry-run, because
-    /// what admission says about one pod also holds for the others.
+    /// Returns the first obstacle to stopping a member that is serving clients, together with that member's name.
+    ///
+    /// All members share a pod template, so only the first replacement pod is dry-run.
     async fn first_obstacle<'s>(&mut self, stops: &'s [Stop]) -> Result<Option<(&'s str, Obstacle)>, Halt> {
         let mut members = Vec::new();
         for stop in stops.iter().filter(|stop| stop.is_binding()) {
             let Some(pod) = self.pod(stop.ordinal).await? else { continue };
-            // The repair of a member that is plainly down need not wait for the others to answer.
+            // Skip members that are clearly down, so that their repair does not wait for the others to respond.
             if pod.ready || self.world.status(stop.ordinal).await.is_ok_and(|status| status.leader.0 != 0) {
                 let claim = if stop.deletes_claim { self.claim(stop.ordinal).await? } else { None };
                 members.push((stop, pod, claim));
@@ -94,8 +94,10 @@ impl<W: World> Run<'_, W> {
         }))
     }
 
-    /// What the voters say now; `None` if no voter returns the member list. With `needs_links`, the reading also
-    /// has each voter's connections from its metrics, and what the logs say about any connection that is missing.
+    /// Fetches the voters' current statuses. Returns `None` if no voter returns the member list.
+    ///
+    /// If the other members have to keep serving during a stop, also fetches each voter's peer connections from its
+    /// metrics, and the logged errors for any missing connection.
     async fn reading_with_links(&mut self, needs_links: bool) -> Result<Option<EtcdReading>, Halt> {
         let Ok(membership) = self.try_list(None).await? else { return Ok(None) };
         let alarms = self.raised().await.unwrap_or_default();

@@ -1,22 +1,23 @@
-//! Carries out the parts of a move. When may the stack take over from the source without losing a write?
+//! Carries out `--move-in`, which copies another etcd cluster, the *source*, into the stack without losing a write.
 //!
-//! The source and the stack never both accept writes: the first member starts only once [`Phase::Stopped`] is
-//! recorded, and the source's fence is lifted only before that. Each phase is recorded before its first effect, so
-//! that the next run knows how far an interrupted run may have got.
+//! Writes to the source are blocked with a CORRUPT alarm, called the *fence*. The source and the stack never both
+//! accept writes: the first member only starts once [`Phase::Stopped`] is recorded, and from then on we never lift
+//! the source's fence. Each phase is recorded before it takes effect, so that the next run knows how far an
+//! interrupted run may have got.
 //!
 //! ```text
 //! Prepare  does everything slow while the source serves      Phase::Open
 //! Fence    makes the source refuse writes                    Phase::Fenced
 //! Copy     restores a snapshot on the first member's volume  Phase::Fenced
-//! Stop     has a person stop the source                      Phase::Stopping, then Phase::Stopped
+//! Stop     asks the user to stop the source                  Phase::Stopping, then Phase::Stopped
 //! ```
 //!
-//! The source's *position* is its revision, its users and roles, and whether it is fenced. The copy has all of the
-//! source for as long as the position stays the same.
+//! The source's *position* consists of its revision, its users and roles, and whether it is fenced. The copy is up to
+//! date as long as that position does not change.
 //!
 //! For example, the source is fenced and copied at revision 900. Someone disarms the alarm, and a client writes
-//! revision 901. The part `Stop` sees the new position, so it fences and copies the source again before it asks for
-//! the stop.
+//! revision 901. `Stop` notices the new position, so it fences and copies the source again before it asks the user to
+//! stop the source.
 
 use super::{
     Failure, Halt, Run, World,
@@ -42,17 +43,17 @@ use crate::{
     },
 };
 
-/// What `World::fence_source` is asked to do.
+/// Values for the `is_raised` argument of `World::fence_source`.
 const RAISE: bool = true;
 const LIFT: bool = false;
 
-/// How often a snapshot of the source is attempted, and how often the copy is repeated if the source keeps
-/// changing.
+/// The maximum number of attempts to save a snapshot of the source. Also limits how many times the source is copied
+/// again if it keeps changing.
 const ROUNDS: usize = 3;
 
 impl<W: World> Run<'_, W> {
-    /// Does one part of a move. `source` is the source's cluster ID, `claim` is the first member's claim, and `pod`
-    /// restores the snapshot there.
+    /// Carries out one part of a move. `source` is the source's cluster ID, `claim` is the first member's PVC, and
+    /// `pod` is the helper pod that restores the snapshot onto that PVC.
     pub(super) async fn move_in(
         &mut self,
         part: MovePart,
@@ -72,8 +73,8 @@ impl<W: World> Run<'_, W> {
         self.journal.moving.clone().ok_or_else(|| Halt::because("the journal records no move"))
     }
 
-    /// Writes the state of the move to the journal. If `copied` is `None`, the journal also forgets any restored
-    /// folder that no member has used, so that no member starts from an outdated copy.
+    /// Writes the state of the move to the journal. If `copied` is `None`, restored data directories that were never
+    /// used are dropped from the journal, so that no member starts from an outdated copy.
     async fn record_move(&mut self, fence: Fence, phase: Phase, copied: Option<Copied>) -> Result<(), Halt> {
         if copied.is_none() {
             self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
@@ -82,11 +83,11 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Does everything slow while the source still serves, to keep the pause of writes short: proves a snapshot of
-    /// the source in a drill, creates the claim, and starts the pod that will restore the copy.
+    /// Does the slow work before writes to the source are blocked: tests a snapshot of the source in a drill, creates
+    /// the PVC, and starts the pod that will restore the final snapshot.
     ///
-    /// First it records the fence to use: the fence that an earlier move has left raised, or else a new fence with
-    /// a random member ID.
+    /// Before that, records which fence alarm the move will use. An alarm left over from an earlier move is reused.
+    /// Otherwise the alarm gets a random member ID.
     async fn prepare_move(&mut self, cluster_id: Id, claim: &Object, pod: &Object) -> Result<(), Halt> {
         match self.fence_left_raised().await? {
             Some(fence) => self.record_move(fence, Phase::Fenced, None).await?,
@@ -103,16 +104,17 @@ impl<W: World> Run<'_, W> {
         self.start_receiver(&pod).await
     }
 
-    /// The fence of an earlier move that was given up, if the source still has that alarm; otherwise `None`.
+    /// Returns the fence of an earlier, abandoned move if its alarm is still active on the source.
     async fn fence_left_raised(&mut self) -> Result<Option<Fence>, Halt> {
         let Some(Moving { fence, phase: Phase::Fenced, .. }) = self.journal.moving else { return Ok(None) };
         let source = self.repeated(SECOND, async |run| Ok(run.world.read_source().await)).await?;
         Ok(source.alarms.contains(&fence.alarm()).then_some(fence))
     }
 
-    /// Makes the source refuse writes. A person has to agree, unless the move is past `Phase::Open`, and the source
-    /// is checked once more. The phase is recorded before the alarm is raised, so that the journal knows of every
-    /// fence that may be up.
+    /// Blocks writes to the source, after checking once more that the source can be moved. In `Phase::Open`, the user
+    /// has to confirm first.
+    ///
+    /// The phase is recorded before the alarm is raised, so that a crash cannot leave an unrecorded alarm behind.
     async fn fence(&mut self) -> Result<(), Halt> {
         let Moving { fence, phase, .. } = self.recorded_move()?;
         if phase == Phase::Open {
@@ -127,13 +129,14 @@ impl<W: World> Run<'_, W> {
         self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, RAISE).await)).await
     }
 
-    /// The source's position now, as a quorum of its members confirms it.
+    /// Reads the source's current position, confirmed by a quorum of its members.
     async fn position(&mut self, fence: Fence) -> Result<Position, Halt> {
         self.repeated(SOON, async |run| Ok(run.world.source_position(fence.cluster_id).await)).await
     }
 
-    /// Saves a snapshot of the source, restores it on the first member's volume, and records the copy. The position
-    /// is read before the snapshot, so any change during the snapshot shows as a difference later.
+    /// Saves a snapshot of the source, restores it onto the first member's volume, and records the copy.
+    ///
+    /// The source's position is read first, so that a later comparison detects changes made during the snapshot.
     async fn copy_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
         let fence = self.recorded_move()?.fence;
         let position = self.position(fence).await?;
@@ -143,15 +146,15 @@ impl<W: World> Run<'_, W> {
         self.record_move(fence, Phase::Fenced, Some(Copied { position, sha256: file.sha256, hash })).await
     }
 
-    /// Saves a snapshot of the source, and returns it with the hash of the source's data. If a pod is waiting, the
-    /// first attempt also sends the snapshot to that pod.
+    /// Saves a snapshot of the source, and returns it with the hash of the source's data. If the restore pod is
+    /// already waiting, the first attempt also streams the snapshot to it.
     ///
-    /// A snapshot that fails is tried again, because the source refuses writes, and would keep refusing them until
-    /// a person acts.
+    /// Transient failures are retried, because a failed run would leave writes to the source blocked until the user
+    /// intervenes.
     async fn save_source(&mut self, source: Id, pod: &Object) -> Result<(SnapshotFile, DataHash), Halt> {
         let mut attempts = 0;
         loop {
-            // The waiting pod is only put back on success: after a failure, nobody knows how much it has received.
+            // Only keep the waiting pod on success. After a failure, we do not know how much it has received.
             let waiting = self.waiting_pod.take();
             let has_receiver = waiting.is_some();
             let saved = self.moving(async |world| match has_receiver {
@@ -174,14 +177,15 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Has a person stop the source. Whenever the source turns out to differ from the copy, it is fenced and copied
-    /// again. Fails after `ROUNDS` such differences.
+    /// Asks the user to stop the source. If the source has changed since it was copied, fences and copies it again.
+    /// Fails if that keeps happening.
     async fn stop_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
         for _ in 0..ROUNDS {
             if self.has_stopped_as_copied().await? {
                 return Ok(());
             }
-            // The copy is discarded first: the source may be gone, and then only the journal can tell the next run.
+            // Record first that the copy is outdated. If the source has already stopped, the next run has no other
+            // way to find out.
             self.record_move(self.recorded_move()?.fence, Phase::Fenced, None).await?;
             self.note(
                 "the copy no longer has all of the source, which has to run and be copied again".to_owned(),
@@ -194,16 +198,16 @@ impl<W: World> Run<'_, W> {
         ))
     }
 
-    /// Asks a person to stop the source, waits until none of its endpoints answers, and records `Phase::Stopped`.
-    /// Returns `true` then.
+    /// Asks the user to stop the source, waits until none of its endpoints responds, records `Phase::Stopped`, and
+    /// returns `true`.
     ///
-    /// Returns `false` as soon as the copy may lack something: there is no copy, the source was not fenced when it
-    /// was copied, the restored folder is gone, or the source is seen at another position before or while it stops.
+    /// Returns `false` early if the source must be copied again: there is no copy, the source was not fenced when it
+    /// was copied, the restored data directory is gone, or the source's position has changed.
     async fn has_stopped_as_copied(&mut self) -> Result<bool, Halt> {
         let Moving { fence, phase, copied } = self.recorded_move()?;
         let Some(copied) = copied.filter(|copied| copied.position.is_fenced) else { return Ok(false) };
         let position_before = match phase {
-            // An earlier run may have had the source stopped, so the source need not answer.
+            // The user may have stopped the source during an earlier run, so tolerate a missing response.
             Phase::Stopping => or_later(self.world.source_position(fence.cluster_id).await)?.ok(),
             _ => Some(self.position(fence).await?),
         };
@@ -239,9 +243,11 @@ impl<W: World> Run<'_, W> {
         self.record_move(fence, Phase::Stopped, Some(copied)).await.map(|()| true)
     }
 
-    /// Gives up a move: lifts the fence, so that the source accepts writes again. The copy is discarded first,
-    /// because the first write makes it outdated. Does nothing if the source was never fenced, or once
-    /// `Phase::Stopped` is recorded, because from then on the stack may accept writes.
+    /// Abandons a move by lifting the fence, so that the source accepts writes again. The copy is discarded first,
+    /// because any write would make it outdated.
+    ///
+    /// Does nothing if the source was never fenced. Also does nothing in `Phase::Stopped`, because the stack may
+    /// already be accepting writes.
     pub(super) async fn give_source_back(&mut self) -> Result<(), Halt> {
         let Some(Moving { fence, phase: Phase::Fenced | Phase::Stopping, .. }) = self.journal.moving else {
             return Ok(());
@@ -251,7 +257,8 @@ impl<W: World> Run<'_, W> {
         self.record_move(fence, Phase::Open, None).await
     }
 
-    /// Forgets the copy at the end of a `destroy`, unless it may have writes of its own. The caller writes the journal.
+    /// At the end of a `destroy`, drops the copy of the source from the journal, unless clients may have written to
+    /// that copy. The caller writes the journal.
     pub(super) async fn give_up_copy(&mut self) -> Result<(), Halt> {
         let claims = self.volume_claims().await?;
         let served = &mut self.volumes.record.served;
@@ -264,11 +271,11 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Lifts the fence that the first member has inherited with its snapshot. That fence keeps clients from writing
-    /// until the member's data has been compared with the source's by hash. Fails if the hashes differ.
+    /// Disarms the fence alarm that the first member inherited from the source's snapshot. The alarm blocks writes
+    /// until we have compared the member's data hash with the source's. Fails if the hashes differ.
     ///
-    /// Returns `true` if the caller should look again: the fence was just lifted, no alarm is left, or the member
-    /// did not answer. Returns `false` if no move has made a copy, or if the member has only other alarms.
+    /// Returns `true` if the caller should check the member again: the alarm was just disarmed, no alarm is left, or
+    /// the member did not respond. Returns `false` if no copy is recorded, or if only other alarms are active.
     pub(super) async fn lift_inherited_fence(&mut self) -> Result<bool, Halt> {
         let Some(Moving { fence, copied: Some(copied), .. }) = self.journal.moving.clone() else {
             return Ok(false);
@@ -300,9 +307,8 @@ impl<W: World> Run<'_, W> {
         Ok(true)
     }
 
-    /// After a run that has ended early, warns of an unfinished move, and says whether the source or the stack
-    /// accepts writes. The records may only say that the stack may serve; the first member's alarms then tell
-    /// whether it does.
+    /// Warns that the run has left a move unfinished, and says whether the source or the stack accepts writes. If the
+    /// journal and the PVC annotation leave that open, the first member's alarms decide.
     pub(super) async fn report_unfinished_move(&mut self) {
         if self.journal.moving.is_none() {
             return;

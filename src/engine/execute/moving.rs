@@ -1,5 +1,5 @@
-//! Shows the progress of a snapshot's transfer, and breaks the transfer off if the run is to stop at once. Despite
-//! its name, this module serves every transfer, not only that of `--move-in`.
+//! Reports the progress of long-running calls, and cancels them if the run is aborted. Despite its name, this module
+//! is used for every snapshot transfer, and is not specific to `--move-in`.
 
 use std::{future::poll_fn, task::Poll};
 
@@ -7,16 +7,17 @@ use super::{Failure, Halt, Held, Run, World};
 use crate::{clients::progress::watched, report::Event, value::transfer::Update};
 
 impl<W: World> Run<'_, W> {
-    /// Makes a long call, such as a transfer of a snapshot, and passes its progress on as events of the step. The
-    /// inner result is the call's own. The outer error means that the run was asked to stop immediately.
+    /// Runs a long call, such as a snapshot transfer, and reports its progress as step events.
+    ///
+    /// The inner `Result` comes from `call`. The outer `Err` means that the run was aborted.
     pub(super) async fn moving<T>(
         &mut self,
         call: impl AsyncFnOnce(&Held<'_, W>) -> Result<T, Failure>,
     ) -> Result<Result<T, Failure>, Halt> {
         let Run { world, stop, events, number, said, .. } = self;
-        // Boxed, or the future of a run is nested too deeply for the compiler of a program that uses it.
+        // Without the box, the run's future is nested too deeply to compile in crates that use this library.
         let (mut call, number) = (Box::pin(call(world)), *number);
-        // A request to stop needs no waker, because whoever watches a transfer polls it every second.
+        // An abort needs no waker, because `watched` polls this future every second.
         let until_stopped = poll_fn(|context| {
             if stop.is_immediate() {
                 Poll::Ready(Err(Halt::BrokenOff))

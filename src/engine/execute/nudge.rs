@@ -1,9 +1,9 @@
-//! Helps a member start in a cluster that nobody writes to.
+//! Unblocks a member that is stuck at startup because the cluster receives no writes.
 //!
-//! After a member has received a snapshot, etcd counts nothing as applied until the next entry arrives. While the
-//! member is more than 5,000 entries behind by that count, it refuses its own request to publish its name, and so
-//! never opens its client port. Any new entry frees the member, so the run writes an entry that changes no key.
-//! (`server/etcdserver/v3_server.go`, `maxGapBetweenApplyAndCommitIndex`)
+//! After a member receives a snapshot, etcd does not update its applied index until the next Raft entry arrives.
+//! While that index is more than 5,000 entries behind, the member rejects its own request to publish its name, and so
+//! never opens its client port. Any new entry unblocks the member, so we write one that changes no key. See
+//! `maxGapBetweenApplyAndCommitIndex` in etcd's `server/etcdserver/v3_server.go`.
 
 use std::time::Duration;
 
@@ -12,12 +12,13 @@ use jiff::Timestamp;
 use super::{Failure, Halt, Run, World};
 use crate::clients::etcd::Change;
 
-/// How long a member may run without answering before an entry is written, and between two entries.
+/// How long to wait for a member before writing the first Raft entry, and between later entries.
 const PATIENCE: Duration = Duration::from_secs(4);
 
 impl<W: World> Run<'_, W> {
-    /// Writes an entry if this member's pod runs without trouble but is not Ready. `since` is when the wait began
-    /// or the pod was last checked: nothing happens until `PATIENCE` has passed, and then `since` is reset.
+    /// Writes a Raft entry if the member's pod is running without errors but is not Ready.
+    ///
+    /// `since` limits how often this happens. It starts as the time when the wait began, and is reset on each check.
     pub(super) async fn nudge(&mut self, ordinal: usize, since: &mut Timestamp) -> Result<(), Halt> {
         if self.journal.cluster_id.is_none() || !self.passed(*since, PATIENCE) {
             return Ok(());
@@ -33,13 +34,12 @@ impl<W: World> Run<'_, W> {
         let Some(via) = self.voter_with_leader().await else { return Ok(()) };
         match self.world.change(via, &Change::WriteEntry).await {
             Err(failure @ Failure::LockLost(_)) => Err(failure.into()),
-            // The wait continues even if this fails, and reports what is missing.
+            // Ignore other failures. The caller keeps waiting, and reports what it is waiting for.
             Ok(()) | Err(_) => Ok(()),
         }
     }
 
-    /// The ordinal of a member that is Ready and knows a leader; `None` if there is no such member. Without a
-    /// leader, a write would only time out.
+    /// Returns the ordinal of a Ready member that has a leader. Without a leader, a write would just time out.
     async fn voter_with_leader(&self) -> Option<usize> {
         for ordinal in self.asking_order() {
             let is_ready = self.world.pod(ordinal).await.found().is_some_and(|pod| pod.ready);

@@ -1,10 +1,11 @@
-//! Tells the user what a run that ends early leaves behind: a member that comes back by itself, a member that
-//! cannot, or a cluster that is down.
+//! Tells the user, after a failed or interrupted run, which members are down and whether the cluster is unavailable.
 //!
-//! `rules::outage` says from the steps whether an outage is certain or only possible. If it is only possible, the
-//! members are asked. For example, a restore that fails after it has stopped the members certainly leaves the
-//! cluster down, and the report names the way back. A run that is broken off while the pod of the only member is
-//! being replaced only notes that Kubernetes starts the member again.
+//! `rules::outage` works out from the steps whether an outage is certain or only possible. If it is only possible, we
+//! query the members.
+//!
+//! For example, a restore that fails after stopping the members always leaves the cluster down, so the report says
+//! how to roll back. If a run is aborted while the only member's pod is being recreated, the report just notes that
+//! Kubernetes will start the member again.
 
 use super::{Run, World};
 use crate::{
@@ -18,12 +19,12 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Notes which members are on their way back or cannot get their image, and reports `Event::ClusterDown` if the
-    /// cluster is down. `done` is how many steps of the plan are done.
+    /// Reports members that are restarting or cannot pull their image, and emits `Event::ClusterDown` if the cluster
+    /// is down. `done` is the number of completed steps.
     ///
-    /// The way back from a restore is `--abandon` while the members still have their old folder, and
-    /// `--restore previous` once this restore or an earlier one has switched them. Without a restore, the only way
-    /// back offered is to revert a wrong image.
+    /// For a restore, the suggested rollback is `--abandon` while the members still use their old data directory, and
+    /// `--restore previous` once this or an earlier restore has switched directories. For other runs, the only
+    /// suggestion is to revert a wrong image.
     pub(super) async fn report_outage(&mut self, plan: &Plan, done: usize) {
         let instead_of = plan.intended.restore.as_ref().and_then(|restored| restored.instead_of.as_deref());
         let acted = self.has_begun.then_some(self.acted.len());
@@ -56,7 +57,7 @@ impl<W: World> Run<'_, W> {
         (self.events)(Event::ClusterDown { way_back });
     }
 
-    /// A sentence for each member that this step has taken out of service, and that comes back without another run.
+    /// Returns a note for each member that `step` has taken out of service and that will recover by itself.
     async fn returning(&self, step: &Step) -> Vec<String> {
         let mut notes = Vec::new();
         for (index, action) in step.actions.iter().enumerate() {
@@ -81,8 +82,8 @@ impl<W: World> Run<'_, W> {
         notes
     }
 
-    /// Whether a member's pod is on its way back, and nothing is known to stop it. `is_deleted` is whether this run
-    /// has done the action that deletes the pod; otherwise a pod that is merely not Ready does not count.
+    /// Returns true if the member's pod is being recreated and shows no errors. A pod that is merely not Ready only
+    /// counts if this run deleted the previous pod (`is_deleted`).
     async fn is_restarting(&self, ordinal: usize, is_deleted: bool) -> bool {
         match self.world.pod(ordinal).await {
             Lookup::Found(pod) => pod.terminating || is_deleted && !pod.ready && pod.trouble.is_none(),
@@ -93,7 +94,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Advice about the first pod that cannot get its image. `None` if there is no such pod.
+    /// Returns advice for the first pod, if any, that cannot pull its image.
     async fn without_image(&self) -> Option<String> {
         let lacks_image = |trouble: &Trouble| {
             trouble.is_of_image()
@@ -111,15 +112,17 @@ impl<W: World> Run<'_, W> {
         ))
     }
 
-    /// Whether the StatefulSet can be read, but nothing shows that a member serves. If the API server does not
-    /// answer, the silence of the members proves nothing, so the answer is `false`.
+    /// Returns true if no member appears to be serving clients. Returns false if the StatefulSet cannot be read,
+    /// because unresponsive members prove nothing while the API server is unreachable too.
     async fn has_no_quorum(&self) -> bool {
         self.world.object(&self.names.stateful_set()).await.found().is_some() && !self.may_serve().await
     }
 
-    /// Whether the cluster may be serving clients: a member returns a member list that a quorum has confirmed, or
-    /// this tool cannot connect to a member whose pod is Ready. Such a pod does not count if its member has failed
-    /// to publish itself, because that member has not opened its client port.
+    /// Returns true if the cluster may be serving clients: either a quorum confirms the member list, or a member that
+    /// we cannot connect to has a Ready pod.
+    ///
+    /// A Ready pod does not count if its member has failed to publish itself, because its client port is still
+    /// closed.
     pub(super) async fn may_serve(&self) -> bool {
         let serves = async |via| {
             let is_ready = |pod: &Pod| pod.ready && !pod.terminating;

@@ -1,7 +1,7 @@
-//! Checks a step's preconditions in the live cluster: does the step still fit what is there now?
+//! Checks a step's preconditions against the live cluster.
 //!
-//! A plan may be minutes old when a step begins, and people and controllers act meanwhile. Most checks read once
-//! and halt the run if the answer is no. Those about the health of members wait for a while first.
+//! A plan may be minutes old when a step begins, and users or controllers may have changed the cluster since. Most
+//! checks fail immediately if their condition does not hold. Health checks retry for a while first.
 //!
 //! For example, a step that adds `orders-3` as a learner requires `ClaimAbsent { ordinal: 3 }`. If the PVC
 //! `data-orders-3` has appeared since the plan, the run halts, because a joining member needs an empty volume.
@@ -20,8 +20,7 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Returns once the precondition holds, and halts the run if it does not. `Precondition` says what each variant
-    /// requires.
+    /// Fails unless the precondition holds. The variants are documented on `Precondition`.
     pub(super) async fn precondition(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         match precondition {
             Precondition::NeverFounded => self.require_never_bootstrapped().await,
@@ -79,8 +78,8 @@ impl<W: World> Run<'_, W> {
     /// Fails if a member that was down may be coming back, so that a guard does not repair a member that has
     /// recovered.
     ///
-    /// The member is back if it answers. If its data is on a claim, a pod without any trouble counts too: that pod
-    /// is starting, and its volume may be available again.
+    /// A member has recovered if it responds. If its data is on a PVC, a pod that shows no errors is enough: the pod
+    /// is starting, so its volume may be available again.
     async fn still_down(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
         if self.world.status(ordinal).await.is_ok() {
@@ -92,8 +91,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if a recovery must not stop the members after all: the cluster seems to serve again, or the members
-    /// keep their data in their pods and a voter has writes that the saved snapshot lacks.
+    /// Checks that a recovery can still stop the members. Fails if the cluster appears to be serving again, or if the
+    /// data is stored in the pods and a voter has writes that are missing from the saved snapshot.
     async fn still_without_quorum(&mut self) -> Result<(), Halt> {
         let stopped = |why: &str, next: &str| {
             Err(Halt::Stopped {
@@ -129,13 +128,13 @@ impl<W: World> Run<'_, W> {
     async fn require_never_bootstrapped(&mut self) -> Result<(), Halt> {
         let annotation =
             self.stateful_set().await?.and_then(|object| object.annotation(CLUSTER_ID).map(str::to_owned));
-        // After a restore, the StatefulSet still has the ID of the dormant cluster, which does not count.
+        // After a restore, the StatefulSet still has the previous cluster's ID. Ignore that ID.
         let annotation = annotation.filter(|id| !id.parse().is_ok_and(|id| self.journal.is_dormant(id)));
         let Some(id) = self.journal.cluster_id.map(|id| id.to_string()).or(annotation) else { return Ok(()) };
         Err(Halt::because(format!("cluster {id} is recorded, so it can never be bootstrapped again")))
     }
 
-    /// Fails unless the StatefulSet has one of these numbers of replicas. An absent StatefulSet has zero.
+    /// Fails unless the StatefulSet's replica count is in `one_of`. A missing StatefulSet counts as zero replicas.
     async fn replicas(&mut self, one_of: &[usize]) -> Result<(), Halt> {
         let live = self.stateful_set().await?;
         match live.map_or(Some(0), |live| live.replicas()) {
@@ -159,7 +158,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Fails if the claim at this ordinal still has `uid`, and so still holds the data of the removed member.
+    /// Fails if the PVC at this ordinal still has `uid`, and so still holds the data of the removed member.
     async fn require_other_claim(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
         match self.claim(ordinal).await? {
             Some(claim) if claim.uid == uid => Err(Halt::because(format!(
@@ -170,12 +169,12 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Fails unless the claim at each of these ordinals is known to hold its member's data.
+    /// Fails unless the PVC at each of these ordinals is known to hold its member's data.
     async fn recorded_claims(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
             if let Some(doubt) = self.doubt_about_claim(*ordinal).await? {
-                // A run can be killed between promoting a member and recording it. Beside a quorum, that member's
-                // start risks nothing: without its data, the sealed cluster keeps it out.
+                // A run can be killed between promoting a member and recording it. Starting that member is safe if
+                // the cluster has a quorum: the cluster is sealed, so the member cannot start without its data.
                 if doubt == Doubt::Unrecorded && self.try_list(None).await?.is_ok() {
                     continue;
                 }
@@ -188,8 +187,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if one of these claims has an owner or is being deleted, because it would then vanish together with
-    /// its StatefulSet or pod. An absent claim passes.
+    /// Fails if one of the members' PVCs has an owner or is terminating, because it would then be deleted along with
+    /// its StatefulSet or pod. Missing PVCs are ignored.
     async fn claims_stay(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
             let Some(Claim { name, owners, terminating, .. }) = self.claim(*ordinal).await? else { continue };
@@ -206,16 +205,15 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Why the claim at this ordinal may not hold the member's data; `None` if it is trusted to.
+    /// Returns the reason why the member's PVC may not hold its data, or `None` if we trust the PVC.
     ///
-    /// A claim that was recreated, but is annotated with the cluster ID, is trusted: it was probably recreated
-    /// around the same volume. If the volume is empty after all, the member cannot start, because the bootstrap
-    /// list does not let it in.
+    /// A recreated PVC is trusted if it is annotated with the cluster ID, since it is probably bound to the same
+    /// volume. If the volume turns out to be empty, the bootstrap list prevents the member from starting.
     pub(super) async fn doubt_about_claim(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
         let claim = self.claim(ordinal).await?;
         let recorded = self.journal.members.get(&self.names.member(ordinal));
         let doubt = doubt(claim.as_ref(), recorded, self.journal.cluster_id);
-        // Between recording the cluster and its first member, only the bootstrap names that member's claim.
+        // Until the first member is recorded, the UID of its PVC is only in the bootstrap record.
         let bootstrap_uid = self.journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
         let is_of_bootstrap = claim.is_some_and(|claim| Some(&claim.uid) == bootstrap_uid);
         Ok(match doubt {

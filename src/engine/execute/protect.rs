@@ -1,11 +1,11 @@
-//! Adds the annotations that keep Argo CD from pruning a claim or a pod. Claims and pods lack them if they were
-//! made from the template of an earlier release.
+//! Adds the annotations that stop Argo CD from pruning PVCs and pods. They are missing on objects that were created
+//! from an earlier release's template.
 
 use super::{Failure, Halt, Run, World, until::SOON};
 use crate::{desired::missing_protection, value::object::ObjectKey};
 
 impl<W: World> Run<'_, W> {
-    /// Protects a member's claim from Argo CD, unless the claim is protected already.
+    /// Protects a member's PVC from Argo CD, unless the PVC is protected already.
     pub(super) async fn protect_claim(&mut self, ordinal: usize) -> Result<(), Halt> {
         let key = self.names.claim(ordinal);
         self.repeated(SOON, async |run| run.protect(&key).await).await
@@ -13,8 +13,8 @@ impl<W: World> Run<'_, W> {
 
     /// Protects the pods that are about to lose their owner, because their StatefulSet is recreated.
     ///
-    /// A refusal is ignored: the RBAC roles of earlier releases do not allow patching pods, and their users must
-    /// still be able to recreate a StatefulSet.
+    /// Rejected patches are ignored. The RBAC roles of earlier releases do not allow patching pods, and users with
+    /// those roles must still be able to recreate a StatefulSet.
     pub(super) async fn protect_pods(&mut self, replicas: usize) -> Result<(), Halt> {
         for ordinal in 0..replicas {
             let key = self.names.pod(ordinal);
@@ -27,8 +27,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Adds the annotations that the object lacks, in one attempt. Does nothing if the object is gone. The inner
-    /// result is the answer to the write, which the caller may repeat.
+    /// Makes one attempt to add the missing annotations. Does nothing if the object is gone. The inner `Result` is
+    /// the outcome of the patch, which the caller may retry.
     async fn protect(&mut self, key: &ObjectKey) -> Result<Result<(), Failure>, Halt> {
         let Some(live) = self.look(key).await? else { return Ok(Ok(())) };
         let missing = missing_protection(&live.body);

@@ -1,9 +1,7 @@
-//! Puts old keys back into a cluster that serves. Which keys may be written without overwriting what a client has
-//! done since the plan?
+//! Restores keys into a running cluster, without overwriting changes that clients have made since the plan.
 //!
-//! A key that has changed since the plan is left alone, whoever changed it: an earlier attempt, or a client.
-//! Comparing revisions alone would miss a key that was created and deleted again, so a watch lists the changed keys
-//! first.
+//! A key that has changed since the plan is skipped, whether a client or an earlier attempt changed it. Comparing
+//! revisions would miss a key that was created and deleted again, so we first list the changed keys with a watch.
 //!
 //! For example, a plan at revision 900 puts back the missing keys `/a`, `/b` and `/c`. A client creates `/b` at
 //! revision 901, and creates and deletes `/c` at 902 and 903. The run writes only `/a`, and reports the other two
@@ -23,28 +21,30 @@ use crate::{
     },
 };
 
-/// The most keys in one request. etcd allows 128 operations in a transaction.
+/// The maximum number of keys per request. etcd allows 128 operations in a transaction.
 const MAX_KEYS: usize = 100;
-/// The most bytes in one request, because other clients wait while etcd applies it.
+/// The maximum request size. Other clients have to wait while etcd applies a request.
 const MAX_BYTES: u64 = 1 << 20;
-/// The progress is reported in steps of this many keys.
+/// Progress reports round the number of remaining keys up to a multiple of this.
 const PROGRESS_STEP: usize = 10_000;
-/// How many of the keys that were left alone are named in the final note.
+/// The maximum number of skipped keys to list in the summary.
 const MAX_NAMED: usize = 3;
 
-/// How far the writing has got, over all attempts of this run.
+/// The progress of writing the keys, accumulated across retries.
 struct Tally {
     /// The writes that are still to be sent, in reverse order, so that each batch is taken from the end.
     left: Vec<KeyWrite>,
     /// How many writes etcd has confirmed.
     written: usize,
-    /// The keys that were left alone, because they have changed since the plan.
+    /// The keys that were skipped because they have changed since the plan.
     changed: Vec<Key>,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Deletes the cluster from the journal, once its members and their data are gone. The recorded run stops being
-    /// a restore: from then on it creates a new cluster, and puts the keys of the snapshot back into that cluster.
+    /// Removes the cluster from the journal after its members and their data have been deleted.
+    ///
+    /// Also rewrites the run's recorded intent. The restore becomes a request to create a new cluster and write the
+    /// snapshot's keys into it.
     pub(super) async fn forget_cluster(&mut self) -> Result<(), Halt> {
         let SnapshotFile { sha256, path } = self.to_restore()?;
         let origin = Origin::Snapshot { sha256, path };
@@ -57,11 +57,11 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Writes the planned keys that have not changed since the plan, and records in the journal that the keys are
-    /// back. `max_request` is the size of the largest request that the members accept.
+    /// Writes the planned keys, except those that have changed since the plan, and records completion in the journal.
+    /// `max_request` is the largest request size that the members accept.
     pub(super) async fn put_keys_back(&mut self, planned: &PutBack, max_request: u64) -> Result<(), Halt> {
-        // The plan of a recovery cannot name the snapshot that it has yet to save. `forget_cluster` has put that
-        // snapshot into the journal since.
+        // A recovery is planned before its snapshot is saved, so the plan cannot name the snapshot. By now,
+        // `forget_cluster` has recorded it in the journal.
         let lacks_snapshot = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
         let recorded = self.journal.run.as_ref().and_then(|run| run.intended.put_back.clone());
         let keys = &recorded.filter(|_| lacks_snapshot).unwrap_or_else(|| planned.clone());
@@ -87,11 +87,10 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// One attempt: drops the writes whose keys have changed since the plan, and sends the rest in batches.
+    /// Makes one attempt to send the remaining writes in batches, skipping keys that have changed since the plan.
     ///
-    /// The attempt ends early if etcd refuses a request for now, or if its outcome is unknown. The watch of the
-    /// next attempt then shows which keys that request has written. An attempt that completed a batch counts as
-    /// progress.
+    /// Returns early if a request fails temporarily or its outcome is unknown. The next attempt's watch then shows
+    /// which keys that request wrote. Completing a batch resets the deadline.
     async fn write_unchanged(
         &mut self,
         keys: &PutBack,
@@ -127,8 +126,8 @@ impl<W: World> Run<'_, W> {
         Ok(Probe::Done(()))
     }
 
-    /// The member to send requests to: a healthy follower if there is one, because the leader has the most to do.
-    /// Otherwise the leader, or any voter that answers.
+    /// Picks the member to send requests to. Prefers a healthy follower, because the leader is busiest, and falls
+    /// back to the leader or any voter that responds.
     async fn follower(&mut self) -> Result<usize, Halt> {
         match self.senders().await?.first() {
             Some(via) => Ok(*via),
@@ -137,8 +136,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// How many writes from the end of `left` fit into one request. The answer is at least one, even if that write is
-/// too large, so that the caller never sends empty requests forever.
+/// Returns how many writes from the end of the slice fit into one request. Returns at least 1 even if that write is
+/// too large, so that the caller cannot loop forever on empty requests.
 fn count_that_fits(left: &[KeyWrite], max_request: u64) -> usize {
     let mut size = REQUEST;
     let fits = |write: &&KeyWrite| {
@@ -149,7 +148,7 @@ fn count_that_fits(left: &[KeyWrite], max_request: u64) -> usize {
 }
 
 impl Tally {
-    /// The final note: how many keys were written, and which were left alone.
+    /// Summarises how many keys were written and which were skipped.
     fn describe(&mut self, keys: &PutBack) -> String {
         let written = format!("wrote {}", count(self.written, "key"));
         if self.changed.is_empty() {

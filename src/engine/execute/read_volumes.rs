@@ -1,12 +1,11 @@
-//! Which data does a recovery continue with? Looks for a database on the volumes of members that cannot be asked,
-//! and saves the newest as a snapshot.
+//! Finds the newest data for a recovery. Reads the databases on the volumes of unresponsive members, and saves the
+//! newest as a snapshot.
 //!
-//! A *survivor* is a voter that still answered, although the quorum was lost. An earlier step has saved its
-//! snapshot.
+//! A *survivor* is a voter that still responded after the quorum was lost. An earlier step has saved its snapshot.
 //!
-//! For example, a survivor's snapshot has revision 500. The volume of `orders-1` has revision 480, and is passed
-//! over. That of `orders-2` has 520, and is saved. The recovery continues with 520, unless a backup has more, say
-//! 600: then the run halts and points to that backup.
+//! For example, a survivor's snapshot is at revision 500. The volume of `orders-1` is at 480, so it is skipped. The
+//! volume of `orders-2` is at 520, so it is saved and used for the recovery. If there is a newer backup, say at 600,
+//! the run fails instead and points to that backup.
 
 use std::collections::BTreeMap;
 
@@ -24,20 +23,20 @@ use crate::{
 /// What was found on a member's volume.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OnVolume {
-    /// No database that can be read, for this reason.
+    /// The volume has no readable database. Contains the reason.
     Nothing(String),
-    /// A database with this revision, which is not newer than the best data so far. It was not saved.
+    /// The database is no newer than the data found so far, so it was not saved. Contains its revision.
     Older(i64),
-    /// A database that is newer than the best data so far. It was saved as this snapshot.
+    /// The database is the newest found so far, and was saved as this snapshot.
     Saved(Snapshot),
 }
 
 impl<W: World> Run<'_, W> {
-    /// Reads each volume, and records its revision and the best snapshot in the journal. Then fails if there is no
-    /// usable data, or if `newest`, the cluster's newest existing snapshot, has more.
+    /// Reads each volume, and records the revisions and the newest saved snapshot in the journal. Then fails if there
+    /// is no usable data, or if the cluster's latest backup, `newest`, has a higher revision.
     ///
-    /// `pods` has the pod that reads each volume, by the name of its member. With `after_survivors`, a volume must
-    /// be newer than the snapshot that the run has already saved.
+    /// `pods` maps each member's name to the helper pod that reads its volume. If `after_survivors` is set, a volume
+    /// is only saved if it is newer than the snapshot that the run already has.
     pub(super) async fn read_volumes(
         &mut self,
         pods: &BTreeMap<String, Object>,
@@ -100,8 +99,8 @@ impl<W: World> Run<'_, W> {
         Err(Halt::Stopped { reason, details: help.into_iter().collect() })
     }
 
-    /// Adds to a halt which volume could not be read, and what to do. That volume may have the newest data, so the
-    /// run does not continue without it.
+    /// Adds the member's name and advice to an error from reading its volume. The run cannot skip the volume, because
+    /// it may have the newest data.
     fn explain_unread_volume(&self, name: &str, halt: Halt) -> Halt {
         let Halt::Stopped { reason, .. } = halt else { return halt };
         let claim =

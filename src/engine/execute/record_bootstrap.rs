@@ -1,10 +1,10 @@
 //! Records a bootstrap in the journal, so that an interrupted run never bootstraps a second cluster over the first.
 //!
-//! Three facts are recorded, in this order: that the bootstrap has begun, the uid of the first member's claim, and
-//! the cluster ID. Until the ID is recorded, the claim may or may not hold data, so it must stay the same claim.
+//! Three facts are recorded, in this order: that the bootstrap has begun, the UID of the first member's PVC, and the
+//! cluster ID. The PVC may hold data before the ID is recorded, so it must not be recreated in between.
 //!
-//! For example, a run records the uid of `data-orders-0` and is killed. Someone deletes that claim, and the
-//! StatefulSet creates an empty one. The new claim has another uid, so the bootstrap does not continue on it.
+//! For example, a run records the UID of `data-orders-0` and is killed. Someone deletes that PVC, and the StatefulSet
+//! creates an empty one. The new PVC has another UID, so the bootstrap does not continue on it.
 
 use super::{Failure, Halt, Run, World};
 use crate::{
@@ -25,10 +25,10 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Records the uid of the first member's claim as soon as the claim exists. From then on, fails if the claim
-    /// was deleted or recreated: a recreated claim has an empty volume.
+    /// Records the UID of the first member's PVC as soon as the PVC exists. From then on, fails if the PVC was
+    /// deleted or recreated: a recreated PVC has an empty volume.
     pub(super) async fn record_bootstrap_claim(&mut self) -> Result<(), Halt> {
-        // Without a claim, there is no volume whose data a later pod could miss.
+        // Members that store their data in their pods have no PVC to track.
         if self.names.data_in_pods {
             return Ok(());
         }
@@ -54,21 +54,22 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Clears the NOSPACE alarm that came with a snapshot, and writes an entry. If the database is still full, that
-    /// write raises the alarm again now, before a member is added that could not be promoted.
+    /// Clears a NOSPACE alarm inherited from a snapshot, then writes a Raft entry. If the database is still full, the
+    /// write raises the alarm again right away, before we add a learner that could not be promoted.
     async fn clear_inherited_alarm(&mut self) -> Result<(), Halt> {
         let via = self.via().await?;
         self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
         match self.world.change(via, &Change::WriteEntry).await {
             Err(lost @ Failure::LockLost(_)) => Err(lost.into()),
-            // etcd refuses the write if the database is full, which is no reason to halt here.
+            // etcd rejects the write if the database is full. That should not fail this step.
             _ => Ok(()),
         }
     }
 
-    /// Records the cluster ID, which ends the bootstrap for good, and a move with it. Fails if the journal already
-    /// has another ID. Waits first until the first member leads, because a resumed run may find that member in its
-    /// first election.
+    /// Records the cluster ID, which completes the bootstrap and any `--move-in`. Fails if the journal already has a
+    /// different ID.
+    ///
+    /// Waits for the first member to become leader, because a resumed run may get here during the initial election.
     pub(super) async fn record_cluster(&mut self) -> Result<(), Halt> {
         self.wait(&Wait::Founded { ordinal: 0 }).await?;
         self.record_bootstrap_claim().await?;

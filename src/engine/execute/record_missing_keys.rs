@@ -1,7 +1,8 @@
-//! Keeps the annotation that says that a new cluster without volumes still lacks the keys of a snapshot.
+//! Maintains the `MISSING_KEYS` annotation. For stacks without volumes, it shows that a snapshot's keys have not yet
+//! been written into the new cluster.
 //!
-//! The annotation is on the peer Service, because that exists before the first member does, and stays while a
-//! recovery recreates the StatefulSet.
+//! The annotation is on the peer Service, which is created before the first member and survives when a recovery
+//! recreates the StatefulSet.
 
 use serde_json::json;
 
@@ -9,14 +10,15 @@ use super::{Halt, Run, World, until::SOON};
 use crate::desired::MISSING_KEYS;
 
 impl<W: World> Run<'_, W> {
-    /// Sets the annotation, if the journal's unfinished run has yet to put a whole snapshot into a new cluster.
+    /// Sets the `MISSING_KEYS` annotation if the unfinished run still has to write a whole snapshot into a new
+    /// cluster.
     pub(super) async fn annotate_missing_keys(&mut self) -> Result<(), Halt> {
         let Some(keys) = self.journal.keys_for_new_cluster().filter(|keys| keys.prefix.0.is_empty()) else {
             return Ok(());
         };
         let path = match self.journal.unfinished_restore() {
             None => keys.origin.typed().0,
-            // A recovery deletes nothing before it has saved the snapshot that it restores.
+            // If a recovery has not saved its snapshot yet, it has not deleted anything, so no keys are missing.
             Some(_) => match self.to_restore() {
                 Ok(snapshot) => snapshot.path,
                 Err(_) => return Ok(()),
@@ -25,7 +27,7 @@ impl<W: World> Run<'_, W> {
         self.set_missing_keys(Some(&path)).await
     }
 
-    /// Removes the annotation, once the keys are back or the user has allowed clients in without them.
+    /// Removes the `MISSING_KEYS` annotation, once the keys are restored or the user has chosen to go without them.
     pub(super) async fn clear_missing_keys(&mut self) -> Result<(), Halt> {
         self.set_missing_keys(None).await
     }

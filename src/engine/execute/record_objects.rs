@@ -1,5 +1,5 @@
-//! Keeps the journal's inventory current: the objects that runs have created, and may therefore delete. Each object
-//! is recorded with the uid that the API server assigned.
+//! Maintains the journal's inventory, which lists the objects that runs have created and may therefore delete. Each
+//! object is recorded with its UID.
 
 use super::{Halt, Run, World};
 use crate::{
@@ -9,9 +9,10 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Records the objects that a step created or recreated, before the step waits for anything: by the next run,
-    /// the stack file may no longer name them. Except for the namespace, only objects with this stack's label
-    /// count.
+    /// Records the objects that `step` created or recreated. Objects without this stack's label are skipped, except
+    /// for the namespace.
+    ///
+    /// This runs before the step's waits, because the objects may be gone from the stack file by the next run.
     pub(super) async fn record_created_objects(&mut self, step: &Step) -> Result<(), Halt> {
         let mut has_changed = false;
         let created: Vec<&ObjectKey> =
@@ -29,9 +30,8 @@ impl<W: World> Run<'_, W> {
         if has_changed { self.write_journal().await } else { Ok(()) }
     }
 
-    /// Records that an action is about to create an object that the inventory lacks, as it does after this run has
-    /// deleted the object. If the run is killed before the new uid is recorded, the next run still knows of the
-    /// object.
+    /// Adds the object that `action` is about to create to the inventory, so that the next run knows about it even if
+    /// this run is killed before recording its UID. The entry can be missing because this run deleted the object.
     pub(super) async fn announce(&mut self, action: &Action) -> Result<(), Halt> {
         match self.created_object(action) {
             Some(key) if !self.journal.inventory.has(key) => {
@@ -42,8 +42,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The object that an action adopts, or creates if it does not exist; `None` for other actions, and for objects
-    /// that the inventory does not list, such as claims.
+    /// Returns the object that `action` adopts or may create. Returns `None` for other actions, and for objects that
+    /// the inventory does not track, such as PVCs.
     fn created_object<'a>(&self, action: &'a Action) -> Option<&'a ObjectKey> {
         match action {
             Action::CreateNamespace { object }

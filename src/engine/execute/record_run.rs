@@ -1,7 +1,7 @@
-//! What a run records in the journal: its start, its members, each completed step, and its end.
+//! Records a run in the journal: its start, the members, each completed step, and its end.
 //!
 //! A run can be killed at any moment, so the journal must tell the next run what was approved and what was saved. A
-//! run *resumes* the last one if that is unfinished and has the same approved digest.
+//! run *resumes* the previous run if that run is unfinished and has the same approved digest.
 //!
 //! For example, a run with five steps saves `a.db` and is killed in step 3. The run that resumes it plans only
 //! three steps, but keeps the snapshot and the approved actions of all five. A run with another digest inherits
@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// How many earlier runs of people the journal keeps. It keeps as many runs of the guard again.
+/// How many past runs the journal keeps. The limit applies separately to user runs and to guard repairs.
 const KEPT: usize = 30;
 
 impl<W: World> Run<'_, W> {
@@ -31,19 +31,19 @@ impl<W: World> Run<'_, W> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
         self.is_repair = !plan.intended.repairs.is_empty();
         self.reconcile_folders().await?;
-        // The run that this one replaces may be the only record of missing keys.
+        // The previous run's journal entry is about to be replaced, and may be the only record of missing keys.
         self.annotate_missing_keys().await?;
         self.end_former_pods(plan).await?;
         let place = Some(self.names.data_place());
         if self.journal.place.is_none() {
             self.journal.place = place;
         } else if !self.journal.has_data() && self.journal.place != place {
-            // The members would not find a snapshot that was restored to the old place.
+            // The data location has changed, so the members would not find a snapshot restored to the old location.
             self.journal.set_aside.retain(|_, dormant| !dormant.is_new);
             self.journal.place = place;
         }
-        // If the journal was deleted, the cluster ID comes from wherever else the plan found it recorded. An
-        // adoption records the ID itself, after its snapshot.
+        // If the journal was deleted, use the cluster ID that the planner found elsewhere. An adoption records the ID
+        // later, after it has saved a snapshot.
         let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
         let adopts = actions.any(|action| matches!(action, crate::plan::Action::AdoptCluster { .. }));
         if !adopts {
@@ -87,8 +87,8 @@ impl<W: World> Run<'_, W> {
     /// Records the end of the run. If the plan was not `complete`, the run stays unfinished, because the next run
     /// must know what was requested.
     ///
-    /// `has_restarted` is `true` if the run restarted members. It has then seen them healthy, so the version that
-    /// an upgrade began with is no longer needed.
+    /// Pass `has_restarted` if the run restarted members. It has then seen them become healthy, so the journal no
+    /// longer needs the pre-upgrade version.
     pub(super) async fn finish(&mut self, complete: bool, has_restarted: bool) -> Result<(), Halt> {
         if !complete {
             return Ok(());
@@ -96,7 +96,7 @@ impl<W: World> Run<'_, W> {
         if has_restarted {
             self.journal.from_version = None;
         }
-        // If a stack is destroyed before the copy of a move has served, no member may ever start on that copy.
+        // If the stack is destroyed before moved-in data was ever served, no member may start on that data later.
         let is_destroyed =
             self.journal.run.as_ref().is_some_and(|run| run.intended.end == Some(Ending::Destroy));
         if is_destroyed && self.journal.moving.is_some() {
@@ -110,10 +110,10 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Records a member with its ID and the uid of its claim, and annotates the claim with the cluster ID and the
-    /// folder. Fails unless the member's own status and the member list agree on its ID.
+    /// Records a member with its ID and the UID of its PVC, and annotates the PVC with the cluster ID and the data
+    /// directory. Fails unless the member's own status and the member list agree on its ID.
     ///
-    /// `claim` is the metadata to apply to the claim; `None` if the member keeps its data in its pod.
+    /// `claim` is the metadata to apply to the PVC; `None` if the member keeps its data in its pod.
     pub(super) async fn record_member(
         &mut self,
         ordinal: usize,
@@ -135,8 +135,8 @@ impl<W: World> Run<'_, W> {
         let Some(live_claim) = self.claim(ordinal).await? else {
             return Err(Halt::because(format!("the PVC of {name} is gone")));
         };
-        // The first member must still have the claim of the bootstrap, but only while no member is recorded. Later,
-        // it may have been replaced, or restored by a backup tool.
+        // Only compare with the bootstrap PVC while no member is recorded. After that, the first member's PVC may
+        // legitimately have been replaced, or restored by a backup tool.
         let none_recorded = self.journal.members.is_empty();
         let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
         if ordinal == 0 && none_recorded && bootstrapped_on.is_some_and(|uid| *uid != live_claim.uid) {
@@ -175,10 +175,9 @@ impl<W: World> Run<'_, W> {
         self.record_on_volume(News::Journal).await
     }
 
-    /// Writes only the journal. Repeats the write up to five times while its outcome is unknown.
+    /// Writes the journal without updating any annotations. Retries up to five times if the outcome is unknown.
     async fn store_journal(&mut self) -> Result<(), Halt> {
-        // This loop does not use `until`, which ends if the run is asked to stop at once. What was done must be
-        // recorded even then.
+        // Do not use `until` here. It gives up when the run is aborted, but completed work must still be recorded.
         for _ in 0..5 {
             match self.world.write_journal(&self.journal).await {
                 Err(Failure::Unknown(_)) => self.world.sleep(SECOND).await,
@@ -189,8 +188,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// The cluster ID and folder annotations of a claim that other field managers own, as conflicts to force. A backup
-/// tool that has restored the claim has copied these annotations, and therefore owns them.
+/// Returns the conflicts to force in order to take a PVC's cluster ID and data directory annotations from other field
+/// managers. A backup tool owns those annotations after it has restored the PVC.
 fn copied_marks(claim: &Object) -> Vec<Conflict> {
     let marks = [CLUSTER_ID, FOLDER].map(|name| Path::of(&["metadata", "annotations", name]));
     let owners = field::owners(&claim.body);
@@ -203,7 +202,7 @@ fn copied_marks(claim: &Object) -> Vec<Conflict> {
     owners.iter().flat_map(of_owner).collect()
 }
 
-/// Records that a run is finished, if that only became known when the next plan was made.
+/// Marks the journal's current run as finished, for cases where only the next plan shows that no work is left.
 pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
     let mut journal = world.journal().await?;
     if let Some(run) = &mut journal.run {
@@ -212,11 +211,10 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
     world.write_journal(&journal).await
 }
 
-/// The etcd version that a run starts from: the oldest that a member reports, or else the one in the journal;
-/// `None` if neither is known.
+/// Returns the etcd version that a run starts from: the oldest that a member reports, or else the journal's version.
 ///
-/// While a member is unhealthy, the members that report a version may be ahead of it, so the version that an
-/// earlier run has recorded comes first.
+/// If a member is unhealthy, it may be on an older version than those that respond. In that case, we prefer the
+/// starting version that an earlier run recorded.
 fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
     let all_healthy = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
     let earlier = if all_healthy { None } else { journal.from_version.as_ref() };
@@ -225,9 +223,8 @@ fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
 
 /// Makes `run` the journal's current run, and moves the last run to the history.
 ///
-/// If `run` resumes the last run, it inherits what was approved, and the saved snapshot, so that the planner knows
-/// about that snapshot. A run that destroys the stack does not inherit the snapshot: the planner has already chosen
-/// one.
+/// If `run` resumes the previous run, it inherits the approval and the saved snapshot, so that the planner still
+/// knows about that snapshot. A `destroy` does not inherit the snapshot, because the planner has already chosen one.
 fn make_current(journal: &mut Journal, mut run: journal::Run) {
     run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
     if let Some(last) = journal.run.take() {
@@ -235,18 +232,18 @@ fn make_current(journal: &mut Journal, mut run: journal::Run) {
         if resumes && run.intended.end != Some(Ending::Destroy) {
             run.snapshot.clone_from(&last.snapshot);
         }
-        // The plan for the rest may not contain everything that was approved.
+        // The resumed plan only has the remaining steps, so keep the original approval.
         if resumes {
             run.actions.clone_from(&last.actions);
             run.removed.clone_from(&last.removed);
             run.not_ours.clone_from(&last.not_ours);
         }
-        // A run without any steps is not worth keeping, unless it is a person's run that a repair now follows: the
-        // history must have the last run of a person.
+        // Runs without steps are dropped, except for a user run that is followed by a repair. The journal must always
+        // contain the latest user run.
         if last.steps.all > 0 || run.is_repair() && !last.is_repair() {
             journal.history.insert(0, past(last));
         }
-        // Repairs and runs of people are counted apart, so that many repairs do not push out what people did.
+        // Count repairs and user runs separately, so that frequent repairs cannot push user runs out of the history.
         let mut seen = [0; 2];
         journal.history.retain(|run| {
             let of_its_kind = &mut seen[usize::from(run.repairs.is_empty())];
@@ -257,7 +254,6 @@ fn make_current(journal: &mut Journal, mut run: journal::Run) {
     journal.run = Some(run);
 }
 
-/// The part of a run that the history keeps.
 fn past(run: journal::Run) -> PastRun {
     let journal::Run {
         digest,
@@ -418,7 +414,7 @@ mod tests {
         }
         let began: Vec<i64> = journal.history.iter().map(|past| past.started_at.as_second()).collect();
         assert_eq!(began, (9..39).rev().collect::<Vec<_>>());
-        // None of them finished.
+        // None of the runs finished, so `earliest_start` is still the first run's start time.
         let earliest_start = Some(Timestamp::UNIX_EPOCH);
         assert_eq!(journal.run, Some(journal::Run { earliest_start, ..run("a", 39) }));
     }

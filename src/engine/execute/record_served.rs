@@ -1,8 +1,8 @@
-//! Which folder on the volumes has served clients, and so may have the newest writes? Keeps the answer in the
-//! *record*, an annotation on the members' PVCs, which survives if the journal is deleted.
+//! Tracks which data directory has served clients, and so may have the newest writes. This is stored in the *volume
+//! record*, an annotation on the members' PVCs that survives deletion of the journal.
 //!
-//! The record also has a copy of what the journal says about folders. A run notes that a folder may serve before it
-//! starts members on that folder, so the record is right wherever the run is killed. For example, in a restore:
+//! The volume record also mirrors the journal's entries about data directories. A directory is marked as possibly
+//! serving before members start on it, so the record stays correct if the run is killed. For example, in a restore:
 //!
 //! ```text
 //! the members serve `data`                        last: data
@@ -30,26 +30,27 @@ use crate::{
     },
 };
 
-/// What a run has to add to the record.
+/// An update to the volume record.
 #[derive(Clone, Copy)]
 pub(super) enum News {
-    /// Nothing but the current contents of the journal.
+    /// Only copy the journal's current state into the volume record.
     Journal,
-    /// The members are about to be able to serve the folder in use.
+    /// The members may soon serve clients from the active data directory.
     MayServe,
-    /// The members were seen to serve the folder in use.
+    /// The members were seen serving clients from the active data directory.
     Serves,
-    /// The source of a move was read, and its data needs this from the stack file.
+    /// The settings that the stack file needs in order to hold the data of a `--move-in` source.
     Source(Demands),
 }
 
-/// What a run knows about the folders on the volumes.
+/// The run's in-memory volume record, and the state of the stored copies on the PVCs.
 #[derive(Default)]
 pub(super) struct Volumes {
     pub record: VolumeRecord,
-    /// The record as it was when the PVCs were last brought up to date.
+    /// The volume record that this run last wrote to the PVCs.
     written: Option<VolumeRecord>,
-    /// A later release may have written a record that cannot be read. It is only replaced once members start.
+    /// Whether the stored record is unreadable, perhaps because a later release wrote it. If so, it is not
+    /// overwritten until members start.
     is_stored_unreadable: bool,
 }
 
@@ -87,11 +88,10 @@ impl<W: World> Run<'_, W> {
         Ok(claims)
     }
 
-    /// Records what has become of the members since the last run ended: whether they serve the folder in use, and
-    /// who they are if this plan stops them. Must be called while the journal still has the last run as its current
-    /// one.
+    /// Records whether the members are serving clients from the active data directory. If `plan` stops the cluster,
+    /// also records the voters. Call this before the new run replaces the previous one in the journal.
     pub(super) async fn record_what_runs(&mut self, plan: &Plan) -> Result<(), Halt> {
-        // The copy of a move does not serve while it still has the alarm of the fence, even with a quorum.
+        // A moved-in cluster does not count as serving while the inherited fence alarm blocks writes.
         let fence = self.journal.moving.as_ref().map(|moving| moving.fence.alarm());
         let serves = |etcd: &&Etcd| etcd.has_quorum && fence.iter().all(|alarm| !etcd.alarms.contains(alarm));
         let Some(etcd) = plan.etcd.as_ref().filter(serves) else {
@@ -102,7 +102,7 @@ impl<W: World> Run<'_, W> {
             let news = stateful_set.map_or(News::Journal, |live| self.news_of(&live));
             return self.record_on_volume(news).await;
         };
-        // Members that have come up on older data by themselves do not make that data the user's choice.
+        // Members may have started on older data by themselves. Do not mistake that for the user's choice.
         let is_approved = plan.needs().rollback
             || self.journal.unfinished_restore().is_some()
             || !self.volumes.record.served.excludes(self.folder_in_use());
@@ -110,8 +110,8 @@ impl<W: World> Run<'_, W> {
         if stops_the_cluster(plan) {
             self.record_voters(etcd).await?;
         }
-        // A restore may have ended after it switched folders, but before it recorded the person's choice. Unless
-        // this plan resumes that restore, the choice is recorded here, whatever else the plan is for.
+        // A restore may have been interrupted after switching data directories but before recording the user's choice
+        // of data. Record the choice now, unless this plan resumes that restore.
         let switched = |restored: &Restored| restored.instead_of.as_deref() != Some(self.folder_in_use());
         let last = self.journal.unfinished_restore();
         let is_dropped =
@@ -119,8 +119,8 @@ impl<W: World> Run<'_, W> {
         if has_changed_folders || is_dropped { self.record_choice().await } else { Ok(()) }
     }
 
-    /// Notes that the folder in use serves. Returns `true` if another folder was the last to serve, and `false` if
-    /// not, or if this run keeps no record.
+    /// Records that members are serving clients from the active data directory. Returns `true` if they previously
+    /// served from a different one. Returns `false` if this run does not maintain a volume record.
     async fn record_serving(&mut self) -> Result<bool, Halt> {
         if !VolumeRecord::is_kept_for(&self.journal) || self.is_repair {
             return Ok(false);
@@ -130,8 +130,8 @@ impl<W: World> Run<'_, W> {
         Ok(last.is_some_and(|last| last != self.folder_in_use()))
     }
 
-    /// Adds the cluster and its voters to the journal before they stop, if an interrupted run has not recorded
-    /// them: afterwards, nothing could ask them who they are. The caller writes the journal.
+    /// Adds the cluster ID and the voters to the journal, in case an interrupted run did not record them. Their IDs
+    /// cannot be queried once they have stopped. The caller writes the journal.
     async fn record_voters(&mut self, etcd: &Etcd) -> Result<(), Halt> {
         if self.journal.cluster_id.is_none() && self.journal.founding.is_some() {
             (self.journal.cluster_id, self.journal.moving) = (Some(etcd.cluster_id), None);
@@ -144,8 +144,8 @@ impl<W: World> Run<'_, W> {
             if self.journal.members.contains_key(&member.name) {
                 continue;
             }
-            // Only a healthy member shows that its PVC has the data. If a voter cannot be verified, none is
-            // added, because a part of the voters would not describe the cluster.
+            // We only know that a PVC holds the data if its member is healthy. If any voter cannot be verified, add
+            // none of them, because a partial list would misrepresent the cluster.
             let ordinal =
                 self.names.ordinal_named(&member.name).filter(|_| etcd.healthy.contains(&member.name));
             let (Some(ordinal), Some(peer_url)) = (ordinal, member.peer_urls.first().cloned()) else {
@@ -161,14 +161,14 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// What to record for a StatefulSet. Even the fenced copy of a move may serve once it has a pod, because anyone
-    /// can disarm its alarm.
+    /// Returns `MayServe` if the StatefulSet may have started members. This includes a moved-in cluster whose writes
+    /// are still blocked, because anyone can disarm the fence alarm.
     pub(super) fn news_of(&self, stateful_set: &Object) -> News {
         if self.journal.may_have_started(stateful_set) { News::MayServe } else { News::Journal }
     }
 
-    /// Notes that the members serve, if this step has waited for that. If they have changed folders, also records
-    /// the person's choice of that data.
+    /// Records that the members are serving clients, if `step` has waited for them to do so. If they have switched
+    /// data directories, also records that the user chose that data.
     pub(super) async fn record_return(&mut self, step: &Step) -> Result<(), Halt> {
         let proves_serving = |wait: &Wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. });
         let has_changed_folders = step.after.iter().any(proves_serving) && self.record_serving().await?;
@@ -177,7 +177,7 @@ impl<W: World> Run<'_, W> {
         if has_changed_folders && !restores { self.record_choice().await } else { Ok(()) }
     }
 
-    /// Updates the record from the journal and `news`, and writes it to every PVC that should have it and does not.
+    /// Updates the volume record from the journal and `news`, and writes it to the PVCs on which it is outdated.
     pub(super) async fn record_on_volume(&mut self, news: News) -> Result<(), Halt> {
         let folder = self.folder_in_use().to_owned();
         let Volumes { record, written, is_stored_unreadable } = &mut self.volumes;
@@ -194,7 +194,7 @@ impl<W: World> Run<'_, W> {
             News::Serves => record.served = Served::only(&folder),
             News::Source(demands) => record.demands = Some(demands),
         }
-        // A guard never changes folders, and may not be allowed to change a PVC.
+        // The guard never switches data directories, and may lack permission to patch PVCs.
         let may_write = self.world.has_records() && !self.is_repair && !*is_stored_unreadable;
         if !may_write || !VolumeRecord::is_kept_for(&self.journal) || written.as_ref() == Some(record) {
             return Ok(());

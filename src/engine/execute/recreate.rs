@@ -1,8 +1,8 @@
 //! Deletes a StatefulSet so that it can be recreated, and grows volumes.
 //!
-//! The StatefulSet is *orphaned*: its pods keep running, and the new StatefulSet adopts them. It is only deleted if
-//! it has the planned number of replicas, because the new StatefulSet gets that number. If the plan was made for 3
-//! replicas and someone has scaled to 5 since, the new StatefulSet would stop two pods, so the run halts instead.
+//! The StatefulSet is deleted without its pods, which keep running until the new StatefulSet adopts them. The live
+//! replica count must still match the plan. For example, if the plan was made for 3 replicas and someone has since
+//! scaled to 5, the new StatefulSet would stop two pods, so the run fails instead.
 
 use super::{Halt, Run, World, until::SOON};
 use crate::{
@@ -17,7 +17,7 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Deletes the StatefulSet with this uid but keeps its pods, and waits until it is gone. Fails if it was
+    /// Deletes the StatefulSet with this UID but keeps its pods, and waits until it is gone. Fails if it was
     /// recreated or scaled since the plan was made.
     pub(super) async fn orphan(&mut self, key: &ObjectKey, uid: &str, replicas: usize) -> Result<(), Halt> {
         self.protect_pods(replicas).await?;
@@ -42,8 +42,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if other field managers have set fields in the object that the plan did not show. Recreating the
-    /// object would drop those fields without anyone having seen them.
+    /// Fails if the object has foreign fields that the plan did not show. Recreating the object would silently drop
+    /// them.
     pub(super) async fn require_same_managers(
         &mut self,
         key: &ObjectKey,
@@ -60,8 +60,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Requests a larger volume for the claim with this uid, unless it already requests that size. Fails if the
-    /// claim is gone, is being deleted, or was recreated.
+    /// Requests a larger volume for the PVC with this UID, unless it already requests that size. Fails if the PVC is
+    /// gone, is being deleted, or was recreated.
     pub(super) async fn grow(&mut self, ordinal: usize, uid: &str, size: Quantity) -> Result<(), Halt> {
         let key = self.names.claim(ordinal);
         self.repeated(SOON, async |run| {
@@ -109,8 +109,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Fails if the pod of a listed member would be stopped as soon as the StatefulSet is
-    /// created, because its ordinal is too high for this many replicas.
+    /// Fails if creating the StatefulSet with only `replicas` replicas would stop the pod of a current etcd member.
     pub(super) async fn require_no_member_above(&mut self, replicas: usize) -> Result<(), Halt> {
         let mut above = Vec::new();
         for ordinal in replicas..ORDINALS {
@@ -133,8 +132,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// What the new StatefulSet still has to do before it owns all its pods, with the ordinal concerned; `None`
-    /// once it owns them.
+    /// Returns `None` once the new StatefulSet has adopted all its pods. Until then, returns an ordinal and a
+    /// description of what we are waiting for.
     pub(super) async fn not_adopted(&mut self, replicas: usize) -> Result<super::awaited::Missing, Halt> {
         let key = self.names.stateful_set();
         let Some(live) = self.look(&key).await? else {
@@ -156,8 +155,7 @@ impl<W: World> Run<'_, W> {
         Ok(None)
     }
 
-    /// What still has to happen before the volume has this size, as words that follow "waiting for"; `None` once it
-    /// has grown.
+    /// Returns `None` once the volume has grown to `size`. Until then, returns a phrase to print after "waiting for".
     pub(super) async fn not_grown(&mut self, ordinal: usize, size: Quantity) -> Result<Option<String>, Halt> {
         let name = self.names.claim(ordinal).name;
         let Some(claim) = self.claim(ordinal).await? else {

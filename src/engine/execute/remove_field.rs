@@ -1,7 +1,7 @@
-//! Removes a foreign field: one that other field managers have set, and that the stack does not set.
+//! Removes a foreign field, meaning a field that is set by other field managers and not by the stack.
 //!
-//! The plan names the managers that lose the field. If a further manager has set the field since, the run halts,
-//! because nobody has approved taking it from that manager.
+//! The plan lists the managers that will lose the field. If another manager has set it since, the run fails, because
+//! the user has not approved taking it from that manager.
 
 use std::collections::BTreeSet;
 
@@ -18,13 +18,13 @@ enum Found {
     Gone,
     /// The field still exists, at this JSON pointer.
     At(String),
-    /// This manager, which the plan does not name, sets the field or a part of it too.
+    /// The named manager also owns all or part of the field, but is not listed in the plan.
     OfOthers(String),
 }
 
 impl<W: World> Run<'_, W> {
-    /// Removes a field that these managers set. Does nothing if none of them sets it any more. Fails if the object
-    /// is gone or was recreated, or if a further manager sets the field.
+    /// Removes a field owned by `managers`. Does nothing if none of them still owns it. Fails if the object was
+    /// deleted or recreated, or if another manager also owns the field.
     pub(super) async fn remove_field(
         &mut self,
         key: &ObjectKey,
@@ -57,7 +57,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Looks for `field`, as a plan shows it, among the fields that `managers` own in the live object.
+/// Looks up `field` among the fields that `managers` own in the live object. `field` is a path as printed in plans.
 fn find(live: &Object, field: &str, managers: &BTreeSet<String>) -> Found {
     let owners = field::owners(&live.body);
     let named = |owner: &&Owner| managers.contains(&owner.manager);
@@ -101,10 +101,10 @@ mod tests {
         let pointer = Ok("/metadata/annotations/note".to_owned());
         assert_eq!(found(noted_by(&["helm"], note.clone()), &["helm"]), pointer);
         assert_eq!(found(noted_by(&["helm", "painter"], note.clone()), &["helm", "painter"]), pointer);
-        // It was already removed, or another manager sets it now.
+        // The field was already removed, or now belongs to a different manager.
         assert_eq!(found(noted_by(&["helm"], json!({})), &["helm"]), Err(None));
         assert_eq!(found(noted_by(&["painter"], note.clone()), &["helm"]), Err(None));
-        // Another manager sets it too.
+        // A manager that is not in the plan shares the field.
         let other = Err(Some("painter".to_owned()));
         assert_eq!(found(noted_by(&["helm", "painter"], note), &["helm"]), other);
     }

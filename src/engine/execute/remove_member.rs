@@ -15,11 +15,11 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Removes a member from etcd, and clears its alarms once its peer URL is no longer listed. Always asks a
-    /// member that stays, because a removed member may not know of its removal yet.
+    /// Removes a member from etcd, then clears its alarms. Requests always go to one of the remaining members,
+    /// because a removed member may not know of its removal yet.
     ///
-    /// `planned` is the member's ID in the plan; `None` if etcd did not list the peer URL then. `hand_over` has the
-    /// ordinals that may take over the leadership, the best first.
+    /// `planned` is the member's ID in the plan, or `None` if `peer_url` was not in the member list at the time.
+    /// `hand_over` lists the ordinals that may become leader, in order of preference.
     pub(super) async fn remove_member(
         &mut self,
         name: &str,
@@ -45,7 +45,7 @@ impl<W: World> Run<'_, W> {
             run.say(format!("etcd to remove {name}: {reason}"));
             refusals += 1;
             run.ask_another(&membership, ordinal, refusals);
-            // The time until the deadline counts from the first refusal.
+            // Start the timeout at the first rejection.
             Ok(if refusals == 1 { Probe::Progress(reason) } else { Probe::NotYet(reason) })
         });
         let membership = removed
@@ -57,9 +57,10 @@ impl<W: World> Run<'_, W> {
         self.lower_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await
     }
 
-    /// Records that the claim at this ordinal holds the data of a member that is about to be removed. Only a
-    /// cluster that began with a snapshot needs this: there, the claim would otherwise pass for unused if it is
-    /// restored later, or was never recorded.
+    /// Records that the PVC at `ordinal` holds the data of a member that is about to be removed.
+    ///
+    /// This only matters for clusters restored from a snapshot. In those, a PVC that was never recorded, or that is
+    /// restored later, would otherwise be mistaken for an unused one.
     async fn remember_data(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
         if self.journal.is_restored()
             && let Some(ordinal) = ordinal
@@ -71,15 +72,15 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Requests the removal once, through the voter that answered last. Returns `None` if etcd accepted it, and the
-    /// reason if etcd refuses for now or the outcome is unknown.
+    /// Sends one removal request to the voter that last responded. Returns `None` on success, or the error message if
+    /// the request should be retried.
     async fn remove_now(&mut self, id: Id) -> Result<Option<String>, Halt> {
         let Some(via) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
         Ok(or_later(self.world.change(via, &Change::Remove(id)).await)?.err())
     }
 
-    /// Lets etcd accept writes again once its database has room, and checks that it does:
-    /// a member without room raises the alarm again on the first write.
+    /// Clears the NOSPACE alarms, then makes a test write. If a database is still full, that write raises the alarm
+    /// again.
     pub(super) async fn disarm(&mut self) -> Result<(), Halt> {
         let via = self.via().await?;
         self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
@@ -92,8 +93,9 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Clears the alarms that `is_to_clear` selects, which etcd never does by itself: those of a member that was
-    /// removed with its data, or those whose cause is gone. `which` describes them in messages.
+    /// Clears the alarms that match the predicate. `which` describes them in messages.
+    ///
+    /// etcd never clears an alarm by itself, even after the cause is fixed or the member is removed.
     pub(super) async fn lower_alarms(
         &mut self,
         which: &str,
@@ -101,7 +103,7 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let mut is_retry = false;
         let lowered = self.until(Deadline::Refusals, SECOND, async |run| {
-            // Reading the member list finds a voter that answers, in case the last voter no longer does.
+            // The last voter we used may be down. Fetching the member list selects one that responds.
             if is_retry {
                 run.list().await?;
             }
@@ -117,7 +119,7 @@ impl<W: World> Run<'_, W> {
             .map_err(|reason| Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")))
     }
 
-    /// Clears the selected alarms in one attempt, through the voter that answered last.
+    /// Makes one attempt to clear the matching alarms, through the voter that last responded.
     async fn lower_now(&mut self, is_to_clear: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
         let via = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
         let raised = self.world.alarms(via).await?;
@@ -134,8 +136,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Fails unless the member that etcd lists at the peer URL is the one that the plan was made for. Nobody has
-/// approved the removal of any other member.
+/// Fails unless `member` has the planned ID. The user has not approved removing any other member.
 fn require_planned_member(name: &str, member: &Member, planned: Option<Id>) -> Result<(), Halt> {
     match planned {
         Some(id) if id == member.id => Ok(()),

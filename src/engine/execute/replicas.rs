@@ -1,11 +1,11 @@
-//! May the StatefulSet's number of replicas change?
+//! Checks that changing the StatefulSet's replica count is safe.
 //!
-//! The StatefulSet's controller stops the highest ordinals first and starts whatever is missing, and it knows
-//! nothing about etcd. So pods are only removed once etcd does not list their members. They are only added for
-//! members that etcd lists or that existed before: the first member, and those whose claims still exist.
+//! The StatefulSet controller knows nothing about etcd: it stops the highest ordinals and starts any missing pods. So
+//! we only scale down after the members have been removed from etcd. We only scale up for a new cluster's first
+//! member, for members in etcd's member list, and for members that are known to have existed.
 //!
-//! People and other controllers scale too. A step that was planned for a number of replicas does not overwrite any
-//! other number, and a repair stops waiting once it sees another number.
+//! Users and other controllers can also scale the StatefulSet. A step never overwrites a replica count that it was
+//! not planned for, and a guard repair stops waiting if it sees such a count.
 //!
 //! For example, a step lowers the replicas from 5 to 4. It goes ahead if etcd no longer lists `orders-4`. It halts
 //! if etcd still lists that member, or if someone has scaled to 3 meanwhile.
@@ -24,8 +24,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Fails if applying `body` would stop or start a pod against the rules above. `live` is the object as it was
-    /// just read; `None` if it does not exist. Objects other than a StatefulSet always pass.
+    /// Fails if applying `body` would stop or start a pod unsafely. `live` is the current object, if it exists.
+    /// Objects other than StatefulSets always pass.
     pub(super) async fn replicas_may_change(
         &mut self,
         body: &Object,
@@ -45,8 +45,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Makes the replicas that were just applied the only number that the step expects. If the earlier number
-    /// appears again, someone else has set it.
+    /// Narrows the step's `Replicas` precondition to the count that was just applied. If the old count reappears,
+    /// someone else has set it.
     pub(super) fn expect_replicas_of(&mut self, applied: &Object) {
         for precondition in &mut self.preconditions {
             if let (Precondition::Replicas { one_of }, Some(set)) = (precondition, replicas(applied)) {
@@ -55,8 +55,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Ends a repair if someone else has scaled, because the repair may be waiting for a pod that will never come.
-    /// Does nothing in the run of a person, or if the StatefulSet cannot be read.
+    /// Fails a guard repair if someone else has scaled the StatefulSet, because the repair may be waiting for a pod
+    /// that will never be created. Does nothing in a user's run, or if the StatefulSet cannot be read.
     pub(super) async fn fail_if_scaled(&self) -> Result<(), Halt> {
         if self.planned_replicas().is_none()
             || !self.journal.run.as_ref().is_some_and(journal::Run::is_repair)
@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
         live.found().map_or(Ok(()), |live| self.require_planned_replicas(live))
     }
 
-    /// The numbers of replicas that the current step allows; `None` if it has no precondition about them.
+    /// Returns the replica counts that the current step allows, or `None` if it has no `Replicas` precondition.
     fn planned_replicas(&self) -> Option<&[usize]> {
         self.preconditions.iter().find_map(|precondition| match precondition {
             Precondition::Replicas { one_of } => Some(one_of.as_slice()),
@@ -105,9 +105,9 @@ impl<W: World> Run<'_, W> {
     /// Fails if a pod would be started for a member that etcd does not list. The first pod of a new cluster is
     /// exempt.
     ///
-    /// Without the missing pods, there may be no quorum to confirm the member list. Then it is enough that the
-    /// members are recorded. Failing that, the list that a recorded voter has applied decides. That list may be
-    /// outdated, but a pod whose member was removed since cannot rejoin anyway.
+    /// While pods are missing, there may be no quorum to confirm the member list. In that case, we accept members
+    /// known from the journal or their PVCs, and otherwise use one voter's local member list. That list may be
+    /// outdated, but a member that has since been removed cannot rejoin anyway.
     async fn check_scale_up(&mut self, current: usize, wanted: usize) -> Result<(), Halt> {
         if (current, wanted) == (0, 1) && self.journal.cluster_id.is_none() {
             return Ok(());
@@ -135,8 +135,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// The member list as the first recorded voter of this cluster that answers has applied it, without
-    /// confirmation by a quorum; `None` if no such voter answers.
+    /// Returns the local member list of the first recorded voter that responds with our cluster ID. The list is not
+    /// confirmed by a quorum.
     async fn applied_list(&mut self) -> Option<Membership> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         for ordinal in recorded.collect::<Vec<_>>() {
@@ -149,14 +149,14 @@ impl<W: World> Run<'_, W> {
         None
     }
 
-    /// Whether each of these ordinals is known to have been a member, by its claim or by the journal.
+    /// Returns true if the PVCs or the journal show that every ordinal in the range has been a member.
     ///
-    /// A member that has lost its claim since counts too, because its pod only waits without data. The step's
-    /// preconditions say which claims are needed. A claim that may hold other data makes the answer `false`,
-    /// unless the plan has named its member as lacking data: in a `--replace` or a `--restore previous`.
+    /// A member that has lost its PVC still counts, because a pod without data just waits. The step's preconditions
+    /// check the PVCs that are required. A PVC that may hold other data is only accepted if the plan expects the
+    /// member's data to be missing, as with `--replace` or `--restore previous`.
     async fn are_recorded(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
         for ordinal in ordinals.clone() {
-            // If the journal was deleted, a higher ordinal's claim shows that there was such a member.
+            // If the journal was deleted, a higher ordinal's PVC shows that there was such a member.
             let is_member = self.journal.members.contains_key(&self.names.member(ordinal))
                 || self.journal.members.is_empty() && ordinal + 1 < ordinals.end;
             let is_replaced = self

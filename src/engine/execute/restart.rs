@@ -1,9 +1,9 @@
-//! Deletes a pod so that it is recreated from the current template, or reads the current bootstrap list. Is the
-//! restart still needed, and will the member's data survive it?
+//! Restarts members by deleting their pods, so that they pick up the current template or bootstrap list. Checks first
+//! that the restart is still needed and that the member's data will survive it.
 //!
-//! Pods are known by uid, so that a resumed run restarts no pod twice. For example, a plan restarts `orders-1`,
-//! whose pod has the uid `u1`. If the pod has another uid by then, it has restarted already. If it is still `u1`
-//! but its PVC is being deleted, the run halts: only that pod still keeps the data from being deleted.
+//! Pods are identified by UID, so that a resumed run does not restart a member twice. For example, a plan restarts
+//! `orders-1`, whose pod has the UID `u1`. If the UID has changed by then, the member has already restarted. If it is
+//! still `u1` but the PVC is terminating, the run fails, because deleting the pod would let the PVC be deleted.
 
 use serde_json::Value;
 
@@ -18,7 +18,7 @@ use crate::{
     world::{observed::Pod, rules::claims::Doubt},
 };
 
-/// States of a container whose process has ended.
+/// The reasons that Kubernetes reports for a container whose process has exited.
 const DEAD: [&str; 4] = ["CrashLoopBackOff", "Error", "Completed", "OOMKilled"];
 
 /// The pod template, as the StatefulSet's controller has observed it.
@@ -30,11 +30,11 @@ pub(super) struct Template {
 }
 
 impl<W: World> Run<'_, W> {
-    /// Restarts one member's pod, unless that is done or no longer needed: the pod does not have the planned uid,
-    /// is terminating, or has already got the template or the larger volume that it was to restart for.
+    /// Restarts one member's pod. Does nothing if the pod has already been recreated, is terminating, or already has
+    /// the new template or larger volume that the restart was for.
     ///
-    /// Before the pod is deleted, the leadership goes to a member of `hand_over`, and the health of the cluster and
-    /// the safety of the data are checked again.
+    /// Before deleting the pod, transfers leadership to one of the ordinals in `hand_over`, and checks again that the
+    /// cluster is healthy and the data is safe.
     pub(super) async fn restart(
         &mut self,
         ordinal: usize,
@@ -46,8 +46,8 @@ impl<W: World> Run<'_, W> {
         // A pod that has this revision needs no restart. With `None`, revisions are not compared.
         let template = match why {
             RestartReason::Outdated | RestartReason::NextVersion => self.settled_template().await?.revision,
-            // The new pod must get the new template. The restart may also have been requested, so
-            // templates are not compared.
+            // Wait for the controller, so that the new pod gets the new template. Do not compare revisions, because
+            // the user may also have requested this restart.
             RestartReason::Unreachable => {
                 self.settled_template().await?;
                 None
@@ -58,8 +58,8 @@ impl<W: World> Run<'_, W> {
             | RestartReason::NoVolume
             | RestartReason::Refusing => None,
         };
-        // A pod that an earlier step created has loaded the old authorities too, or has the old version. So the
-        // current pod restarts, whichever uid the plan has.
+        // A pod created by an earlier step still has the old CAs or the old version. So restart the current pod, even
+        // if its UID differs from the plan.
         if matches!(why, RestartReason::Authority | RestartReason::NextVersion)
             && let Some(pod) = self.pod(ordinal).await?
         {
@@ -94,9 +94,8 @@ impl<W: World> Run<'_, W> {
         self.delete(&self.names.pod(ordinal), &pod_uid).await
     }
 
-    /// Restarts, all at once, the pods at these ordinals that are from an older template. Returns once all of them
-    /// are gone, because until then an old pod may still serve. Leadership is not transferred, since no member
-    /// would be left to take it.
+    /// Restarts all outdated pods among `ordinals` at the same time. Waits until the old pods are gone, because they
+    /// may serve clients until then. Leadership is not transferred, since no member would be left to take it.
     pub(super) async fn restart_together(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         let template = self.settled_template().await?.revision;
         let is_old = |pod: &Pod| template.is_none() || pod.revision != template;
@@ -104,7 +103,7 @@ impl<W: World> Run<'_, W> {
         for ordinal in ordinals {
             old.extend(self.pod(*ordinal).await?.filter(is_old).map(|pod| (*ordinal, pod)));
         }
-        // Halting between two deletions would leave some members closed to clients, so all checks come first.
+        // Run all checks first. Failing between two deletions would leave some members closed to clients.
         let running = || old.iter().filter(|(_, pod)| !pod.terminating);
         for (ordinal, _) in running() {
             self.require_data_survives(*ordinal).await?;
@@ -119,8 +118,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if deleting the pod could lose the member's data: the data is in the pod, or the claim is gone, was
-    /// replaced by an unknown claim, or is being deleted. Only the pod still keeps a claim that is being deleted.
+    /// Fails if deleting the pod could lose the member's data: the data is in the pod, or the PVC is missing, unknown
+    /// or terminating. A terminating PVC is deleted as soon as its pod is gone.
     async fn require_data_survives(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
         let holds_data = if self.names.data_in_pods {
@@ -144,9 +143,10 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Transfers the leadership to a member of `to`, if this member says that it leads. The member itself is asked,
-    /// because without a quorum there is no one else to ask. If its pod is Ready but it does not answer, it is
-    /// asked up to five times, and then the run continues without a transfer.
+    /// If the member is the leader, transfers leadership to one of the ordinals in `to`.
+    ///
+    /// We query the member directly, which also works without a quorum. If its pod is Ready but it does not respond
+    /// in five attempts, the run continues without a transfer.
     pub(super) async fn stop_leading(
         &mut self,
         ordinal: usize,
@@ -170,7 +170,7 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// The current template, once the controller has observed the latest change.
+    /// Waits for the StatefulSet controller to observe the latest change, then returns the template's status.
     pub(super) async fn settled_template(&mut self) -> Result<Template, Halt> {
         self.until_nothing_lacks(async |run| {
             let template = run.template().await?;
@@ -179,12 +179,12 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// What a run reports that it waits for while the template is not settled.
+    /// Returns the progress message to show while waiting for the StatefulSet controller.
     pub(super) fn controller_to_see(&self) -> String {
         format!("the controller to observe the latest version of `{}`", self.names.stateful_set())
     }
 
-    /// The template as the StatefulSet reports it now, settled or not. Fails if the StatefulSet is gone.
+    /// Reads the pod template's status without waiting for the controller. Fails if the StatefulSet is gone.
     pub(super) async fn template(&mut self) -> Result<Template, Halt> {
         let key = self.names.stateful_set();
         let Some(live) = self.look(&key).await? else {
@@ -198,9 +198,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Deletes the pod of a member that the run waits for, if the pod does not run and is from an older template.
-    /// With an image that cannot be pulled, or a node that does not exist, the pod would never start, and nothing
-    /// else recreates it.
+    /// Deletes the member's pod if it has an outdated template and is not running. If the old template names a bad
+    /// image or a missing node, the pod would never start, and nothing else would recreate it.
     pub(super) async fn delete_outdated_pod(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         let is_pending = pod.phase == "Pending" && !pod.terminating;
@@ -210,8 +209,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Returns `true` if the pod is known to have the current template. Returns `false` if it has an older
-    /// template, and deletes it then, or if the controller has yet to observe the latest change.
+    /// Deletes the pod if its template is outdated, and returns `true` if the template is current. If the controller
+    /// has not yet observed the latest change, returns `false` without deleting anything.
     pub(super) async fn is_current_or_delete(&mut self, ordinal: usize, pod: &Pod) -> Result<bool, Halt> {
         let Template { settled, revision } = self.template().await?;
         let is_outdated = revision.is_some() && pod.revision != revision;
@@ -222,9 +221,10 @@ impl<W: World> Run<'_, W> {
         Ok(settled && !is_outdated)
     }
 
-    /// Deletes the pod of a member that has never started and whose process has ended, because that process read an
-    /// earlier bootstrap list. A member that has started has data, and no longer reads the list. A pod that another
-    /// tool created without a volume is deleted even if it runs.
+    /// Recreates the pod of a joining member whose process exited after reading an outdated bootstrap list.
+    ///
+    /// Members that have started before are skipped, because they have data and no longer read the list. A pod that
+    /// another tool created without a volume is deleted even if it is running.
     pub(super) async fn start_again(
         &mut self,
         ordinal: usize,
@@ -237,8 +237,8 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         match self.pod(ordinal).await? {
-            // The kubelet's first retry comes at once, so this status may be older than a process that has begun to
-            // join. The entries that such a process has acknowledged would be lost with the pod.
+            // The kubelet's first restart is immediate, so a new process may already be joining even though the
+            // status says that it exited. Deleting the pod would lose the entries that the process has acknowledged.
             Some(pod) if self.names.data_in_pods && pod.restarts == 0 => Ok(()),
             Some(pod) if has_ended(&pod) || self.lacks_its_volume(&pod) => {
                 self.say(format!("{name} to start again, now that it may join"));
@@ -249,13 +249,13 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Whether the pod mounts no claim although members keep their data on claims, and is not yet being deleted.
+    /// Returns true if the pod should mount a PVC but does not. Terminating pods are ignored.
     fn lacks_its_volume(&self, pod: &Pod) -> bool {
         pod.mounts_no_claim && !pod.terminating && !self.names.data_in_pods
     }
 }
 
-/// Whether a pod's process has ended and nothing runs until the next retry.
+/// Returns true if the pod's process has exited and the kubelet has not restarted it yet.
 fn has_ended(pod: &Pod) -> bool {
     let ended = pod.trouble.as_ref().is_some_and(|trouble| DEAD.contains(&trouble.reason.as_str()));
     ended && !pod.terminating && !pod.ready
@@ -306,7 +306,7 @@ mod tests {
         assert_eq!(fake.state().log, ["delete orders-1"]);
     }
 
-    /// The start script of a chart may loop forever, while its pod is Ready.
+    /// A Helm chart's start script can loop forever while its pod reports Ready.
     #[test]
     fn a_running_pod_without_a_volume_makes_way_for_the_member_that_joins() {
         for (lacks_volume, log) in [(true, vec!["delete orders-1"]), (false, vec![])] {
@@ -330,7 +330,7 @@ mod tests {
         }
     }
 
-    /// With an image that cannot be pulled it would never run, and nothing else recreates it.
+    /// A pod whose image cannot be pulled would never run, and nothing else recreates it.
     #[test]
     fn a_pod_that_does_not_run_takes_up_a_newer_template() {
         let goes = |phase: &str, trouble: Option<&str>, revision: &str| {
@@ -347,7 +347,7 @@ mod tests {
         assert!(!goes("Running", None, "old"));
     }
 
-    /// Until then, the status is about the previous template.
+    /// Until the controller observes a change, the StatefulSet's status describes the previous template.
     #[test]
     fn a_template_that_the_controller_has_not_seen_is_waited_for() {
         let restart = |seen: u64| {

@@ -1,15 +1,15 @@
-//! Brings a snapshot into the cluster, stops all members, and restores the snapshot into a new folder on the first
-//! member's volume.
+//! Brings a snapshot into the cluster, stops all members, and restores the snapshot into a new data directory on the
+//! first member's volume.
 //!
-//! Two helper pods do the work. The *holder* gets and verifies the snapshot while the members still serve, which is
-//! called *staging*. The *restorer* writes the new folder once they have stopped.
+//! Two helper pods do the work. The *holder* receives and verifies the snapshot while the members are still serving,
+//! which is called *staging*. The *restorer* writes the new data directory after the members have stopped.
 //!
-//! The snapshot is complete in its folder, and recorded in the journal, before any member looks there. Members look
-//! there once the bootstrap ConfigMap names the folder, which is one write.
+//! The new directory is fully written and recorded in the journal before any member uses it. A single write to the
+//! bootstrap ConfigMap then switches the members over.
 //!
-//! For example, the members use `data`, and a run restores into `data-7`. If the run is killed before that write,
-//! the ConfigMap still names `data`, and the next run finds `data-7` in the journal and need not restore again.
-//! After the write, `follow_folder` makes `data-7` the journal's folder, and the cluster in `data` dormant.
+//! For example, the members use `data`, and a run restores into `data-7`. If the run is killed before the switch, the
+//! ConfigMap still names `data`, and the next run finds `data-7` in the journal and skips the restore. After the
+//! switch, the journal records `data-7` as the active directory, and the old cluster in `data` as *dormant*.
 
 use super::{Halt, Run, World, until::SOON};
 use crate::{
@@ -32,8 +32,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Stops all members: applies the StatefulSet with zero replicas, although etcd lists the members. Disarms the
-    /// pods' stop hooks first, which could take members out of the cluster.
+    /// Stops all members by scaling the StatefulSet to zero, without removing them from etcd. First disables the
+    /// pods' preStop hooks, which could remove members from the cluster.
     pub(super) async fn stop_members(
         &mut self,
         object: &Object,
@@ -43,9 +43,9 @@ impl<W: World> Run<'_, W> {
         for ordinal in 0..ORDINALS {
             self.disarm_stop_hook(ordinal).await?;
         }
-        // The leader would wait seven seconds to hand over to a member that is stopping too, so a restore deletes
-        // the pods with a short grace period. The kubelet goes by the first grace period that it is given, so this
-        // comes before the scaling.
+        // The leader would spend seven seconds trying to transfer leadership to a member that is also stopping, so a
+        // restore deletes the pods with a short grace period. This must happen before scaling down, because the
+        // kubelet uses the first grace period that it is given.
         if self.journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some()) {
             self.expected(object, expects).await?;
             drop(self.world.hurry_members().await);
@@ -77,7 +77,7 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Deletes a helper pod, and returns its uid; `None` if the pod does not exist, or lacks this stack's labels.
+    /// Deletes a helper pod, and returns its UID; `None` if the pod does not exist, or lacks this stack's labels.
     async fn delete_job(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
         let pod = self.look(key).await?.filter(|pod| is_job_of(self.names, pod));
         let Some(uid) = pod.as_ref().and_then(Object::uid) else { return Ok(None) };
@@ -85,8 +85,8 @@ impl<W: World> Run<'_, W> {
         Ok(Some(uid.to_owned()))
     }
 
-    /// Brings the snapshot into the holder while the members still run, so that a snapshot that cannot be read
-    /// costs no downtime. Does nothing if an earlier run has already restored the snapshot.
+    /// Sends the snapshot to the holder pod while the members are still running, so that an unreadable snapshot
+    /// causes no downtime. Does nothing if an earlier run has already restored the snapshot.
     pub(super) async fn stage_snapshot(&mut self, file: &SnapshotFile, pod: &Object) -> Result<(), Halt> {
         if self.restored(&file.sha256).await?.is_some() {
             return Ok(());
@@ -110,8 +110,8 @@ impl<W: World> Run<'_, W> {
         matches!(self.world.object(pod).await.found().map(progress), Some(Progress::Waits(_)))
     }
 
-    /// Fails if the holder has lost the snapshot since it was staged, so that no member is stopped in vain. The
-    /// holder is not checked if the journal has a restored folder that no member has used yet.
+    /// Fails if the holder pod no longer has the staged snapshot, so that the members are not stopped for nothing.
+    /// The check is skipped if the journal already has a restored, unused data directory.
     pub(super) async fn still_staged(&mut self, key: &ObjectKey) -> Result<(), Halt> {
         if self.journal.set_aside.values().any(|dormant| dormant.is_new) {
             return Ok(());
@@ -130,8 +130,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// The snapshot to restore: the one that the run was asked for, or else the one that the run has saved, as in a
-    /// recovery. Fails if there is neither.
+    /// Returns the snapshot that the user asked to restore or, as in a recovery, the snapshot that this run saved.
+    /// Fails if there is neither.
     pub(super) fn to_restore(&self) -> Result<SnapshotFile, Halt> {
         let run = self.journal.run.as_ref();
         match (
@@ -145,9 +145,10 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Restores a snapshot into a new folder and records that folder, unless an earlier run has done so. With
-    /// `None`, `to_restore` says which snapshot. The restorer reads from the holder, if the holder still has the
-    /// snapshot.
+    /// Restores a snapshot into a new data directory and records it, unless an earlier run has already done so.
+    ///
+    /// If `snapshot` is `None`, the snapshot is looked up in the journal. The restorer pod reads it from the holder
+    /// pod if it is still staged there.
     pub(super) async fn restore(
         &mut self,
         snapshot: Option<&SnapshotFile>,
@@ -165,8 +166,8 @@ impl<W: World> Run<'_, W> {
                 pod = from_holder(pod, &held);
             }
             let restored = self.deliver(pod, &file, Task::Restore).await;
-            // The holder's volume and the first member's may not fit on one node. Without the holder, the next run
-            // sends the snapshot again.
+            // The holder's volume and the first member's volume may not be usable from the same node. Delete the
+            // holder, so that the next run sends the snapshot again.
             if matches!(restored, Err(Halt::Stopped { .. })) && self.cannot_start(&restorer(self.names)).await
             {
                 self.delete_job(&holder(self.names)).await?;
@@ -174,8 +175,8 @@ impl<W: World> Run<'_, W> {
             let uid = restored?;
             self.record_restored(restored_folder(&uid), &file.sha256, claim_uid).await?;
         }
-        // Neither pod writes to the restored folder any more, so the first member need not wait until they are
-        // gone.
+        // Neither pod writes to the restored data directory any more, so the first member need not wait until they
+        // are gone.
         for key in [restorer(self.names), holder(self.names)] {
             self.delete_job(&key).await?;
         }
@@ -186,8 +187,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// The folder into which this snapshot was restored, if no member has used that folder yet. `None` if there is
-    /// no such folder, or if the first member's claim is no longer the claim that it was restored to.
+    /// Returns the unused data directory into which this snapshot was restored. Returns `None` if there is none, or
+    /// if the first member's PVC has been deleted or recreated since.
     pub(super) async fn restored(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
         let Some(claim) = self.claim(0).await? else { return Ok(None) };
         let has_snapshot = |(_, dormant): &(&String, &DormantCluster)| {
@@ -200,8 +201,8 @@ impl<W: World> Run<'_, W> {
         Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(folder, _)| folder.clone()))
     }
 
-    /// Creates the first member's claim if it is missing, and returns its uid. A restorer that an earlier run has left
-    /// is deleted first in that case, because what it has written was lost with the old claim.
+    /// Returns the UID of the first member's PVC, creating the PVC if it is missing. In that case, any leftover
+    /// restorer pod is deleted first, because its work was lost with the old PVC.
     async fn claim_to_restore_to(&mut self, claim: &Object) -> Result<Option<String>, Halt> {
         if let Some(existing) = self.claim(0).await? {
             return Ok(Some(existing.uid));
@@ -214,7 +215,7 @@ impl<W: World> Run<'_, W> {
         Ok(self.claim(0).await?.map(|created| created.uid))
     }
 
-    /// Creates the first member's claim, unless it exists.
+    /// Creates the first member's PVC, unless it exists.
     pub(super) async fn claim_exists(&mut self, claim: &Object) -> Result<(), Halt> {
         self.repeated(SOON, async |run| {
             if run.claim(0).await?.is_some() {
@@ -225,8 +226,8 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Records a restored folder as a dormant cluster that no member has used yet, in place of any earlier such
-    /// folder. Fails if the first member's claim is no longer the one with `claim_uid`.
+    /// Records a restored data directory as a new, unused cluster, replacing any earlier unused one in the journal.
+    /// Fails if the first member's PVC no longer has `claim_uid`.
     async fn record_restored(
         &mut self,
         folder: String,
@@ -244,8 +245,8 @@ impl<W: World> Run<'_, W> {
         let founding =
             BootstrapRecord { started_at: self.world.now(), claim_uid, snapshot: Some(sha256.to_owned()) };
         let restored = DormantCluster { is_new: true, founding: Some(founding), ..DormantCluster::default() };
-        // The journal must also have the folder that is replaced, or no run could return to it. A stack that was
-        // destroyed has no bootstrap list, but its claims may still name that folder.
+        // Also record the current data directory, or no run could roll back to it. A destroyed stack has no bootstrap
+        // ConfigMap, but its PVC annotations may still name the directory.
         let live = self.look(&self.names.bootstrap()).await?;
         let in_use = live.as_ref().and_then(data_folder).or_else(|| claim.as_ref()?.folder.as_deref());
         let was_used = self.journal.cluster_id.is_some() || self.journal.founding.is_some();
@@ -256,8 +257,8 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// The folder that members are to use: a restored folder that no member has used yet, or else the folder that
-    /// the `live` bootstrap ConfigMap names. `None` if there is neither.
+    /// Returns the data directory that members should use: a newly restored one if there is one, or else the
+    /// directory named in `live`, the bootstrap ConfigMap.
     pub(super) fn folder(&self, live: Option<&Object>) -> Option<String> {
         let new = self
             .journal
@@ -268,13 +269,13 @@ impl<W: World> Run<'_, W> {
         new.or_else(|| live.and_then(data_folder).map(str::to_owned))
     }
 
-    /// Makes the journal describe the cluster in the folder that the bootstrap ConfigMap names. If that cluster was
-    /// dormant, it swaps places with the current cluster. The caller writes the journal.
+    /// Switches the journal to the data directory named in the bootstrap ConfigMap. If that directory holds a dormant
+    /// cluster, that cluster becomes active and the current one becomes dormant. The caller writes the journal.
     pub(super) fn follow_folder(&mut self, bootstrap_folder: Option<String>) {
         let Some(folder) = bootstrap_folder else { return };
         self.journal.use_folder(&folder);
         self.journal.return_to_served(&self.volumes.record.served);
-        // A new journal does not know of an earlier restore.
+        // A recreated journal has no record of an earlier restore that switched directories.
         if self.journal.folder.is_none() && folder != self.names.data_folder() {
             self.journal.folder = Some(folder);
         }

@@ -1,7 +1,7 @@
-//! Do all voters hold the same data, so that a snapshot of one is a snapshot of all?
+//! Checks that all voters hold the same data, so that one member's snapshot backs up the whole cluster.
 //!
-//! They do unless someone has rolled back a volume, which etcd does not report. A snapshot covers one member, so
-//! data that only another member has would be lost with the claims.
+//! Voters can diverge if someone rolls back a volume, and etcd does not report this. A snapshot covers only one
+//! member, so data that exists only on another member would be lost when the PVCs are deleted.
 //!
 //! For example, voters at revisions 100, 100 and 102 each hash their data up to revision 100. If two hashes differ,
 //! the run halts. Hashes are only compared between voters that have compacted up to the same revision.
@@ -21,8 +21,8 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         };
         self.say("members to compare their data".to_owned());
-        // A member that returns no hash is left out. Either it is not asked for a snapshot, or that request says
-        // what is wrong with it.
+        // Skip members that return no hash. If we later ask one of them for a snapshot, that request reports the
+        // problem.
         let hashes =
             join_all(voters.iter().map(async |voter| self.world.hash(*voter, revision).await.ok())).await;
         let known: Vec<(usize, DataHash)> =

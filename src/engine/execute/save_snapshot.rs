@@ -1,8 +1,8 @@
 //! Saves a snapshot before data is deleted, or for a recovery, and records it in the journal.
 //!
-//! With a quorum, any healthy voter can send the snapshot. Without a quorum, the *survivors*, the voters that still
-//! answer, may differ, so each is saved. If `orders-0` has applied 700 entries and `orders-2` has applied 701, both
-//! files are kept, and the journal records the snapshot of `orders-2`.
+//! With a quorum, any healthy voter can send the snapshot. Without a quorum, the voters that still respond (the
+//! *survivors*) may have different data, so we save a snapshot of each. If `orders-0` has applied 700 entries and
+//! `orders-2` has applied 701, both files are kept, and the journal records the snapshot of `orders-2`.
 
 use super::{
     Halt, Run, World,
@@ -29,12 +29,13 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Saves a snapshot of each survivor, and records that of the survivor that has applied the most entries.
-    /// Survivors are not restarted before this: without a quorum, they would not answer again.
+    /// Saves a snapshot of each surviving voter, and records the snapshot with the most applied entries.
+    ///
+    /// The survivors must not be restarted first, because without a quorum they would never respond again.
     pub(super) async fn save_survivors(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         let mut by_survivor = Vec::new();
         for ordinal in ordinals {
-            // Files are named by revision and second, and survivors tend to have the same revision.
+            // Avoid a file name collision. Names contain the revision, which is often equal, and the time in seconds.
             if !by_survivor.is_empty() {
                 self.pause(SECOND).await?;
             }
@@ -51,8 +52,8 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Asks each healthy voter in turn until one has sent a snapshot that a quorum confirms. Tries again for a
-    /// while if all of them fail for reasons that may pass.
+    /// Tries each healthy voter in turn until one sends a snapshot that a quorum confirms. If they all fail with
+    /// transient errors, retries for a while.
     async fn save(&mut self) -> Result<Snapshot, Halt> {
         let saved = self.until(Deadline::Refusals, SECOND, async |run| {
             let mut reason = "no voter is healthy".to_owned();
@@ -73,8 +74,8 @@ impl<W: World> Run<'_, W> {
         saved.await?.map_err(|reason| Halt::because(format!("no snapshot could be saved: {reason}")))
     }
 
-    /// The ordinals of the healthy voters, in the order in which they are asked for a snapshot: the leader last.
-    /// Empty if the alarms cannot be read, because they say whose data is corrupt.
+    /// Returns the ordinals of the healthy voters to ask for a snapshot, with the leader last. Returns an empty list
+    /// if the alarms cannot be read, because we then cannot tell whose data is corrupt.
     pub(super) async fn senders(&mut self) -> Result<Vec<usize>, Halt> {
         let membership = self.list().await?;
         let Some(via) = self.answered else { return Ok(Vec::new()) };

@@ -9,8 +9,8 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Sets the peer URLs of one member, unless etcd already lists exactly these.
     pub(super) async fn set_peer_urls(&mut self, name: &str, peer_urls: &[String]) -> Result<(), Halt> {
-        // The journal is written before etcd is changed, because no later run would notice that this write is
-        // missing. That is safe, since etcd already lists this URL among the member's.
+        // Write the journal before changing etcd, because a later run would not notice a missed journal update. This
+        // order is safe, since the URL is already one of the member's peer URLs.
         if let ([only], Some(recorded)) = (peer_urls, self.journal.members.get_mut(name)) {
             recorded.peer_url.clone_from(only);
             self.write_journal().await?;
@@ -32,9 +32,10 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// The ID of the member that answers in the pod with this name. Before an adoption, another tool may have
-    /// listed the member at any address, so its peer URL does not identify it. `None` once a cluster is recorded,
-    /// or if the member does not answer.
+    /// Asks the member in the pod `name` for its ID. Before an adoption, the peer URL cannot identify a member,
+    /// because another tool may have registered it at any address.
+    ///
+    /// Returns `None` if the journal already has a cluster ID, or if the member does not respond.
     async fn member_id_in_pod(&self, name: &str) -> Option<Id> {
         if self.journal.cluster_id.is_some() {
             return None;
@@ -42,8 +43,8 @@ impl<W: World> Run<'_, W> {
         Some(self.world.status(self.names.ordinal_named(name)?).await.ok()?.member_id)
     }
 
-    /// Fails unless the pod of every listed member was started with TLS between members (`tls` is `true`), or every
-    /// such pod without. A member without a pod passes.
+    /// Fails unless every member's pod was started with peer TLS on or off, as `tls` specifies. Members without a pod
+    /// are ignored.
     pub(super) async fn peers_speak(&mut self, tls: bool) -> Result<(), Halt> {
         for member in self.list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };

@@ -1,7 +1,7 @@
-//! In which order does a step restart several members that serve nothing?
+//! Chooses the order of restarts when one step restarts several members that are down.
 //!
-//! Some of them may come back by themselves meanwhile, as members do that run out of memory again and again. A
-//! member that has come back counts towards the quorum, so its restart waits for the others.
+//! Some of those members may recover by themselves, for example between two out-of-memory kills. A recovered member
+//! counts towards the quorum, so it is restarted after the others.
 //!
 //! For example, a step restarts `orders-1` and `orders-2`, which were both down. `orders-1` serves again when the
 //! step begins. So `orders-2` restarts first, and `orders-1` only once `orders-2` is back.
@@ -19,11 +19,11 @@ pub(super) fn are_in(step: &Step) -> bool {
 }
 
 impl<W: World> Run<'_, W> {
-    /// The index of the next restart: the first that is left and whose precondition holds now.
+    /// Returns the index of the first remaining restart whose precondition currently holds.
     ///
-    /// If there is none, waits until the restarted members are back, and then for the precondition of the first
-    /// restart that is left. `awaited` collects the indices whose waits are over, so that none is repeated: a
-    /// second wait would be for the member's new pod to go.
+    /// If there is none, waits for the restarted members to recover, and then for the first remaining restart's
+    /// precondition. `awaited` collects the indices of completed waits. These must not be repeated, because a second
+    /// wait would expect the member's new pod to be deleted too.
     pub(super) async fn next_restart(
         &mut self,
         step: &Step,
@@ -32,8 +32,8 @@ impl<W: World> Run<'_, W> {
         let left: Vec<usize> = (0..step.actions.len()).filter(|index| !self.acted.contains(index)).collect();
         for index in &left {
             let precondition = &step.before[*index];
-            // A member that was just told to stop may still answer as if it were healthy. So after the first
-            // restart, a member that has come back is passed over here, whatever the others answer.
+            // A member whose pod was just deleted may still look healthy. So after the first restart, skip members
+            // that have recovered, however healthy the others appear.
             if (self.acted.is_empty() || !self.is_back(precondition).await)
                 && self.holds_now(precondition).await?
             {
@@ -50,8 +50,8 @@ impl<W: World> Run<'_, W> {
         Ok(left[0])
     }
 
-    /// Whether the member of this precondition has a Ready pod. Always `false` for a member that restarts because
-    /// it is unreachable.
+    /// Returns true if the member named in `precondition` has a Ready pod. Always returns false for a member that is
+    /// being restarted because it is unreachable.
     async fn is_back(&self, precondition: &Precondition) -> bool {
         let Precondition::MayRestart { ordinal, unreachable: false, .. } = precondition else { return false };
         self.world.pod(*ordinal).await.found().is_some_and(|pod| pod.ready)
@@ -85,12 +85,12 @@ mod tests {
             after: [1, 2].map(|ordinal| Wait::Back { ordinals: vec![ordinal] }).into(),
             ..Step::new("restart", [1, 2].map(restart).into())
         };
-        // No pod comes back here, so the other one must go on serving.
+        // The fake never recreates a deleted pod, so orders-1 must be left running.
         assert!(fake.run(async |run| run.step(&step, &[]).await).is_err());
         assert_eq!(fake.state().log, ["delete orders-2"]);
     }
 
-    /// Restarts three members that each have their new pod already.
+    /// Builds a step that restarts three members whose pods have already been recreated.
     fn all_three(fake: &Fake) -> Step {
         let (mut before, mut actions, mut after) = (Vec::new(), Vec::new(), Vec::new());
         for ordinal in 0..3 {

@@ -1,5 +1,5 @@
-//! The one way in which a run waits: it *probes* the live state again and again, holds the lock meanwhile, and
-//! stops at once if it is asked to.
+//! Polling and retry loops for a run. Each loop repeats a check, called a *probe*, renews the lock in between, and
+//! exits promptly if the run is aborted.
 
 use std::time::Duration;
 
@@ -9,52 +9,53 @@ use super::{Failure, Halt, Run, World};
 
 mod in_vain;
 
-/// How long to wait before checking again what changes slowly.
+/// The polling interval for state that changes slowly.
 pub(super) const SECOND: Duration = Duration::from_secs(1);
-/// How long to wait before checking again what a step is waiting for.
+/// The polling interval for a step's waits.
 pub(super) const HALF_A_SECOND: Duration = Duration::from_millis(500);
 /// How long to wait before a retry.
 pub(super) const SOON: Duration = Duration::from_millis(300);
 
-/// How long etcd may report a healthy cluster as unhealthy: it requires five seconds of
-/// connection to every peer after each start. (`server/etcdserver/server.go`,
-/// `isConnectedFullySince`)
+/// How long to tolerate "unhealthy cluster" errors. After each start, etcd returns them until it has been connected
+/// to every peer for five seconds. See `isConnectedFullySince` in etcd's `server/etcdserver/server.go`.
 const HEALTH_INTERVAL: Duration = Duration::from_secs(60);
-/// How often `repeated` retries a call, for example after the object has changed.
+/// How many times `repeated` retries a call, for example after a write conflict.
 const RETRIES: u32 = 8;
 
-/// After every so many probes, a wait checks whether the quorum was lost with the pods. That check takes a request
-/// for each member, so it is not made each time.
+/// The number of probes between checks for a quorum that was lost through pod deletion. That check costs one request
+/// per member, so it does not run on every probe.
 const PROBES_PER_LOSS_CHECK: u32 = 10;
 
-/// When a wait ends without success.
+/// When a polling loop gives up.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Deadline {
-    /// After the time that the user allows a step.
+    /// Give up after the user's step timeout.
     Step,
-    /// After the time for which etcd may refuse a request that it will accept later.
+    /// Give up once a rejection by etcd can no longer be considered temporary.
     Refusals,
-    /// After this long.
+    /// Give up after this duration.
     After(Duration),
-    /// After this many further probes.
+    /// Give up after this many retries.
     Retries(u32),
 }
 
-/// What one probe has found. `Why` explains a wait that has not ended.
+/// The result of one iteration of a polling loop. `Why` describes what the loop is still waiting for.
 pub(super) enum Probe<T, Why> {
     /// The wait is over.
     Done(T),
     /// Probe again after a pause.
     NotYet(Why),
-    /// Probe again after a pause. The wait has made progress, so the time until the deadline counts from now.
+    /// Progress was made: reset the timeout, and probe again after a pause.
     Progress(Why),
     /// The probe has changed something: probe again at once, without checking the deadline.
     Again,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Probes until the answer is `Probe::Done`, and returns its value. Past the deadline, the inner `Err` has the
-    /// reason of the last probe, for the caller to report. The outer `Err` halts the run.
+    /// Calls `probe` until it returns `Probe::Done`, and returns that value.
+    ///
+    /// On timeout, the inner `Err` holds the last probe's reason, for the caller to report. The outer `Err` halts the
+    /// run.
     pub(super) async fn until<T, Why>(
         &mut self,
         deadline: Deadline,
@@ -89,8 +90,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Probes every second and reports what is missing, until nothing is. Halts the run after the time that a step
-    /// may take.
+    /// Calls `probe` every second until it is done, reporting what it is waiting for. Fails after the step timeout.
     pub(super) async fn until_nothing_lacks<T>(
         &mut self,
         probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, String>, Halt>,
@@ -98,7 +98,7 @@ impl<W: World> Run<'_, W> {
         self.until_nothing_lacks_every(SECOND, probe).await
     }
 
-    /// Like `until_nothing_lacks`, with this pause between probes.
+    /// Like `until_nothing_lacks`, but with a custom polling interval.
     pub(super) async fn until_nothing_lacks_every<T>(
         &mut self,
         pause: Duration,
@@ -114,11 +114,11 @@ impl<W: World> Run<'_, W> {
         outcome.await?.map_err(|missing| waited(self.options.step_timeout, &missing))
     }
 
-    /// Repeats a call while its failure may pass: the object has changed, the outcome is unknown, or it is refused
-    /// for now. Halts the run on any other failure, and after `RETRIES` retries.
+    /// Retries a call after a write conflict, an unknown outcome or a temporary rejection. Fails on any other error,
+    /// or after `RETRIES` retries.
     ///
-    /// An attempt may have succeeded unseen, so `call` must be safe to repeat, usually by reading the live state
-    /// first.
+    /// An attempt may have succeeded even though its response was lost, so `call` must be idempotent. Most callers
+    /// achieve that by reading the live state first.
     pub(super) async fn repeated<T>(
         &mut self,
         pause: Duration,
@@ -133,8 +133,8 @@ impl<W: World> Run<'_, W> {
         Ok(known.await??)
     }
 
-    /// Renews the lock and sleeps between two probes. Ends the run if it was asked to stop immediately, and ends a
-    /// repair if someone has scaled meanwhile.
+    /// Renews the lock and sleeps. Fails if the run was aborted, or if someone else scaled the StatefulSet during a
+    /// guard repair.
     pub(super) async fn pause(&mut self, time: Duration) -> Result<(), Halt> {
         self.fail_if_aborted()?;
         self.world.hold_lock().await?;
@@ -143,7 +143,7 @@ impl<W: World> Run<'_, W> {
         self.fail_if_aborted()
     }
 
-    /// How long to repeat a request that etcd refuses for now.
+    /// Returns how long to retry a request that etcd temporarily rejects.
     pub(super) fn patience(&self) -> Duration {
         HEALTH_INTERVAL.min(self.options.step_timeout)
     }
@@ -155,13 +155,13 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Ends a run that has waited this long in vain.
+/// Builds the error for a wait that timed out.
 pub(super) fn waited(time: Duration, missing: &str) -> Halt {
     Halt::because(format!("waited {} s for {missing}", time.as_secs()))
 }
 
-/// Sorts an answer: the inner `Err` has the reason if asking again may help, because the call was refused for now
-/// or its outcome is unknown. Any other failure ends the run.
+/// Separates retryable failures from fatal ones. A temporary rejection or an unknown outcome becomes the inner `Err`.
+/// Any other failure becomes the outer `Err`, which halts the run.
 pub(super) fn or_later<T>(answer: Result<T, Failure>) -> Result<Result<T, String>, Halt> {
     match answer {
         Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Err(reason)),

@@ -7,12 +7,11 @@ use super::{
 use crate::plan::Wait;
 
 impl<W: World> Run<'_, W> {
-    /// Returns once the condition of `wait` holds, and reports meanwhile what is missing. Halts the run, with a
-    /// diagnosis of the member concerned, when the time for a step is over.
+    /// Polls until the condition in `wait` holds, reporting progress. After the step timeout, fails with a diagnosis
+    /// of the member that it was waiting for.
     ///
-    /// Depending on what it waits for, each probe also records the claim of a bootstrap, deletes an outdated pod
-    /// that would never start, gives up on a joining member that has lost its data, or nudges a member that is not
-    /// Ready.
+    /// Some waits do extra work on each poll: they record the bootstrap PVC, delete an outdated pod that would never
+    /// start, fail if a joining member has lost its data, or write a Raft entry to unblock a starting member.
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
         let mut since = self.world.now();
         let holds = self.until(Deadline::Step, HALF_A_SECOND, async |run| {

@@ -1,5 +1,5 @@
-//! Keeps a way back to the data: checks that a snapshot can be read before data is deleted, records which data a
-//! person has chosen, and lets the streamer start before clients write.
+//! Keeps data recoverable. Checks that a snapshot is readable before data is deleted, records which data the user has
+//! chosen, and waits for the backup streamer before clients can write.
 
 use std::time::Duration;
 
@@ -16,8 +16,8 @@ use crate::{
 const STREAMER_PATIENCE: Duration = Duration::from_secs(30);
 
 impl<W: World> Run<'_, W> {
-    /// Reads the snapshot that is to be restored to its end, and fails if that is not possible. This comes before
-    /// data is deleted, after which the snapshot may be the only copy.
+    /// Fails unless the snapshot to restore can be read in full. This runs before data is deleted, because the
+    /// snapshot may then be the only copy.
     pub(super) async fn read_back(&mut self) -> Result<(), Halt> {
         let file = self.to_restore()?;
         self.say("the snapshot to be read back".to_owned());
@@ -39,11 +39,11 @@ impl<W: World> Run<'_, W> {
         Err(Halt::Stopped { reason: format!("the snapshot cannot be read back: {why}"), details })
     }
 
-    /// Records beside the backups that a person has chosen the cluster's current data, and where that data came
-    /// from, so that later advice does not offer the data that was given up.
+    /// Records, next to the backups, that the user has chosen the cluster's current data, and where that data came
+    /// from. This stops later advice from suggesting the data that the user discarded.
     ///
-    /// A failure is only noted, unless the lock was lost. Without the record, later advice merely asks one more
-    /// question, which is no reason to stop a restore.
+    /// Failures only produce a note, unless the lock was lost. Without the record, the user just has to answer one
+    /// more question later, which does not justify failing a restore.
     pub(super) async fn record_choice(&mut self) -> Result<(), Halt> {
         let source = self.journal.run.as_ref().and_then(|run| {
             let saved = run

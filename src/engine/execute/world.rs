@@ -1,5 +1,5 @@
-//! Everything that a run reads and changes, as one trait: implemented by the live cluster
-//! and by the simulator in the tests.
+//! The `World` trait, through which a run does all its reads and writes. It is implemented for the live cluster and
+//! for the simulator in the tests.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -32,46 +32,46 @@ use crate::{
     },
 };
 
-/// What a run reads and changes. Members are named by ordinal, and `via` is the ordinal of the member that a
-/// request is sent to.
+/// A run's interface to Kubernetes, etcd and backup storage. Members are identified by ordinal, and `via` is the
+/// ordinal of the member that a request is sent to.
 #[expect(async_fn_in_trait, reason = "one task runs all of it; nothing needs to be Send")]
 pub trait World {
     /// The current time.
     fn now(&self) -> Timestamp;
-    /// Waits for this long.
+    /// Sleeps for `time`.
     async fn sleep(&self, time: Duration);
-    /// A new cluster token.
+    /// Generates a new cluster token.
     fn token(&self) -> String;
 
-    /// One object, without Secret values.
+    /// Reads an object. The values of Secrets are omitted.
     async fn object(&self, key: &ObjectKey) -> Lookup<Object>;
-    /// A member's pod.
+    /// Reads a member's pod.
     async fn pod(&self, ordinal: usize) -> Lookup<Pod>;
-    /// A member's claim.
+    /// Reads a member's PVC.
     async fn claim(&self, ordinal: usize) -> Lookup<Claim>;
-    /// A node.
+    /// Reads a node.
     async fn node(&self, name: &str) -> Lookup<Node>;
-    /// Warnings about a member's pod, newest first, then about its claim while it has no
-    /// volume. Without a pod, why none is created.
+    /// Returns the warning Events for a member's pod, newest first, followed by those for its PVC if that is unbound.
+    /// If the pod does not exist, returns the Events that explain why.
     async fn events(&self, ordinal: usize) -> Vec<Event>;
-    /// What is reported about a member that does not serve. Its peers' logs name it by this ID.
+    /// Collects Events and log findings about a member that is down. The ID is used to search its peers' logs.
     async fn evidence(&self, ordinal: usize, _id: Option<Id>) -> Evidence {
         Evidence { events: self.events(ordinal).await, ..Evidence::default() }
     }
 
-    /// What a Secret with a certificate contains.
+    /// Reads a certificate Secret and describes its contents.
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {
         Lookup::Failed(format!("`{key}` cannot be read"))
     }
-    /// The answer to a dry-run of the pod that the StatefulSet would create for a member now.
+    /// Dry-runs the pod that the StatefulSet would now create for a member.
     async fn successor(&self, _ordinal: usize) -> Proposal {
         Proposal::Failed("there are no dry-runs".to_owned())
     }
 
     /// Creates an object.
     async fn create(&self, object: &Object) -> Result<(), Failure>;
-    /// Applies an object that has this uid and version, or does not exist if there is no
-    /// uid. With `take`, a conflict in exactly these fields is forced.
+    /// Applies an object, provided that the live object has this UID and resource version. If `uid` is `None`, the
+    /// object must not exist yet. Only the conflicts listed in `take` are forced.
     async fn apply(
         &self,
         object: &Object,
@@ -79,11 +79,10 @@ pub trait World {
         version: Option<&str>,
         take: &[Conflict],
     ) -> Result<(), Failure>;
-    /// Transfers the fields of an object's previous managers to us, if it has this uid
-    /// and version. Does nothing if that is already done.
+    /// Takes ownership of an object's fields from its previous managers, provided that it has this UID and resource
+    /// version. Does nothing if the object is already adopted.
     async fn adopt(&self, object: &Object, uid: &str, version: Option<&str>) -> Result<(), Failure>;
-    /// Removes the field at this JSON pointer from the object with this uid and
-    /// version.
+    /// Removes the field at this JSON pointer from the object with this UID and version.
     async fn remove_at(
         &self,
         key: &ObjectKey,
@@ -91,15 +90,15 @@ pub trait World {
         version: &str,
         pointer: &str,
     ) -> Result<(), Failure>;
-    /// Deletes the object with this uid, gracefully. Does nothing if it is gone or was
-    /// recreated. The object may continue to exist for a while.
+    /// Deletes the object with this UID, gracefully. Does nothing if it is gone or was recreated. The object may
+    /// continue to exist for a while.
     async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Failure>;
-    /// Deletes the pods of all members, which are killed unless they stop within seconds. This only saves time, so
-    /// an implementation may do nothing.
+    /// Deletes all member pods with a grace period of a few seconds. This only saves time, so an implementation may
+    /// do nothing.
     async fn hurry_members(&self) -> Result<(), Failure> {
         Ok(())
     }
-    /// Sets a Helm release aside. Does nothing if that is already done.
+    /// Disables the Helm release of an adopted cluster. Does nothing if it is already disabled.
     async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Failure>;
     /// Removes these objects from every revision of a Helm release that still lists them.
     async fn take_out(
@@ -112,20 +111,20 @@ pub trait World {
     }
     /// Runs a script in a container of a member's pod, and fails if the script does.
     async fn run_in(&self, ordinal: usize, container: &str, script: &str) -> Result<(), Failure>;
-    /// Deletes the object exactly as it was read, by uid and version. It may continue to
-    /// exist for a while.
+    /// Deletes the object, provided that its UID and resource version are unchanged. The deletion may take a while to
+    /// complete.
     async fn delete_as_read(&self, object: &Object) -> Result<(), Failure>;
-    /// Releases the object as it was read: removes this tool's two labels, except from a
-    /// claim, and its entries in the list of field managers.
+    /// Stops managing the object, provided that it is unchanged since it was read. Removes this tool's
+    /// `managedFields` entries and, except on PVCs, its two labels.
     async fn release(&self, object: &Object) -> Result<(), Failure>;
-    /// What else is in the namespace.
+    /// Lists the other objects in the stack's namespace.
     async fn neighbours(&self) -> Lookup<Neighbours>;
-    /// Deletes the object with this uid and version, but not what it owns. Does nothing
-    /// if it is gone. It may continue to exist for a while.
+    /// Deletes the object with this UID and resource version, orphaning its dependents. Does nothing if the object is
+    /// gone. The deletion may take a while to complete.
     async fn orphan(&self, key: &ObjectKey, uid: &str, version: &str) -> Result<(), Failure>;
-    /// Requests a larger volume for the claim with this uid and version.
+    /// Requests a larger volume for the PVC with this UID and version.
     async fn grow(&self, key: &ObjectKey, uid: &str, version: &str, size: Quantity) -> Result<(), Failure>;
-    /// Sets annotations on the object with this uid, without owning any other field.
+    /// Sets annotations on the object with this UID, without owning any other field.
     async fn annotate(
         &self,
         key: &ObjectKey,
@@ -134,7 +133,7 @@ pub trait World {
     ) -> Result<(), Failure> {
         Err(Failure::Refused(format!("`{key}` cannot be annotated")))
     }
-    /// Applies a merge patch to the metadata of the object with this uid.
+    /// Applies a merge patch to the metadata of the object with this UID.
     async fn patch_metadata(
         &self,
         key: &ObjectKey,
@@ -147,8 +146,8 @@ pub trait World {
     async fn bind(&self, binding: &Binding, _binds: Binds) -> Result<(), Failure> {
         Err(Failure::Refused(format!("`{}` cannot be written", binding.object.key)))
     }
-    /// Issues a certificate into a Secret, which must have this uid, or not exist if
-    /// there is none. With `take`, a conflict in exactly these fields is forced.
+    /// Issues a certificate into the Secret with this UID. If `uid` is `None`, the Secret must not exist yet. Only
+    /// the conflicts listed in `take` are forced.
     async fn issue(
         &self,
         object: &Object,
@@ -159,15 +158,15 @@ pub trait World {
         take: &[Conflict],
     ) -> Result<(), Failure>;
 
-    /// What a member says in a TLS handshake on this side; `None` if it does not answer.
+    /// Performs a TLS handshake with a member's client or peer port. Returns `None` if the member does not respond.
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake>;
-    /// A member's own status.
+    /// Asks a member for its status.
     async fn status(&self, ordinal: usize) -> Result<Status, Failure>;
     /// How many bytes are free on a member's volume.
     async fn free_bytes(&self, _ordinal: usize) -> Result<u64, Failure> {
         Err(Failure::Refused("nothing measures volumes".to_owned()))
     }
-    /// What a member's metrics say.
+    /// Fetches a member's metrics.
     async fn vitals(&self, _ordinal: usize) -> Result<Vitals, Failure> {
         Ok(Vitals::default())
     }
@@ -175,29 +174,28 @@ pub trait World {
     async fn unreached(&self, _ordinal: usize) -> BTreeMap<Id, String> {
         BTreeMap::new()
     }
-    /// The member list, confirmed by a quorum, from one voter.
+    /// Fetches the member list with a linearizable read, which requires a quorum.
     async fn members(&self, via: usize) -> Result<Membership, Failure>;
-    /// The member list as one voter has applied it, which may be outdated.
+    /// Fetches one voter's local member list, which may be outdated.
     async fn members_applied(&self, via: usize) -> Result<Membership, Failure> {
         self.members(via).await
     }
-    /// The alarms that are raised, from one voter.
+    /// Fetches the active alarms.
     async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure>;
     /// The hash of a member's data up to a revision.
     async fn hash(&self, via: usize, revision: i64) -> Result<DataHash, Failure>;
-    /// Changes something in etcd through one voter. Returns [`Failure::Unknown`] if the change may have been made
-    /// all the same: the next read decides.
+    /// Sends a change to etcd. Returns [`Failure::Unknown`] if the request failed but may still have taken effect, in
+    /// which case the caller must read the state again.
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure>;
-    /// Changes a user or role, or enables or disables auth, through one voter. Does nothing
-    /// if that is already done. A new password is read from its Secret, which must still have
-    /// this version.
+    /// Changes a user or role, or enables or disables authentication. Does nothing if the change is already in place.
+    /// A new password is read from its Secret, which must still have the version in `password`.
     async fn change_auth(
         &self,
         via: usize,
         change: &access::Change,
         password: Option<&SecretVersion>,
     ) -> Result<(), Failure>;
-    /// The writes that put these keys back, as one voter had them at the revision of the plan.
+    /// Computes the writes needed to restore these keys, based on the cluster's state at the plan's revision.
     async fn keys_to_write(&self, _via: usize, _keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
         Err(Failure::Refused("keys cannot be read".to_owned()))
     }
@@ -210,34 +208,36 @@ pub trait World {
     async fn write_keys(&self, _via: usize, _writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
         Err(Failure::Refused("keys cannot be written".to_owned()))
     }
-    /// Sends the snapshot in this file to the pod that waits for it, unless the file has changed. Returns
-    /// [`Failure::Refused`] if the transfer broke off, so that the snapshot is not sent again.
+    /// Sends a snapshot file to a waiting helper pod, provided that the file is unchanged. An interrupted transfer
+    /// returns [`Failure::Refused`], so that it is not retried.
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure>;
-    /// Tells a pod that keeps a snapshot that the members have stopped. Does nothing if the pod was told before.
+    /// Tells the pod that holds a staged snapshot that the members have stopped. Safe to call more than once.
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
         Err(Failure::Refused(format!("`{pod}` cannot be reached")))
     }
-    /// Reads the state of the source of a move.
+    /// Reads the state of the source, the etcd cluster that `--move-in` copies.
     async fn read_source(&self) -> Result<SourceReading, Failure> {
         no_source()
     }
-    /// How far the source has got in its history, as a quorum of the source confirms it.
+    /// Reads the `--move-in` source's position in its history, confirmed by a quorum of its members.
     async fn source_position(&self, _cluster_id: Id) -> Result<Position, Failure> {
         no_source()
     }
-    /// The endpoints of the source at which a member still answers.
+    /// Returns the endpoints of the `--move-in` source that still respond.
     async fn source_running(&self) -> Result<Vec<String>, Failure> {
         no_source()
     }
-    /// Proves a snapshot of the source in a drill. Returns `pod` with enough disk for the next snapshot.
+    /// Tests a snapshot of the `--move-in` source in a drill. Returns `pod` with enough disk space for the next
+    /// snapshot.
     async fn try_source(&self, _cluster_id: Id, _pod: &Object) -> Result<Object, Failure> {
         no_source()
     }
-    /// Saves a snapshot of the source, and returns it with the hash on which the members of the source agree.
+    /// Saves a snapshot of the `--move-in` source, and returns it with the data hash that the source's members agree
+    /// on.
     async fn save_source(&self, _cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
         no_source()
     }
-    /// Like `save_source`, but also sends the snapshot to this pod, which waits for one. The flag is `true` if the
+    /// Like `save_source`, but also sends the snapshot to a waiting helper pod. The returned flag is `true` if the
     /// pod has received the snapshot, and `false` if it still has to be sent.
     async fn save_and_send_source(
         &self,
@@ -246,25 +246,28 @@ pub trait World {
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
         Ok((self.save_source(cluster_id).await?, false))
     }
-    /// Raises the fence on the source if `is_raised` is `true`, and lifts it otherwise.
+    /// Raises or disarms the fence, the CORRUPT alarm that blocks writes to the `--move-in` source.
     async fn fence_source(&self, _fence: Fence, _is_raised: bool) -> Result<(), Failure> {
         no_source()
     }
-    /// Asks the person to agree to the fence, or to stop the source, and fails unless they do. Returns the
-    /// positions at which the fenced source was seen meanwhile. If those show that the source has changed, they are
-    /// returned whatever the answer.
+    /// Asks the user to approve blocking writes to the `--move-in` source, or to stop the source. Fails if they
+    /// decline.
+    ///
+    /// Returns the source positions observed while waiting for the answer. If these show that the source has changed,
+    /// they are returned regardless of the answer.
     async fn ask_person(&self, _question: Question, _fence: Fence) -> Result<Vec<Position>, Failure> {
         no_source()
     }
-    /// This pod, with the disk that it needs for the snapshot.
+    /// Returns `pod` with enough disk space for the snapshot.
     async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {
         pod
     }
-    /// This pod, changed so that it reads the snapshot from its bucket; `None` if no pod can.
+    /// Returns a version of the pod that downloads the snapshot directly from its bucket, or `None` if that is not
+    /// possible.
     fn fetching(&self, _pod: &Object, _file: &SnapshotFile) -> Option<Object> {
         None
     }
-    /// How far a pod from `fetching` has got with its transfer; `None` if the pod does not say.
+    /// Returns the download progress of a pod built by `fetching`, or `None` if the pod reports none.
     async fn transfer_in(&self, _pod: &ObjectKey) -> Option<Transfer> {
         None
     }
@@ -275,20 +278,20 @@ pub trait World {
     async fn read_volume(&self, pod: &Object, _cluster: Id, _above: i64) -> Result<OnVolume, Failure> {
         Err(Failure::Refused(format!("`{}` cannot be run", pod.key)))
     }
-    /// Reads a snapshot to its end, on the machine or in the pod where a restore would read it. An implementation
-    /// whose snapshots cannot change after they were verified may do nothing.
+    /// Reads a whole snapshot, from the same machine or pod as a restore would. An implementation may do nothing if
+    /// its snapshots cannot change after they are verified.
     async fn read_back(&self, _file: &SnapshotFile) -> Result<(), Failure> {
         Ok(())
     }
-    /// Records beside the backups, if there are any, that a person has chosen the data which this voter has.
-    /// `source` says where that data came from, if that is known.
+    /// Records, next to the backups if there are any, that the user has chosen this voter's data. `source` is the
+    /// origin of that data, if known.
     async fn record_choice(&self, _via: usize, _source: Option<String>) -> Result<(), Failure> {
         Ok(())
     }
-    /// Which of these members one voter's database marks as removed.
+    /// Returns the IDs in `among` that the voter's database marks as removed.
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure>;
 
-    /// The journal; an empty one before the first run.
+    /// Reads the journal, which is empty before the first run.
     async fn journal(&self) -> Result<Journal, Failure>;
     /// Writes the journal, if it is unchanged since this run last read or wrote it.
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure>;

@@ -1,11 +1,10 @@
-//! Is a wait in vain, because members that keep their data in their pods have lost the quorum with those pods?
+//! Fails a wait early if the members store their data in their pods and too many pods were lost to regain a quorum.
 //!
-//! Without this check, the run would wait for its whole timeout, holding the lock, and perhaps with an open
-//! bootstrap list.
+//! Without this check, the run would hold the lock until it times out, possibly with the bootstrap list unsealed.
 //!
-//! For example, the journal records three members, each with the uid of its pod. Two pods now have other uids, so
-//! their data is gone, and one member is no quorum of three. Unless a member still gets its list confirmed, the run
-//! ends.
+//! For example, the journal records three members, each with its pod's UID. Two pods now have different UIDs, so
+//! their data is gone, and the remaining member cannot form a quorum. The run fails, unless etcd turns out to have a
+//! quorum after all.
 
 use crate::{
     engine::execute::{Halt, Run, World},
@@ -14,9 +13,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Ends the run if too few members still have the pods that they were recorded with, and etcd has no quorum. A
-    /// pod that cannot be read does not count as lost. A run that destroys or releases the stack is never ended
-    /// here.
+    /// Fails if too few members still have their recorded pods and etcd has no quorum. A pod that cannot be read does
+    /// not count as lost. The check is skipped for runs that destroy or release the stack.
     pub(super) async fn fail_if_pods_are_lost(&self) -> Result<(), Halt> {
         let ends_the_stack = self.journal.run.as_ref().is_none_or(|run| run.intended.end.is_some());
         if !self.names.data_in_pods || ends_the_stack {
@@ -37,8 +35,8 @@ impl<W: World> Run<'_, W> {
         if lost.is_empty() || recorded.len() - lost.len() >= quorum(recorded.len()) {
             return Ok(());
         }
-        // The journal may be behind: it still has members that were removed or have joined again. If a quorum
-        // confirms the member list, the wait is not in vain.
+        // The journal may be outdated, because members can have been removed or have rejoined. Keep waiting if a
+        // quorum confirms the member list.
         for ordinal in ordinals() {
             if self.world.members(ordinal).await.is_ok() {
                 return Ok(());
