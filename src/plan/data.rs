@@ -1,11 +1,11 @@
-//! Where the members' data is, and which data a cluster continues with.
+//! Works out where the members' data is, and which data the cluster has after a plan.
 //!
-//! - `restore`, `move_in` and `keys` bring other data in: a snapshot, an etcd that runs elsewhere, or single keys.
-//! - `served`, `missing_keys`, `way_back`, `vanished` and `lost_in_pods` say which writes a plan would leave out,
-//!   and how to get them back.
-//! - `data_place`, `reconcile`, `folders` and `unused` say what is on the volumes, and where.
+//! - `restore`, `move_in` and `keys` load data from a snapshot or an external etcd, or restore individual keys.
+//! - `served`, `missing_keys`, `way_back`, `vanished` and `lost_in_pods` find the writes that a plan would lose, and
+//!   explain how to recover them.
+//! - `data_place`, `reconcile`, `folders` and `unused` work out what the members' volumes contain.
 //! - `misdirected` and `nothing_to_start` block plans while the members point at the wrong data directory.
-//! - `snapshot`, `backup_test`, `backup_claim` and `encryption` say what a plan does and checks about backups.
+//! - `snapshot`, `backup_test`, `backup_claim` and `encryption` plan snapshots and check the backup settings.
 
 pub mod backup_claim;
 pub mod backup_test;

@@ -1,4 +1,9 @@
-//! Which members a step stops, and what `rules::stopping` says about all steps of a plan.
+//! Works out which members a plan stops, and checks that stopping them is safe.
+//!
+//! The safety rules live in `rules::stopping`: a member must be able to start again, and the rest of the cluster must
+//! keep working while it is down. This module applies those rules to a whole plan, so that the user sees any problems
+//! before approving it. The executor applies them again before each step, because the cluster may have changed by
+//! then.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +27,10 @@ use crate::{
     },
 };
 
-/// The members that the first of these steps stops, removes or deletes.
+/// Returns the members that `steps[0]` stops, removes or pauses for defragmentation.
+///
+/// Pass the rest of the plan as well. The later steps determine whether a member starts again and whether its PVC is
+/// deleted.
 pub(crate) fn stops(names: &Names, steps: &[Step]) -> Vec<Stop> {
     let Some(step) = steps.first() else { return Vec::new() };
     let later = || steps.iter().flat_map(|step| &step.actions);
@@ -54,7 +62,7 @@ pub(crate) fn stops(names: &Names, steps: &[Step]) -> Vec<Stop> {
     step.actions.iter().flat_map(of_action).collect()
 }
 
-/// The member whose claim an action deletes.
+/// If `action` deletes a member's PVC, returns that member's ordinal.
 fn deleted_claim(names: &Names, action: &Action) -> Option<usize> {
     match action {
         Action::DeleteClaim { ordinal, .. } | Action::Empty { ordinal, .. } => Some(*ordinal),
@@ -63,21 +71,21 @@ fn deleted_claim(names: &Names, action: &Action) -> Option<usize> {
     }
 }
 
-/// The stops of all steps, in order.
+/// Returns every stop in the plan, in step order. A member can appear more than once.
 pub(super) fn all(names: &Names, plan: &Plan) -> Vec<Stop> {
     (0..plan.steps.len()).flat_map(|index| stops(names, &plan.steps[index..])).collect()
 }
 
-/// What has to be read before a plan can answer the question.
+/// The extra data that `check` needs from the cluster. It is only fetched for plans that stop members.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Wanted {
-    /// Whether the members have to say whom they reach.
+    /// Whether to fetch the members' metrics, which show which peers each member is connected to.
     pub links: bool,
-    /// The member whose next pod needs a dry-run.
+    /// The ordinal of a member whose replacement pod should be dry-run.
     pub pod: Option<usize>,
 }
 
-/// What this plan lacks of that.
+/// Returns the data to fetch before this plan's stops can be checked.
 pub(crate) fn wanted(desired: &Desired, observed: &Observed, plan: &Plan) -> Wanted {
     let stops = all(&desired.names, plan);
     let is_asked = admission(desired, observed, &stops).is_some();
@@ -87,19 +95,19 @@ pub(crate) fn wanted(desired: &Desired, observed: &Observed, plan: &Plan) -> Wan
     }
 }
 
-/// What admission says about one pod also holds for the others.
+/// Picks the member whose replacement pod we dry-run. All members share a pod template, so one dry run is enough.
 fn first_to_return(observed: &Observed, stops: &[Stop]) -> Option<usize> {
     let returning = stops.iter().filter(|stop| stop.needs_a_pod() && observed.live.pod(&stop.name).is_some());
     returning.map(|stop| stop.ordinal).min()
 }
 
-/// The answer about a pod of the template that members will have.
+/// Returns the API server's response to a dry run of a member pod, if we have one.
 fn admission<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) -> Option<&'a Proposal> {
     let of_new_template = next_pod(desired, &observed.live).and_then(|pod| observed.proposals.get(&pod.key));
     of_new_template.or_else(|| observed.proposals.get(&desired.names.pod(first_to_return(observed, stops)?)))
 }
 
-/// Asks the question for every step, and adds the answers to the plan.
+/// Checks every stop in the plan, and adds the results to its `blocked`, `warnings` and `checks`.
 pub(super) fn check(
     plan: &mut Plan,
     desired: &Desired,
@@ -141,7 +149,7 @@ pub(super) fn check(
         let serves = evidence.serves();
         serving.extend(serves.then_some(stop));
         for obstacle in obstacles(stop, &evidence) {
-            // A new pod may be what mends a link. The run asks again.
+            // Recreating a pod may restore its peer connections. The executor checks again before the next stop.
             let may_pass =
                 matches!(&obstacle, Obstacle::Cut(cut) if cut.ends.iter().any(|end| is_renewed(end)));
             let blocks = serves && !may_pass && stop.is_binding();
@@ -205,7 +213,7 @@ fn warning(obstacle: &Obstacle, namespace: &str) -> String {
     }
 }
 
-/// Whether the voters reach each other. With two, their statuses show that.
+/// Builds the "links" check, which reports whether the voters can reach each other.
 fn links_check(roster: &Roster<'_>) -> Option<Check> {
     let reading = roster.reading.filter(|reading| reading.membership.voters() > 2)?;
     let check = |outcome, detail: String| Some(Check { name: "links".to_owned(), outcome, detail });

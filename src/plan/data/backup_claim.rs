@@ -1,5 +1,5 @@
-//! Checks `backup.claim`, a PVC that takes backups in place of a bucket. The PVC belongs to the user, so a plan
-//! never creates or changes it.
+//! Checks `backup.claim`, a PVC that stores backups as an alternative to a bucket. The PVC belongs to the user, so a
+//! plan never creates or changes it.
 
 use super::backup_test::is_due;
 use crate::{
@@ -8,11 +8,11 @@ use crate::{
     world::observed::Live,
 };
 
-/// Blocks a plan whose `backup.claim` is the PVC of a member, and reports a claim that does not exist.
+/// Blocks the plan if `backup.claim` names a member's PVC, and reports a backup PVC that does not exist.
 ///
-/// A missing claim only blocks a new plan that sets up or changes `[backup]`. Other plans get a warning, so that
-/// repairs and restores continue. If the claim exists, such a new plan warns that the backups are lost with the
-/// namespace.
+/// A missing PVC only blocks a new plan that adds or changes `[backup]`. Other plans get a warning, so that repairs
+/// and restores can continue. If the PVC exists, a plan that adds or changes `[backup]` warns that deleting the
+/// namespace also deletes the backups.
 pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
     let Some(name) = desired.stack.backup_claim() else { return };
     let (namespace, is_resumed) = (

@@ -1,4 +1,4 @@
-//! When does a run test the backup, and for how long does a failed test count?
+//! Decides when a run tests the backup, and how long `status` reports a failed test.
 //!
 //! For example, an `apply` changes the bucket, and its test fails at 10:00. `status` reports that failure, and the
 //! next `apply` tests again. Once the CronJob has saved a backup at 11:00, `status` no longer reports it.
@@ -17,9 +17,11 @@ use crate::{
     world::observed::{FailedTest, Live},
 };
 
-/// Whether the backup is to be tested after this plan: `[backup]` differs from that of the last run, or the last
-/// test has failed. A run that did not finish, or that ended the stack, counts as having had no `[backup]`. A plan
-/// that ends the stack tests nothing.
+/// Returns true if the backup should be tested after this plan, because `[backup]` has changed since the last run or
+/// the last test failed.
+///
+/// If the last run was interrupted, or destroyed or released the stack, it is treated as having had no `[backup]`. A
+/// plan that destroys or releases the stack never tests the backup.
 pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let last_run = last_run.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
@@ -28,8 +30,11 @@ pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
         && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test.is_some())
 }
 
-/// The failure of the last test, unless the CronJob has worked since, or the streamer has become Ready. A streamer
-/// that was Ready before proves nothing about a new pod: open connections outlive a NetworkPolicy.
+/// Returns the last backup test's failure, unless the CronJob has since saved a backup or the streamer has since
+/// become Ready.
+///
+/// A streamer that was already Ready does not prove that a new pod could connect, because a new NetworkPolicy does
+/// not close existing connections.
 pub fn failure<'a>(
     desired: &Desired,
     live: &'a Live,
@@ -46,7 +51,7 @@ pub fn failure<'a>(
     live.failed_backup_test.as_ref().filter(|failed| last_worked < Some(failed.at))
 }
 
-/// Says when and why the test failed, and how to repeat it.
+/// Describes when and why the backup test failed, and how to repeat it.
 pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
     let again = Command::apply(Intent::default());
     format!(

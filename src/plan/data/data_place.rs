@@ -1,11 +1,12 @@
-//! Does the stack file still point to the place where the members keep their data?
+//! Checks that the stack file still points to the location of the members' data.
 //!
-//! That place never changes once there is any data. With a stack file that points somewhere else, the data would
-//! look lost or deleted, and any further advice would do harm. So the plan gives no reason that is based on the
-//! data. Without a journal, `compare` and `destroy` fall back on the StatefulSet and the bootstrap list.
+//! The location cannot change once the members have data. If the stack file pointed elsewhere, the data would appear
+//! to be lost, and advice based on that would be harmful. So the plan reports the changed key and draws no
+//! conclusions about the data. Without a journal, `compare` and `destroy` fall back on the StatefulSet and the
+//! bootstrap list.
 //!
-//! An *own folder* is the value of `cluster.data_folder`. Below it, each member has a folder with the name of its
-//! pod.
+//! `own_folder` is the value of `cluster.data_folder`: a directory with one subdirectory per member, named after the
+//! member's pod.
 //!
 //! For example, the journal records that the members keep their data on volumes, and someone changes `storage.kind`
 //! so that they would keep it in their pods. The plan is blocked, and says to set the key back to `"volume"`.
@@ -22,12 +23,12 @@ use crate::{
     world::observed::Live,
 };
 
-/// Refuses a stack file that no longer points to the members' data, and names the key to set back. `None` if the
-/// place is unchanged, or if nothing shows where the data is.
+/// Blocks the plan if the stack file no longer points to the members' data, and names the key to revert. Returns
+/// `None` if the location is unchanged or unknown.
 ///
-/// If the journal records no data with its place, only the own folder is compared. It is taken from the
-/// StatefulSet, or else from the journal of a founding that was interrupted, or else from a claim that is marked
-/// with a cluster ID.
+/// If the journal does not record where the data is, only `cluster.data_folder` is checked. Its current value comes
+/// from the StatefulSet, the journal of an interrupted bootstrap, or a PVC annotated with a cluster ID, in that
+/// order.
 pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     let journal = live.journal.found().filter(|journal| journal.has_data());
     let Some(recorded) = journal.and_then(|journal| journal.place.as_ref()) else {
@@ -50,8 +51,8 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     Some(blocked)
 }
 
-/// Compares the stack file with the place that the journal records. `active` is the data directory in use, if
-/// the stack was ever restored.
+/// Compares the stack file with the data location in the journal. `active` is the data directory in use, and is only
+/// set if the stack has been restored.
 fn other_place(desired: &Desired, recorded: &DataPlace, active: Option<&String>) -> Option<Blocked> {
     let wanted = desired.names.data_place();
     if let Some(reason) =
@@ -88,13 +89,13 @@ fn other_place(desired: &Desired, recorded: &DataPlace, active: Option<&String>)
     Some(cannot_change(key, &place, old))
 }
 
-/// The own folder in `path`, which is where members look for their data on their volumes. `None` if the path is the
-/// same for every member.
+/// Extracts the value of `cluster.data_folder` from the members' data path. Returns `None` if the path has no
+/// per-member subdirectory.
 fn own_folder(path: &str) -> Option<&str> {
     path.split_once("/$(POD_NAME)/").map(|(own, _)| own)
 }
 
-/// Refuses a stack file whose `cluster.data_folder` differs from `actual`, the own folder that the members use.
+/// Blocks the plan if `cluster.data_folder` differs from `actual`, the value that the members use.
 fn other_own_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> {
     (actual != desired.names.own_folder.as_deref()).then(|| match actual {
         Some(own) => cannot_change(
@@ -106,8 +107,8 @@ fn other_own_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> 
     })
 }
 
-/// The refusal of a change to `key`. `place` says where the data is, and `old` is the value that the key had;
-/// `None` if it was not set.
+/// Builds the error for a change to the immutable `key`. `place` describes where the data is. `old` is the key's
+/// previous value, or `None` if it was not set.
 fn cannot_change(key: &str, place: &str, old: Option<String>) -> Blocked {
     let undo = old.map_or_else(|| format!("remove `{key}`"), |old| format!("set `{key}` back to {old}"));
     Blocked::because(

@@ -1,14 +1,13 @@
-//! The warning for a plan that turns the encryption of backups on or off, or changes its keys.
+//! Warns when a plan turns backup encryption on or off, or changes the encryption keys.
 
 use crate::{desired::applied_stack, plan::model::given::Given, value::recipient::VARIABLE};
 
-/// Warns if `backup.encrypt_to` differs from that of the last run, because a backup cannot be restored without its
-/// private key. `None` if the keys are unchanged, if there is no `[backup]`, or if the last run's stack file is
-/// unknown.
+/// Warns if `backup.encrypt_to` has changed since the last run, because a backup cannot be restored without its
+/// private key. Returns `None` if there is no `[backup]`, or if the last run's stack file is unknown.
 pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<String> {
     let wanted = &desired.stack.backup.as_ref()?.encrypt_to;
     let before = match observed.live.journal.found().and_then(|journal| journal.run.as_ref()) {
-        // A recording does not have the stack file of the last run.
+        // When planning against a recording, the last run's stack file is not available.
         Some(run) => applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default(),
         None => Vec::new(),
     };

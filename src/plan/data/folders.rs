@@ -1,11 +1,10 @@
-//! Which folder on the members' volumes is in use, and what is in the others?
+//! Tells the planner which data directory the members use, and what the other directories on their volumes contain.
 //!
-//! `reconcile` answers that from the journal, the bootstrap ConfigMap and the PVCs. This module applies its answer
-//! to what a plan has read.
+//! `reconcile` works this out from the journal, the bootstrap ConfigMap and the PVCs. This module applies the result
+//! to the state that the plan has read.
 //!
 //! For example, a restore points the ConfigMap at `data-7` and is killed, while the journal still describes the
-//! cluster in `data`. The next plan sees a journal in which `data-7` is in use, and the cluster in `data` is
-//! dormant.
+//! cluster in `data`. The next plan sees a corrected journal, in which `data-7` is active and `data` is dormant.
 
 use super::reconcile::{Reconciled, Sources, reconcile};
 use crate::{
@@ -14,8 +13,11 @@ use crate::{
     world::observed::{Claim, Journal, Live, Lookup, VolumeRecord},
 };
 
-/// Returns `live` with the journal and the PVCs' record as the next run would store them. The journal then describes
-/// the cluster in the folder that the bootstrap ConfigMap names. A deleted journal is rebuilt from the record.
+/// Returns `live` with the journal and the volume record (an annotation on the PVCs) updated as the next run would
+/// store them.
+///
+/// The updated journal describes the cluster in the data directory that the bootstrap ConfigMap names. A deleted
+/// journal is rebuilt from the volume record.
 pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
     if matches!(live.journal, Lookup::Failed(_)) {
         return live;
@@ -48,7 +50,7 @@ fn first_claim<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> {
     if desired.names.data_in_pods { None } else { live.claim(&desired.names.claim(0).name) }
 }
 
-/// The record of the PVCs, brought up to date. The error says why the stored record cannot be read.
+/// Returns the reconciled volume record, or an error if the record stored on the PVCs cannot be parsed.
 pub(super) fn record(desired: &Desired, live: &Live) -> Result<VolumeRecord, String> {
     let Reconciled { journal, mut record, unreadable } = reconciled(desired, live);
     // Someone may have started the members by hand.
@@ -58,7 +60,8 @@ pub(super) fn record(desired: &Desired, live: &Live) -> Result<VolumeRecord, Str
     unreadable.map_or(Ok(record), Err)
 }
 
-/// Whether the folder in use is not the one that served last, although no run has chosen it.
+/// Returns true if the members were switched away from the data directory that last served clients, and no run made
+/// that switch.
 pub(super) fn is_unapproved(desired: &Desired, live: &Live) -> bool {
     let has_choice = live
         .journal
@@ -67,14 +70,14 @@ pub(super) fn is_unapproved(desired: &Desired, live: &Live) -> bool {
     has_choice && reconciled(desired, live).record.served.excludes(&data_folder(desired, live))
 }
 
-/// Whether another folder than the one in use may have newer writes.
+/// Returns true if another data directory may have newer writes than the active one.
 pub(super) fn may_be_outdated(desired: &Desired, live: &Live) -> bool {
     record(desired, live)
         .is_ok_and(|record| record.served.other_than(&data_folder(desired, live)).next().is_some())
 }
 
-/// Whether the first member's PVC is the one on which a founding has begun, so that it may have the data of a
-/// cluster even if no cluster ID was ever recorded. If the founding has recorded no PVC yet, any PVC counts.
+/// Returns true if a bootstrap has started on the first member's PVC, which may therefore hold data even if no
+/// cluster ID was recorded. If the bootstrap has not recorded a PVC's UID yet, the current PVC is assumed to match.
 pub fn has_unrecorded_cluster(desired: &Desired, live: &Live) -> bool {
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
     founding
@@ -82,11 +85,13 @@ pub fn has_unrecorded_cluster(desired: &Desired, live: &Live) -> bool {
         .is_some_and(|(founding, claim)| founding.claim_uid.as_ref().is_none_or(|uid| *uid == claim.uid))
 }
 
-/// Whether a restore takes the place of data that clients may have been served. In doubt it does: a record that
-/// cannot be read counts, and so does a first PVC that neither a record nor a restore or move explains.
+/// Returns true if a restore would replace data that clients may have used.
+///
+/// To be safe, this also returns true if the volume record is unreadable, or if the first PVC has no volume record
+/// and was not created by a restore or a move.
 pub fn is_replaced(desired: &Desired, live: &Live) -> bool {
     let has_served = !record(desired, live).is_ok_and(|record| record.served.is_nothing());
-    // A move, or a restore into a new stack, has created its PVC itself.
+    // Moves and restores into a new stack create the first PVC themselves.
     let has_created = |journal: &Journal| {
         journal.moving.is_some() || journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some())
     };

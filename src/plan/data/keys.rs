@@ -1,9 +1,9 @@
-//! Which keys does a plan put back while the cluster serves, and can it do that safely?
+//! Plans restoring individual keys into a running cluster, and checks that doing so is safe.
 //!
-//! To *put back* keys is to write their old values with ordinary requests. That is done for the keys with a prefix,
-//! or for all keys of a cluster whose members have no volumes to restore a snapshot onto. The *origin* is the
-//! snapshot or revision with the old values. They are compared with the cluster at the revision `planned_at`, and a
-//! key that changes after that revision is left alone.
+//! To *put back* keys is to write their old values with ordinary etcd requests. This is how `--restore` works with
+//! `--prefix`, and in clusters without volumes. The *origin* is the snapshot or revision that has the old values.
+//! They are compared with the cluster at revision `planned_at`, and any key that changes after that revision is
+//! skipped.
 //!
 //! For example, `/app/a` was deleted at revision 110, `/app/b` was changed at 115, and the cluster is at 120.
 //! `--restore @100 --prefix /app/` creates `/app/a` again, and leaves `/app/b` alone. With `--overwrite`, it also
@@ -35,19 +35,19 @@ use crate::{
 /// How many bytes a database needs for each key, besides the key and its value.
 const IN_DATABASE: u64 = 64;
 
-/// Whether `--restore` with a snapshot or a point means keys, and not the members' data.
+/// Returns true if `--restore` writes keys into the running cluster instead of replacing the members' databases.
 pub fn means_keys(names: &Names, prefix: Option<&Key>) -> bool {
     prefix.is_some() || names.data_in_pods
 }
 
-/// Whether the flags that were typed now ask for keys to be put back. An unfinished run does not count.
+/// Returns true if the current command line asks to restore keys. Ignores any unfinished run.
 pub fn is_asked(desired: &Desired, intent: &Intent) -> bool {
     intent.restore.as_ref().and_then(Restore::origin).is_some()
         && means_keys(&desired.names, intent.prefix.as_ref())
 }
 
-/// The keys to put back, as they were requested now or by an unfinished run, and `true` if that run has already put
-/// them back. If the request of the unfinished run is typed again, it keeps that run's `planned_at`.
+/// Returns the key restore requested by the command line or by an unfinished run, and whether that run has already
+/// written the keys. Repeating the unfinished run's command keeps its `planned_at`.
 fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option<PutBack>, bool) {
     let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
     let (begun, is_done) =
@@ -55,7 +55,7 @@ fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option
     let Some(asked) = as_typed(desired, observed, intent).filter(|_| is_asked(desired, intent)) else {
         return (begun, is_done);
     };
-    // Asking again must not bring back what clients have deleted since the first attempt.
+    // Repeating the command must not restore keys that clients have deleted since the first attempt.
     let is_same = |begun: &PutBack| {
         (&begun.prefix, begun.overwrite, begun.origin.typed().1)
             == (&asked.prefix, asked.overwrite, asked.origin.typed().1)
@@ -67,9 +67,10 @@ fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option
     }
 }
 
-/// The request that the typed flags make. Without `--planned-at`, keys are compared with the highest revision that
-/// a member reports. Without a prefix, all keys are overwritten. `None` if `--restore` names no snapshot or
-/// revision.
+/// Builds a key restore request from the command line. Returns `None` if `--restore` names no snapshot or revision.
+///
+/// `--planned-at` defaults to the highest revision that a member reports. Without `--prefix`, all keys are
+/// overwritten.
 fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<PutBack> {
     let cluster_id = recorded_cluster(desired, &observed.live).ok().flatten();
     let current_revision = match &observed.members {
@@ -87,9 +88,10 @@ fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<P
     })
 }
 
-/// The keys that have to be compared with the cluster before a plan can be made. The flag is `true` if the
-/// comparison only shows what a whole restore changes, and no key is put back. `None` if there is nothing to
-/// compare, or if the recorded cluster has no quorum.
+/// Returns the keys to compare with the cluster before planning, or `None` if there are none or the cluster has no
+/// quorum.
+///
+/// The boolean is true if the comparison only previews the effect of a full restore, so no keys will be written.
 pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<(PutBack, bool)> {
     let (asked, is_shown) = match requested(desired, observed, intent) {
         _ if intent.end.is_some() => return None,
@@ -100,7 +102,7 @@ pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Op
     (has_quorum || asked.cluster_id.is_none()).then_some((asked, is_shown))
 }
 
-/// Records in `intended` which keys are put back, and refuses flags that do not go together.
+/// Stores the requested key restore in `intended`, and rejects invalid combinations of flags.
 pub fn resolve(
     desired: &Desired,
     observed: &Observed,
@@ -125,7 +127,7 @@ pub fn resolve(
     Some(cannot(reason, help))
 }
 
-/// What a plan says and does about the keys.
+/// The steps, blocking problems and warnings that a key restore adds to a plan.
 #[derive(Debug, Default)]
 pub struct Planned {
     pub steps: Vec<Step>,
@@ -133,10 +135,10 @@ pub struct Planned {
     pub warnings: Vec<String>,
 }
 
-/// Plans the step that puts the keys back, or says why that cannot be done. There is no step if no key has to be
-/// written. A step that resets or deletes keys needs `--allow-rollback`.
+/// Plans the step that restores the keys, or explains why they cannot be restored. There is no step if no key needs
+/// writing. A step that resets or deletes keys needs `--allow-rollback`.
 ///
-/// `saves` says whether a snapshot is still owed. It is then saved first, unless this run creates the cluster.
+/// If `saves` is true, the plan saves a snapshot first, unless this run creates the cluster.
 pub fn plan(given: Given<'_>, saves: bool) -> Planned {
     let Given { observed, intended, .. } = given;
     let Some(asked) = intended.put_back.as_ref().filter(|_| !intended.keys_are_back) else {
@@ -161,7 +163,7 @@ pub fn plan(given: Given<'_>, saves: bool) -> Planned {
     Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
 }
 
-/// The title of the step. `changes` is `None` if the keys were not compared, and the title then has no numbers.
+/// Builds the step's title. If the keys were not compared, `changes` is `None` and the title has no key counts.
 fn title(asked: &PutBack, changes: Option<&KeyChanges>) -> String {
     let (back, deleted) =
         changes.map_or((None, 0), |changes| (Some(changes.create + changes.reset), changes.delete));
@@ -177,7 +179,7 @@ fn title(asked: &PutBack, changes: Option<&KeyChanges>) -> String {
     format!("put back {back}{} from {from}{deleted}{}", asked.prefix.under(), except.unwrap_or_default())
 }
 
-/// Warnings about the keys that the plan does not write, and a warning if it writes none at all.
+/// Warns about keys that the plan skips, and warns if there are no keys to write.
 fn left_alone(changes: &KeyChanges) -> Vec<String> {
     let stay = format!(
         "left alone, because they were written since: {}. `--overwrite` resets or deletes them",
@@ -190,8 +192,8 @@ fn left_alone(changes: &KeyChanges) -> Vec<String> {
     warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
 }
 
-/// Says how many keys a restore of all data brings back, resets and drops, or why they could not be compared.
-/// `None` unless the user has asked for that. A failed comparison blocks nothing.
+/// With `--show-keys`, describes how many keys a full restore recreates, resets and deletes, or why they could not be
+/// compared. A failed comparison does not block the plan.
 pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<String> {
     let why = match observed.live.keys.as_ref().filter(|_| intent.show_keys) {
         Some(Ok(KeyChanges { create, reset, delete, compared_with, .. })) => {
@@ -210,8 +212,8 @@ fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotRestore, reason, help)
 }
 
-/// Why the keys cannot be put back, whatever their size: the cluster has no quorum, is not adopted yet, or runs an
-/// etcd whose watches may hide a delete; the origin is in the future; or the keys could not be compared.
+/// Checks the preconditions for restoring keys, such as a quorum and a recent enough etcd, and returns the first that
+/// fails. `too_large` checks the size limits.
 fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let oldest = roster
@@ -244,7 +246,7 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
         let help = "finish that first: `status` says how";
         return Some(cannot("keys cannot be put back into restored data that has not started yet", help));
     }
-    // A move creates the client Service early, and keys are put back as soon as that exists.
+    // A move creates the client Service early, and a plan restores keys as soon as that Service exists.
     if !given.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) {
         let help = format!("first create the cluster with {}", Command::apply(Intent::default()));
         return Some(cannot("keys cannot be put back into a stack that only a move has prepared", help));
@@ -274,8 +276,8 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
     }
 }
 
-/// The refusal for keys that could not be compared. If etcd has compacted a revision that is needed, the help has
-/// the command that plans again, from the snapshot of the unfinished run where that helps.
+/// Explains why the keys could not be compared. If etcd has compacted a required revision, the help gives a new
+/// `plan` command, which uses the unfinished run's snapshot where possible.
 fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked {
     let PutBack { prefix, overwrite, origin, planned_at, .. } = asked;
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
@@ -290,7 +292,7 @@ fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked
             ..Intent::default()
         })
     };
-    // A snapshot has etcd's history too.
+    // A snapshot includes etcd's history, so it still has revisions that were compacted after it was saved.
     let saved = run.and_then(|run: &Run| run.snapshot.as_ref());
     let from = match (origin, saved) {
         (Origin::Revision(revision), Some(saved)) => format!("{}@{revision}", saved.path),
@@ -326,9 +328,10 @@ fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked
     }
 }
 
-/// The quota and the largest request, in bytes, that hold while the keys are written. Each is the smaller of what
-/// the members run with and what the stack file asks for, because keys are written before any member restarts with
-/// larger limits.
+/// Returns the database quota and the request size limit that apply while the keys are written.
+///
+/// Each is the smaller of the running value and the stack file's value, because the keys are written before any
+/// member restarts with higher limits.
 fn limits_in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, u64) {
     let (etcd, set) = (&desired.stack.etcd, observed.live.object(&desired.names.stateful_set()));
     let quotas = roster.members().filter_map(Known::answer).filter_map(|status| running_quota(status, set));
@@ -336,8 +339,8 @@ fn limits_in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, 
     (quotas.fold(etcd.quota, u64::min), request.unwrap_or(u64::MAX).min(etcd.max_request))
 }
 
-/// Refuses keys that are too large: together for this tool's limit, singly for one request, or together for the
-/// database's quota. In the last two cases etcd would refuse a write when only some of the keys are back.
+/// Blocks the plan if the keys exceed this tool's size limit, etcd's request size limit or the database quota.
+/// Hitting either of etcd's limits would leave the keys partly restored.
 fn too_large(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
     let (roster, (quota, max_request)) = (given.roster, limits_in_force(given));
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
@@ -371,7 +374,7 @@ fn too_large(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
     }
     no_room(
         format!("the keys do not fit into the database: its quota is {}", Quantity::from_bytes(quota)),
-        // Compacting would delete the old values.
+        // `--maintain` compacts the history, which would delete the old values.
         format!(
             "first set `etcd.quota` above {}, and apply without `--restore`; do not use `--maintain` yet",
             Quantity::in_mebibytes(needs.max(quota))

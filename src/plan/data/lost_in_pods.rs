@@ -1,7 +1,8 @@
-//! What follows when members that keep their data in their pods lose those pods?
+//! Handles lost pods in clusters without volumes, where a member's data is deleted with its pod.
 //!
-//! While a quorum is left, the others have a copy, so nobody needs to ask for such a member to join again. Once too
-//! few voters have data to form a quorum, there is no way back but the snapshot of a survivor, or an older backup.
+//! While the cluster has a quorum, the other members still have the data, so a plan replaces the lost member without
+//! being asked. Once too few voters have data to form a quorum, the cluster can only be rebuilt from a surviving
+//! member's snapshot or from a backup.
 //!
 //! For example, if one of three members loses its pod, the next plan replaces that member. If two lose their pods
 //! at once, the plan is blocked, and advises `--recover`, which saves the data of the third and starts a new
@@ -23,8 +24,8 @@ use crate::{
     },
 };
 
-/// The members that have lost their data and that the others can bring back, as members to replace. `wanted` is the
-/// size in the stack file: members beyond it leave anyway, and are left out.
+/// Returns the members that have lost their data and should be replaced. `wanted` is the cluster size in the stack
+/// file. Members beyond that size are skipped, because they are being removed anyway.
 pub fn lost<'a>(roster: &'a Roster<'a>, wanted: usize) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
     let highest = roster.highest_listed();
     roster.members().take(wanted).filter(move |known| Some(known.ordinal) <= highest).filter_map(|known| {
@@ -38,7 +39,7 @@ pub fn lost<'a>(roster: &'a Roster<'a>, wanted: usize) -> impl Iterator<Item = (
     })
 }
 
-/// Warns, before a cluster without volumes is founded, how many lost pods would cost all data.
+/// When a plan creates a cluster without volumes, warns how many lost pods it takes to lose all data.
 pub fn warning(given: Given<'_>) -> Option<String> {
     let members = usize::from(given.desired.stack.members);
     let fatal = members - quorum(members) + 1;
@@ -52,15 +53,15 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     })
 }
 
-/// Refuses to give up the pods while a member that does not answer may have the newest data in its pod. `None` if
-/// there is no such member, or if a quorum of voters answers, because one of those has every acknowledged write.
+/// Blocks deleting the pods while an unresponsive member's pod may hold the newest data. Returns `None` if a quorum
+/// of voters responds, because one of them has every acknowledged write.
 pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
     let answers =
         roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter).count();
     let is_unread = |known: &&Known<'_>| {
         known.has_data_in_pod() && known.answer().is_none() && known.pod.is_some_and(|pod| !pod.terminating)
     };
-    // Every acknowledged write is on one member of any quorum.
+    // Any quorum includes a member that has every acknowledged write.
     let name = &roster.members().find(is_unread).filter(|_| answers < quorum(roster.voters()))?.name;
     Some(Blocked::because(
         Code::CannotRecover,
@@ -73,8 +74,8 @@ pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
     ))
 }
 
-/// The advice for a cluster without volumes in which no member answers: bring back a member whose pod may still
-/// have data, or else restore a backup, or else start with an empty cluster.
+/// Returns advice for a cluster without volumes in which no member responds. In order of preference: repair a member
+/// whose pod may still have data, restore a backup, or start an empty cluster.
 pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> String {
     let help =
         unsaved(given).and_then(|reason| reason.help).or_else(|| way_back::help(desired, &observed.live));
@@ -88,15 +89,14 @@ pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> Stri
     })
 }
 
-/// Blocks the plan of a cluster without volumes in which too few voters have data to ever form a quorum again. The
-/// help names the best data that is left: a survivor's, or a backup that has more. `None` if the cluster has a
-/// quorum or may regain it.
+/// Blocks the plan if a cluster without volumes has too few voters with data to ever regain quorum. The help points
+/// to the newest remaining data, which is on a surviving member or in a backup.
 pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let roster = given.roster;
     // If the journal was deleted, only the pods show who the members are.
     let are_unrecorded = roster.members().all(|known| known.record.is_none())
         && matches!(recorded_cluster(given.desired, &given.observed.live), Ok(Some(_)));
-    // A learner may have all the data, but it has no vote. Nor has a member that was removed.
+    // Learners and removed members may have all the data, but they cannot vote.
     let votes = |known: &&Known<'_>| match roster.reading {
         Some(_) => known.is_voter(),
         None if are_unrecorded => known.pod.is_some(),

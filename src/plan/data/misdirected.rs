@@ -1,4 +1,4 @@
-//! Notices a bootstrap ConfigMap that was pointed at another data directory while the members run.
+//! Detects a bootstrap ConfigMap that was pointed at another data directory while the members were running.
 //!
 //! Members only read the ConfigMap when they start, so nothing is lost yet. But each member that restarts would come
 //! back with the other directory's data, so every plan is blocked until the ConfigMap has been corrected.
@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// A ConfigMap that names another data directory than the one that the members run on.
+/// A mismatch between the data directory in the bootstrap ConfigMap and the one that the running members use.
 pub struct Misdirected {
     pub reason: String,
     /// The arguments of the `kubectl` command that corrects the ConfigMap.

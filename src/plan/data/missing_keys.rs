@@ -1,8 +1,8 @@
-//! Notices a new cluster that has not received all of its keys yet.
+//! Detects a new cluster that has not received all of its restored keys yet.
 //!
-//! A cluster without volumes gets the keys of a snapshot after its first member has started, and only then its
-//! client Service. The journal says so while that run is unfinished. An annotation on the peer Service says so too,
-//! because the journal can be deleted, and another run can take the place of the unfinished one.
+//! To restore a cluster without volumes, a run starts the first member, writes the snapshot's keys, and then creates
+//! the client Service. Until the keys are written, both the journal and an annotation on the peer Service record that
+//! they are missing. The annotation is needed because the journal can be deleted, or overwritten by another run.
 
 use crate::{
     desired::{Desired, MISSING_KEYS},
@@ -11,7 +11,8 @@ use crate::{
     world::observed::{Intended, Journal, Live},
 };
 
-/// The snapshot whose keys the cluster may lack, as it was typed. `None` once clients can connect.
+/// Returns the `--restore` argument naming the snapshot whose keys may be missing. Returns `None` once the client
+/// Service exists.
 pub fn origin(desired: &Desired, live: &Live) -> Option<String> {
     if live.object(&desired.names.client_service()).is_some() {
         return None;
@@ -27,10 +28,10 @@ fn begun(live: &Live) -> Option<&PutBack> {
     live.journal.found().and_then(Journal::keys_for_new_cluster)
 }
 
-/// The command that puts the missing keys back, unless a plan with `intended` does that itself.
+/// Returns the command that restores the missing keys, or `None` if none are missing or `intended` restores them.
 pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Command> {
     let origin = origin(desired, live)?;
-    // Only a whole snapshot is annotated, so a run for a prefix does not settle the annotation.
+    // The annotation always refers to a whole snapshot, so resuming a `--prefix` run would leave keys missing.
     let begun = begun(live).filter(|keys| keys.prefix.0.is_empty() || annotated(desired, live).is_none());
     let brings_them = |keys: &PutBack| match begun {
         Some(begun) => {
@@ -44,7 +45,7 @@ pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Co
     Some(if begun.is_some() { Command::apply(Intent::default()) } else { Command::restore(&origin) })
 }
 
-/// The warning for a plan that lets clients into the cluster without putting the missing keys back.
+/// Warns if a plan lets clients connect without first restoring the missing keys.
 pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
     Some(format!(
         "this plan opens a new cluster that may lack keys of {}, which an interrupted run was putting back. {} puts them back first",

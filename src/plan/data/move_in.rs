@@ -1,14 +1,14 @@
-//! Can a move begin, continue or be given up, and which of its steps are left?
+//! Plans `--move-in`, which migrates the data of an external etcd cluster (the *source*) into a new stack.
 //!
-//! In a move, a new stack continues with the data of an etcd that runs elsewhere:
+//! A move *fences* the source: it raises a CORRUPT alarm there, which blocks writes. The steps are:
 //!
 //! ```text
-//! trial · fence the source · restore with its revisions · a person stops the source · found from there
+//! trial restore · fence the source · restore with the same revisions · the user stops the source · bootstrap
 //! ```
 //!
-//! A client cannot silence etcd, so no member starts before that stop is confirmed. Until then the fence can be
-//! lifted. The *copy* is the source's data on the first member's volume. The journal records the *phase*: `Open`,
-//! `Fenced`, `Stopping` or `Stopped`.
+//! An etcd client cannot shut down a server, so no member starts until the user confirms that the source has stopped.
+//! Until then, the fence can be lifted. The *copy* is the source's data, restored on the first member's volume. The
+//! journal records the move's *phase*: `Open`, `Fenced`, `Stopping` or `Stopped`.
 //!
 //! For example, a run is killed in the phase `Fenced`, while it copies. The next `apply` fences, copies and waits
 //! for the stop again, and `apply --abandon` lifts the fence. In the phase `Stopped`, `--abandon` is refused, and
@@ -40,25 +40,24 @@ fn moving(live: &Live) -> Option<&Moving> {
     live.journal.found()?.moving.as_ref()
 }
 
-/// The phase that the journal records; `Open` if it records no move.
+/// Returns the move's phase from the journal, or `Open` if there is no move.
 fn phase(live: &Live) -> Phase {
     moving(live).map_or(Phase::Open, |moving| moving.phase)
 }
 
-/// Whether the journal's unfinished run is a move. A move can outlive its run, so `false` does not mean that the
-/// source is unfenced.
+/// Returns true if the journal's unfinished run is a move. The source may be fenced even if this returns false,
+/// because the journal records the fence separately from the run.
 fn is_begun(live: &Live) -> bool {
     live.journal.found().and_then(Journal::unfinished).is_some_and(|run| run.intended.moves_in().is_some())
 }
 
-/// Whether this plan is to carry out a move: `--move-in` was typed, or the plan resumes a move that is neither
-/// abandoned nor replaced by another restore.
+/// Returns true if the user passed `--move-in`, or if the plan resumes an interrupted move.
 fn is_wanted(live: &Live, intent: &Intent) -> bool {
     intent.restore.as_ref().map_or(is_begun(live) && !intent.abandon, |asked| *asked == Restore::Moved)
 }
 
-/// Whether a plan has to ask the source: a move is wanted, or may have fenced it. That ends once the stack's own
-/// cluster is recorded. A plan that ends the stack does not ask either.
+/// Returns true if the plan needs to query the source cluster, because a move is requested or may have fenced it.
+/// Returns false once the stack has its own cluster ID, and for plans that destroy or release the stack.
 pub fn is_about_source(live: &Live, intent: &Intent) -> bool {
     let is_over = live.journal.found().is_some_and(|journal| journal.cluster_id.is_some());
     !is_over && intent.end.is_none() && (is_wanted(live, intent) || phase(live) > Phase::Open)
@@ -68,7 +67,7 @@ fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotMove, reason, help)
 }
 
-/// What the source has answered, or a refusal that says how to reach it.
+/// Returns the source cluster's status, or an error that explains how to connect to it.
 fn source(live: &Live) -> Result<&SourceReading, Blocked> {
     let help = "if `etcdctl endpoint status` fails too, start the source or correct the variables: ETCDCTL_ENDPOINTS with \
                 every member, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, and ETCDCTL_USER with the role root";
@@ -85,11 +84,11 @@ fn finish() -> Command {
     Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
 }
 
-/// What a move puts in place of the usual plan.
+/// Decides whether a move overrides normal planning.
 ///
 /// - `None`: planning continues, because there is no move, or because the move may begin or continue.
-/// - `Some(Ok(step))`: the move is given up, and the plan's only step gives the source back.
-/// - `Some(Err(reason))`: the move can neither continue nor be given up as it was asked.
+/// - `Some(Ok(step))`: the move is abandoned, and the plan's only step lets the source accept writes again.
+/// - `Some(Err(reason))`: the plan is blocked.
 pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Result<Step, Blocked>> {
     let live = &observed.live;
     let Some(unfinished) = Unfinished::of(desired, observed) else {
@@ -119,8 +118,8 @@ pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     })
 }
 
-/// Answers for `instead` while no fence is recorded: before a move, at its beginning, or once its cluster is
-/// recorded and the rest of its run is an ordinary plan.
+/// Implements `instead` when the journal records no fence. Either the source has not been fenced yet, or the new
+/// cluster already exists and an ordinary plan can finish the run.
 fn before_the_fence(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
     let has_data = in_use(desired, live).is_some();
     if has_data && is_begun(live) {
@@ -134,9 +133,10 @@ fn before_the_fence(desired: &Desired, live: &Live, intent: &Intent) -> Option<R
     }
 }
 
-/// Checks that a move can begin: the stack has no data and no PVCs other than those of this move, its members have
-/// volumes, the source is fit to be moved, and its data suits the stack file. `has_data` says whether the stack has
-/// or had a cluster.
+/// Checks that a move can begin. The stack must use volumes, and have no data and no PVCs except those that this move
+/// created. The source must be safe to move, and its data must be compatible with the stack file.
+///
+/// `has_data` is true if the stack has ever had a cluster.
 fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> {
     let is_ours = moving(live).is_some() || is_begun(live);
     if has_data || !is_ours && live.claims.found().is_some_and(|claims| !claims.is_empty()) {
@@ -160,11 +160,11 @@ fn has_room_for(desired: &Desired, Demands { bytes, contents }: Demands) -> Resu
     unusable(desired, contents).or_else(|| over_quota(desired, bytes)).map_or(Ok(()), Err)
 }
 
-/// Checks that a move which has reached its fence can continue. The stack file and the `ETCDCTL_` variables may have
-/// changed since the first plan, so its checks are repeated, as far as a source that may have stopped allows.
+/// Checks that a move can resume after fencing the source. The stack file and the `ETCDCTL_` variables may have
+/// changed since the first plan, so this repeats as many of the initial checks as it can.
 ///
-/// A source that answers again after its confirmed stop blocks the move, because the copy is never served beside
-/// it.
+/// The move is blocked if the source responds after it was confirmed stopped, because the source and the new cluster
+/// must never serve clients at the same time.
 fn may_continue(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> Result<(), Blocked> {
     let (phase, fence) = (unfinished.moving.phase, unfinished.moving.fence);
     if phase == Phase::Fenced {
@@ -173,7 +173,7 @@ fn may_continue(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> R
     if unfinished.stage == Stage::Serves {
         return Ok(());
     }
-    // Only the run that has recorded the stop may rely on that record alone.
+    // Only the run that recorded the source as stopped may continue without trying to connect to it.
     if live.source == Some(Err(UNNAMED.to_owned())) && (phase == Phase::Stopping || !is_begun(live)) {
         return Err(cannot(
             format!("whether the source still runs is unknown: {UNNAMED}"),
@@ -197,9 +197,8 @@ fn may_continue(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> R
         .map_or(Ok(()), |demands| has_room_for(desired, demands))
 }
 
-/// Warns that a plan starts the copy of a move whose run is gone. The source may have accepted writes in between,
-/// and no longer answers, so the two cannot be compared. `None` if the source answers, or if the stack already
-/// accepts writes.
+/// Warns if the plan starts members on data copied by an earlier move whose run is no longer in the journal, and the
+/// source does not respond. The source may have accepted writes since it was copied, and we cannot check.
 pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
     let unfinished = Unfinished::of(desired, observed).filter(|_| !is_begun(&observed.live))?;
     let is_unchecked = unfinished.moving.phase >= Phase::Stopping && unfinished.source.is_none();
@@ -212,8 +211,8 @@ pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intende
     })
 }
 
-/// The parts of the move that are left before a member may start, in order. Empty if the plan is no move. Until the
-/// stop is asked for, a resumed move fences and copies again.
+/// Returns the remaining parts of the move that must finish before any member starts, or nothing if the plan is not a
+/// move. A resumed move fences and copies the source again, unless the user has already been asked to stop it.
 pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
     match intended.moves_in().map(|_| phase(&observed.live)) {
         Some(Phase::Fenced) if is_begun(&observed.live) => {
@@ -227,7 +226,7 @@ pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
     }
 }
 
-/// The step for one part of a move. The fence counts as downtime, because the source's writes fail from then on.
+/// Builds the step for one part of a move. Fencing counts as downtime, because writes to the source then fail.
 pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
     let (first, pod) = (desired.names.member(0), moving_pod(&desired.stack, &desired.names));
     let title = match part {
@@ -246,8 +245,9 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
     .costing((part == MovePart::Fence).then(|| Cost::Downtime { member: "the source".to_owned() }))
 }
 
-/// The warnings of a move: which source it is, what its clients need, and how the stack differs from it. If the
-/// source was to stop and no longer answers, the only warning is that it cannot be compared with its copy.
+/// Returns warnings that identify the source, say what its clients need, and list how the stack differs from it. If
+/// the source is stopping or stopped and does not respond, only warns that it cannot be compared with the copied
+/// data.
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) = (phase(&observed.live), &observed.live.source)
     {

@@ -1,8 +1,8 @@
-//! Blocks the plan of members that point at a data directory in which no cluster can be started.
+//! Blocks the plan if the members point at a data directory that holds no cluster they could start.
 //!
-//! A restore or a move writes to the first member's volume alone, so its data is gone if that volume is lost before
-//! a second member has joined. The data from before is still where it was, and the help leads back to it. It never
-//! advises deleting the journal, which may be the only record of that data.
+//! A restore or a move only writes to the first member's volume, so the restored data is gone if that volume is lost
+//! before a second member joins. The previous data is untouched, and the help explains how to return to it. The help
+//! never suggests deleting the journal, which may be the only record of that data.
 
 use super::{
     move_in,
@@ -18,7 +18,8 @@ use crate::{
     world::observed::Journal,
 };
 
-/// `None` unless the restored volume is lost, or nothing is known about the directory in use.
+/// Blocks the plan if the volume with the restored data is lost, or if the journal records no cluster in the active
+/// data directory.
 pub fn reason(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let live = &observed.live;

@@ -1,16 +1,16 @@
 //! Works out which data directory the members use, and which ones may have the newest writes.
 //!
-//! Four sources say something about that, and each of them can be out of date:
+//! There are four sources of information, and each of them can be out of date:
 //!
-//! | Source | Says | Is out of date when |
+//! | Source | Records | Is out of date when |
 //! |---|---|---|
-//! | the bootstrap ConfigMap | which directory a member starts on | someone puts back an old copy |
-//! | the journal | which cluster is in each directory | a run is killed, or someone puts back an old copy |
-//! | the record on the PVCs | the same, and which directories have served | an earlier release runs |
-//! | the PVCs' annotations | the cluster that last used each volume | a restore has not finished |
+//! | the bootstrap ConfigMap | which directory members start on | someone restores an old copy |
+//! | the journal | which cluster is in each directory | a run is killed, or someone restores an old copy |
+//! | the volume record on the PVCs | each directory's cluster, and if it served clients | an older release runs |
+//! | the PVCs' other annotations | the cluster that last used each volume | a restore has not finished |
 //!
-//! One source is only preferred to another on evidence. Without evidence, both directories count as possibly the
-//! newest, so a plan that starts either of them needs `--allow-rollback`.
+//! When two sources disagree and nothing shows which is newer, either directory may have the newest writes. A plan
+//! that starts members on either of them then needs `--allow-rollback`.
 //!
 //! For example, the journal says `data-7`, and the ConfigMap says `data`. If the journal has an unfinished
 //! `--restore previous`, that run has changed the ConfigMap. If it has none, someone else has, and `data-7` may have
@@ -22,26 +22,27 @@ use crate::{
     world::observed::{Claim, DormantCluster, Journal, Served, VolumeRecord, journal::Source},
 };
 
-/// The sources as they are stored.
+/// The inputs to `reconcile`, as they are stored in Kubernetes.
 pub(crate) struct Sources<'a> {
     /// Empty if the journal was deleted.
     pub journal: Journal,
-    /// The directory that the bootstrap ConfigMap names, if that exists.
+    /// The data directory that the bootstrap ConfigMap names, or `None` if there is no ConfigMap.
     pub bootstrap_folder: Option<&'a str>,
     /// The members' PVCs, ordered by ordinal.
     pub claims: &'a [Claim],
 }
 
-/// What the sources say together. Reconciling this result again changes nothing.
+/// The journal and the volume record, corrected to agree with each other. Reconciling them again changes nothing.
 pub(crate) struct Reconciled {
-    /// Its current cluster is the one that members would start on.
+    /// The corrected journal. Its current cluster is the one in the data directory that members would start on.
     pub journal: Journal,
     pub record: VolumeRecord,
-    /// Why the stored record cannot be read. `record` then rests on the other sources alone.
+    /// The parse error, if the stored volume record is unreadable. `record` is then rebuilt from the other sources.
     pub unreadable: Option<String>,
 }
 
-/// Reconciles the sources. Plans and runs both start from the result.
+/// Resolves disagreements between the journal, the bootstrap ConfigMap and the PVCs. Both plans and runs use the
+/// result.
 pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     let Sources { mut journal, bootstrap_folder, claims } = sources;
     let annotations = Annotations::of(names, claims);
@@ -75,7 +76,8 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
         add_unknown_folder(&mut journal, folder, &annotations);
         follow_bootstrap(&mut journal, &mut record.served, folder);
     }
-    // Every release updates the journal, so annotations cannot be ahead of a journal that the record confirms.
+    // Every release of this tool updates the journal. So if the journal agrees with the volume record, the PVCs'
+    // annotations cannot be newer.
     if standing != Standing::Agree
         && let Some(folder) = annotations.cluster_id.and_then(|id| journal.folder_of(id))
         && !is_returning_to(&journal, folder)
@@ -87,7 +89,8 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     Reconciled { journal, record, unreadable }
 }
 
-/// The record of the first PVC that has one. Runs update the PVCs in order, so that record is the newest.
+/// Parses the volume record of the first PVC that has one. Runs update the PVCs in order, so that record is the
+/// newest.
 fn stored_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String> {
     let Some((name, text)) = claims.iter().find_map(|claim| Some((&claim.name, claim.record.as_ref()?)))
     else {
@@ -101,7 +104,7 @@ fn stored_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String> {
 /// The annotations of the first PVC that has a cluster ID. Runs annotate the PVCs in order, so those are the newest.
 struct Annotations<'a> {
     cluster_id: Option<Id>,
-    /// Only set once the stack has been restored.
+    /// The data directory. Only set once the stack has been restored.
     folder: Option<&'a str>,
     /// The directory of a stack that was never restored.
     default_folder: &'a str,
@@ -117,14 +120,16 @@ impl<'a> Annotations<'a> {
         }
     }
 
-    /// The directory of the journal's current cluster. A journal that was started after a restore does not name it.
+    /// Returns the data directory of the journal's current cluster. Falls back on the PVC's annotation, because a
+    /// journal that was recreated after a restore does not name the directory.
     fn active_folder(&self, journal: &'a Journal) -> &'a str {
         journal.folder.as_deref().or(self.folder).unwrap_or(self.default_folder)
     }
 }
 
-/// Whether the PVCs were annotated with a new cluster after the record was written, as in a restore by an earlier
-/// release. If the record has neither a cluster nor a move, the annotation could be the older of the two.
+/// Returns true if the PVCs were annotated with a new cluster ID after the volume record was written, as happens in a
+/// restore by an older release. Returns false if the record has no cluster or move, since it could then be the newer
+/// one.
 fn is_superseded(record: &VolumeRecord, annotations: &Annotations<'_>) -> bool {
     let is_comparable = has_cluster(&record.journal) || record.journal.moving.is_some();
     is_comparable && annotations.cluster_id.is_some_and(|id| !record.journal.knows_cluster(id))
@@ -134,13 +139,13 @@ fn has_cluster(journal: &Journal) -> bool {
     journal.cluster_id.is_some() || journal.founding.is_some()
 }
 
-/// How the stored journal relates to the record on the PVCs.
+/// Which is more recent: the stored journal, or the volume record on the PVCs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Standing {
     Agree,
     JournalIsNewer,
     RecordIsNewer,
-    /// They name different directories, and nothing shows which of them has served last.
+    /// The journal and the record name different data directories, and either may have served clients last.
     Unknown,
 }
 
@@ -151,13 +156,13 @@ fn compare(journal: &Journal, record: &VolumeRecord, annotations: &Annotations<'
     if record.predates_cluster_of(journal) {
         return Standing::JournalIsNewer;
     }
-    // A journal without a directory has never seen a restore, whatever the annotations say by now.
+    // A journal that names no data directory predates every restore, even if the annotations now name a restored one.
     let has_dormant_cluster = journal.cluster_id.is_some_and(|id| record.journal.is_dormant(id));
     let recorded_folder = annotations.active_folder(&record.journal);
     if annotations.active_folder(journal) == recorded_folder && !has_dormant_cluster {
         return Standing::Agree;
     }
-    // A run has switched directories and annotated the PVCs, and is over.
+    // A finished run has switched data directories and annotated the PVCs.
     let is_annotated = journal.cluster_id.is_some() && journal.cluster_id == annotations.cluster_id;
     if is_annotated
         && journal.set_aside.contains_key(recorded_folder)
@@ -165,15 +170,17 @@ fn compare(journal: &Journal, record: &VolumeRecord, annotations: &Annotations<'
     {
         return Standing::JournalIsNewer;
     }
-    // The record knows of a restore that the journal has never heard of.
+    // The volume record includes a restore that is missing from the journal.
     if has_dormant_cluster && !journal.set_aside.contains_key(recorded_folder) {
         return Standing::RecordIsNewer;
     }
     Standing::Unknown
 }
 
-/// The record outlives a `release`. Whoever adopts the stack afterwards names the restored directory in
-/// `inherited.data_dir`, and not the directory that the original stack file had.
+/// Clears the recorded data location if `inherited.data_dir` names the restored data directory.
+///
+/// The volume record survives a `release`. A stack file that adopts the cluster afterwards names the restored
+/// directory, which differs from the location recorded for the original stack file.
 fn accept_inherited_folder(names: &Names, journal: &mut Journal) {
     let inherited = names.inherited.data_dir.as_deref();
     if inherited.is_some() && inherited == journal.folder.as_deref() {
@@ -185,7 +192,7 @@ fn accept_inherited_folder(names: &Names, journal: &mut Journal) {
 /// directory. That happens if a ConfigMap outlives both the journal and the record of a restore.
 fn add_unknown_folder(journal: &mut Journal, folder: &str, annotations: &Annotations<'_>) {
     let active = annotations.active_folder(journal).to_owned();
-    // Without any sign of a restore, it is `inherited.data_dir` that has changed.
+    // If there was never a restore, the directories can only differ because `inherited.data_dir` has changed.
     let was_restored =
         journal.folder.is_some() || annotations.folder.is_some() || folder.starts_with(&restored_folder(""));
     if folder == active || journal.set_aside.contains_key(folder) || !was_restored {
@@ -211,12 +218,13 @@ fn follow_bootstrap(journal: &mut Journal, served: &mut Served, folder: &str) {
         if let Some(left) = &journal.folder {
             served.may_include(left);
         }
-        // The approval of an unfinished restore does not cover the data that the members point at now.
+        // The unfinished restore was approved for a different data directory, so it must not resume.
         if let Some(run) = &mut journal.run {
             run.intended.restore = None;
         }
     }
-    // A move only switches to its copy once the source has stopped, even if an earlier release left the record behind.
+    // A move only switches data directories after its source has stopped, so the phase must be `Stopped`. An older
+    // release may have left an outdated phase in the volume record.
     if let Some(moving) = journal.moving.as_mut().filter(|moving| moving.phase > Phase::Open) {
         moving.phase = Phase::Stopped;
     }

@@ -1,20 +1,20 @@
-//! Which data does a cluster continue with instead of its own, and can it do so now?
+//! Works out which data a restore loads, and checks that the restore can start.
 //!
-//! The data is a snapshot, what the members had before the last restore (`--restore previous`), what is left on the
-//! survivors (a *recovery*, `--recover`), or the source of a move.
+//! The data comes from a snapshot, the data directory from before the last restore (`--restore previous`), the
+//! surviving members (a *recovery*, `--recover`), or the source cluster of a move.
 //!
 //! ```text
-//! snapshot   bring it in · save a snapshot · stop all members · restore into a new folder · found from there
-//! previous   save a snapshot · stop all members · name the former folder · start all members
+//! snapshot   upload it · save the current data · stop all members · restore into a new directory · bootstrap
+//! previous   save the current data · stop all members · switch to the previous directory · start all members
 //! ```
 //!
-//! No data is deleted: members look into another folder on their volumes. If there is no cluster, a new cluster is
-//! founded from the snapshot. A restore is *pending* until the members are pointed at the other folder. From then
-//! on, an ordinary plan does the rest.
+//! The old data is kept: members just switch to another data directory on their volumes. If there is no cluster yet,
+//! one is bootstrapped from the snapshot. A restore is *pending* until the members are switched. After that, an
+//! ordinary plan finishes the job.
 //!
-//! For example, the members use the folder `data`, and `--restore a.db` is interrupted after it has stopped them.
-//! The journal says "`a.db` instead of `data`", and `data` is still in use, so the next `apply` resumes the
-//! restore. Once the members point at the new folder, `--restore previous` leads back to `data`.
+//! For example, the members use the directory `data`, and `--restore a.db` is interrupted after it has stopped them.
+//! The journal records that `a.db` replaces `data`, and `data` is still active, so the next `apply` resumes the
+//! restore. Once the members point at the new directory, `--restore previous` returns to `data`.
 
 use crate::{
     desired::Desired,
@@ -70,8 +70,8 @@ use version::{version_for_data, wrong_version};
 /// Marks a volume in `Intended::read` that has the data of another cluster. No real database has revision 0.
 const OF_ANOTHER_CLUSTER: Option<i64> = Some(0);
 
-/// Records in `intended` what is to be restored, and returns the reasons why it cannot be. A pending restore also
-/// drops the operations that are about the old cluster's members.
+/// Stores the requested restore in `intended`, and returns any problems that block it. If the restore is pending,
+/// also removes the operations on the old cluster's members from `intended`.
 pub fn resolve(
     desired: &Desired,
     live: &Live,
@@ -80,28 +80,27 @@ pub fn resolve(
     intended: &mut Intended,
 ) -> Vec<Blocked> {
     if intent.restore.is_some() {
-        // A restore that is typed again reads the volumes again, because a volume may have been repaired since.
+        // If the user repeats the restore command, read the volumes again: one of them may have been repaired.
         intended.read.retain(|_, revision| *revision == OF_ANOTHER_CLUSTER);
     }
     let mut blocked;
     (intended.restore, blocked) = requested(desired, live, roster, intent);
-    // Once the pods are gone, only the journal keeps a recovery from reading another cluster's volume.
+    // Record which volumes hold another cluster's data. Once the pods are gone, a recovery has no other way to tell.
     if pending(desired, live, intended).is_some_and(|restored| restored.is_recovery()) {
         let foreign = roster.members().filter(|known| known.is_foreign());
         intended.read.extend(foreign.map(|known| (known.name.clone(), OF_ANOTHER_CLUSTER)));
     }
     if pending(desired, live, intended).is_some() {
         blocked.extend(dropped(intent));
-        // The rest is about members that the restored cluster does not have.
+        // The other operations apply to members that will not exist in the restored cluster.
         let Intended { rotate, take, adopt, restore, read, reissue, .. } = std::mem::take(intended);
         *intended = Intended { rotate, take, adopt, restore, read, reissue, ..Intended::default() };
     }
     blocked
 }
 
-/// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be. If the restore of
-/// the unfinished run is typed again, it continues that run, and does not replace the data that the run has
-/// restored.
+/// Returns the restore requested by the command line or by an unfinished run, and any problems that block it.
+/// Repeating the unfinished run's command resumes that run, and keeps the data that it has already restored.
 fn requested(
     desired: &Desired,
     live: &Live,
@@ -113,7 +112,7 @@ fn requested(
     let mut blocked = Vec::new();
     let source = match &intent.restore {
         None | Some(Restore::Revision(_)) => {
-            // The stack file may have changed, and no member has shown yet that it can serve the snapshot.
+            // Until a member has started on the snapshot, check it again, because the stack file may have changed.
             let is_left = |run: &&Run| {
                 pending(desired, live, &run.intended).is_some()
                     || live.journal.found().is_some_and(|journal| journal.cluster_id.is_none())
@@ -134,8 +133,8 @@ fn requested(
         }
         Some(Restore::Survivors) => Source::Survivors,
         Some(Restore::Moved) => return (moved(live, begun), blocked),
-        // An interrupted `--restore previous` is resumed. If it has already switched folders, "previous" now means
-        // the data that it has left, and asking again would switch back.
+        // Resume an interrupted `--restore previous`. If it has already switched directories, "previous" now means
+        // the directory that it switched away from, so treating this as a new request would undo it.
         Some(Restore::Previous) if returns => return (begun, blocked),
         Some(Restore::Previous) => match previous::folder(desired, live, roster) {
             Ok(folder) => Source::Folder(folder),
@@ -144,7 +143,7 @@ fn requested(
     };
     let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
     let folder = in_use(desired, live);
-    // Once members have switched folders, the restore only starts over if that data is lost too.
+    // Once the members have switched directories, the restore only starts over if the restored data is lost too.
 
     let continues = |begun: &Restored| begun.instead_of == folder || !is_beyond_repair(desired, live, roster);
     let restored = match begun.filter(|begun| is_same(begun) && continues(begun)) {
@@ -158,8 +157,8 @@ fn requested(
     (Some(restored), blocked)
 }
 
-/// What `--move-in` restores: the move that has begun, or else a move from the cluster that was fenced, or else
-/// from the cluster that answers. `None` if there is none of these.
+/// Returns the restore for `--move-in`. It resumes the unfinished move if there is one. Otherwise its source is the
+/// fenced cluster or, failing that, the cluster at `ETCDCTL_ENDPOINTS`. Returns `None` if no source is known.
 fn moved(live: &Live, begun: Option<Restored>) -> Option<Restored> {
     begun.filter(|begun| matches!(begun.source, Source::Cluster(_))).or_else(|| {
         let moving = live.journal.found().and_then(|journal| journal.moving.as_ref());
@@ -173,11 +172,11 @@ fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotRestore, reason, help)
 }
 
-/// Why members with this stack file could not continue with a snapshot: its etcd version does not fit, or its auth
-/// would lock this tool out. Without this check, that would only show once the members are stopped.
+/// Blocks a snapshot that is incompatible with the stack's etcd version, or whose auth settings would lock this tool
+/// out. Without this check, the restore would fail after the members had stopped.
 pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
     let runs = desired.stack.version;
-    // Newer versions start anyway, and the restore then cancels the downgrade.
+    // etcd 3.6 and newer start despite an unfinished downgrade, which the restore then cancels.
     if let Some(to) = contents.downgrade.filter(|to| runs.minor == 5 && *to != 5) {
         return Some(cannot(
             format!(
@@ -188,7 +187,7 @@ pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked>
             ),
         ));
     }
-    // etcd 3.5 ignores the format, but its next upgrade would not.
+    // etcd 3.5 ignores the data format, but a format that is too new for 3.6 would break the next upgrade.
     if let Some(format) = contents.format.filter(|format| *format > runs.minor.max(6)) {
         return Some(cannot(
             format!("the snapshot has the data format of etcd 3.{format}, which is too new for {runs}"),
@@ -203,8 +202,8 @@ pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked>
     })
 }
 
-/// Refuses data of this size if it leaves no room for the largest request within `etcd.quota`. The restored cluster
-/// would refuse writes.
+/// Blocks the restore if `bytes` of data plus one maximum-size request would reach `etcd.quota`, because the restored
+/// cluster would reject writes.
 pub(super) fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
     let etcd = &desired.stack.etcd;
     let needs = bytes.saturating_add(etcd.max_request);
@@ -223,8 +222,8 @@ pub(super) fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
     })
 }
 
-/// Warns that the restored data leaves no room for writes. A cluster that is down gets this warning instead of the
-/// refusal of `over_quota`: one member that serves reads is still a gain, and its volumes cannot grow first.
+/// Warns if the restored data leaves no room for writes. This does not block the restore of a cluster that is down,
+/// because a single read-only member is better than none, and the volumes cannot be expanded first.
 pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<String> {
     let bytes = match intent.restore.as_ref()? {
         Restore::Snapshot { bytes, .. } => *bytes,
@@ -239,14 +238,13 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
     ))
 }
 
-/// The intended restore, if the members still use the folder that it replaces. `None` if there is no restore, or if
-/// they already point at the restored data.
+/// Returns the intended restore, unless the members have already been switched to the restored data directory.
 pub fn pending<'a>(desired: &Desired, live: &Live, intended: &'a Intended) -> Option<&'a Restored> {
     intended.restore.as_ref().filter(|restored| restored.instead_of == in_use(desired, live))
 }
 
-/// The folder that members use; `None` if there was never a cluster. A cluster that was destroyed still counts if
-/// its claims were kept.
+/// Returns the members' data directory, or `None` if the stack has never had a cluster. A destroyed cluster still
+/// counts if its PVCs were kept.
 pub(super) fn in_use(desired: &Desired, live: &Live) -> Option<String> {
     let was_there = !matches!(recorded_cluster(desired, live), Ok(None));
     let is_there = live.object(&desired.names.bootstrap()).is_some();
@@ -254,8 +252,8 @@ pub(super) fn in_use(desired: &Desired, live: &Live) -> Option<String> {
         .then(|| data_folder(desired, live))
 }
 
-/// The ID that the cluster will have after the restore. It is only known for a return to an earlier folder: every
-/// other restore founds a new cluster.
+/// Returns the cluster ID after the restore. It is only known for `--restore previous`, because every other restore
+/// bootstraps a new cluster.
 pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
     match &restored.source {
         Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
@@ -263,11 +261,10 @@ pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
     }
 }
 
-/// The warning of a restore that replaces a cluster on volumes: what becomes of the current data, and whether the
-/// restore can be undone. `None` for a move, and if there is no such data.
+/// Explains what a restore does with the data on the members' volumes, and whether it can be undone. Returns `None`
+/// for a move, or if there is no such data.
 ///
-/// `saves` says whether the plan saves a snapshot, and `deletes_claims` whether it deletes claims that are too
-/// small.
+/// `saves` is true if the plan saves a snapshot. `deletes_claims` is true if it deletes PVCs that are too small.
 pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<String> {
     let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
     let (folder, journal) = (restored.instead_of.as_ref()?, live.journal.found()?);
@@ -288,7 +285,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
         ));
     }
     Some(match &restored.source {
-        // Members that never had volumes have left nothing behind.
+        // The members never had volumes, so there is no old data to warn about.
         Source::Snapshot { .. } if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) => return None,
         Source::Cluster(_) => return None,
         Source::Survivors => {
@@ -338,7 +335,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
     })
 }
 
-/// Refuses a one-time operation that was typed together with a restore, and that the restore would silently drop.
+/// Rejects a flag that cannot be combined with a restore, so that it is not silently ignored.
 fn dropped(intent: &Intent) -> Option<Blocked> {
     let flag =
         OPERATIONS.iter().find(|operation| operation.waits_for_restore && operation.is_in(intent))?.flag();
@@ -346,9 +343,10 @@ fn dropped(intent: &Intent) -> Option<Blocked> {
     Some(cannot(format!("`{flag}` cannot be combined with a restore"), help))
 }
 
-/// The reasons why this restore cannot begin now. Most of them would otherwise show only after the members have
-/// stopped. Some depend on the kind of restore: only a recovery may recreate the StatefulSet, and a recovery without a
-/// quorum has its own checks of the nodes. `recreate` says whether the StatefulSet would have to be recreated.
+/// Returns the problems that prevent the restore from starting. Most would otherwise appear only after the members
+/// had stopped.
+///
+/// `recreate` is true if the StatefulSet has to be recreated, which only a recovery may do.
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut blocked = Vec::from_iter(if desired.names.data_in_pods {
@@ -379,7 +377,7 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
         blocked.push(cannot("a restore cannot also recreate the StatefulSet", help));
     }
     blocked.extend(larger::still_full(given, recreate));
-    // A recovery has checks of its own.
+    // For a recovery without a quorum, the `recover` module checks the nodes.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
     if roster.has_quorum() || !recovers && roster.has_answers() {
         blocked.extend(on_silent_node(roster).or_else(|| unplaced(given)));
@@ -391,8 +389,8 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     blocked
 }
 
-/// Refuses a restore while a member's node does not answer. No kubelet would confirm that its pod has stopped, and
-/// the other members would be down while the run waits for that.
+/// Blocks a restore while a member's node is NotReady. The kubelet would never confirm that the pod has stopped, and
+/// the other members would stay down while the run waited.
 fn on_silent_node(roster: &Roster<'_>) -> Option<Blocked> {
     let (name, node) = roster.members().find_map(|known| Some((&known.name, known.silent_node()?)))?;
     let help =
@@ -400,9 +398,11 @@ fn on_silent_node(roster: &Roster<'_>) -> Option<Blocked> {
     Some(cannot(format!("{name} cannot be stopped, because {node} does not answer"), help))
 }
 
-/// Refuses a restore that would wait for a member whose pod has no node. Members start in order, so a member whose
-/// volume no node can reach holds up all after it. With a quorum, every member but the last is checked, and at
-/// least the first. Without a quorum only the first is, because even one running member is a gain.
+/// Blocks a restore that would wait for an unscheduled pod. Members start in order, so a member whose volume no node
+/// can reach holds up all later members.
+///
+/// The first member is always checked. With a quorum, so is every other member but the last. Without a quorum, even
+/// one running member is an improvement.
 fn unplaced(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, roster, .. } = given;
     let needed = if roster.has_quorum() { usize::from(desired.stack.members).max(2) - 1 } else { 1 };
@@ -422,9 +422,8 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
     Some(cannot(format!("{name} has no node, and the restore would wait for it"), help))
 }
 
-/// Whether any data on a claim is in other folders than the one in use. That holds if the current cluster began
-/// with a snapshot, and so in a new folder, and none of its members has used the claim. A member can start on such
-/// a claim as if it were empty.
+/// Returns true if the PVC has nothing in the active data directory, so a member can treat it as empty. This is the
+/// case if the cluster was restored into a new directory and none of its members has used the PVC.
 pub fn is_elsewhere(live: &Live, claim: &Claim) -> bool {
     live.journal.found().is_some_and(|journal| {
         let is_recorded = journal.members.values().any(|member| member.claim_uid == claim.uid);

@@ -1,14 +1,14 @@
-//! Does the data that a plan starts contain what clients were last served?
+//! Checks that a plan does not start members on older data than clients last used.
 //!
-//! Every plan that starts a cluster on data asks this, whatever flags were typed. If the answer is no or unknown,
-//! the plan says which data it starts and what that leaves out, names the way to the newer data, and needs
-//! `--allow-rollback`.
+//! This applies to every plan that starts a cluster on existing data, regardless of flags. If writes may be missing,
+//! the plan describes them, explains how to return to the newer data, and needs `--allow-rollback`.
 //!
-//! For example, a restore points the members at `a.db` and is killed. The next plan comes after a `destroy`, and
-//! only creates a StatefulSet. It would still serve `a.db`, and clients last wrote to the folder `data`.
+//! For example, a restore switches the members to the data of `a.db` and is killed. After a `destroy`, the next plan
+//! only creates a StatefulSet. The members would still serve `a.db`, although clients last wrote to the directory
+//! `data`.
 //!
-//! A run that resumes an approved restore or move is not asked again, and neither is one that starts a member
-//! beside a quorum.
+//! The check is skipped when a run resumes an approved restore or move, or starts a member in a cluster with a
+//! quorum.
 
 use super::{
     folders::{self, record},
@@ -25,16 +25,16 @@ use crate::{
     },
 };
 
-/// Why the folder in use may lack writes that clients were last served.
+/// Describes how the active data directory may be older than the data that clients last used.
 pub struct Gap {
-    /// Which data a start would serve, and what that leaves out.
+    /// A phrase naming the data that the members would serve, and the data that may be newer.
     pub what: String,
-    /// The flags that lead to the data which is left out, if any do.
+    /// The flags that switch back to the newer data, or `None` if that is not possible.
     pub way_back: Option<Intent>,
 }
 
 impl Gap {
-    /// Describes the gap and the way to the newer data. `start` begins the sentence, as in "this plan starts".
+    /// Describes the missing data and how to return to it. `start` begins the sentence, as in "this plan starts".
     pub fn of(&self, start: &str) -> String {
         let way = match &self.way_back {
             Some(intent) => {
@@ -48,10 +48,10 @@ impl Gap {
     }
 }
 
-/// What a start of the members on their current folder would leave out. `None` if they would start with every
-/// write, if they have a quorum now, or if they have no volumes.
+/// Describes the writes that could be lost by starting the members on the active data directory. Returns `None` if
+/// that directory has every write, or if the cluster has a quorum or no volumes.
 ///
-/// A record on the PVC that cannot be read counts as a gap, because nothing then shows which folder is the newest.
+/// An unreadable volume record is reported too, because any directory could then be the newest.
 pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
     if desired.names.data_in_pods || Roster::of(&desired.names, observed).has_quorum() {
         return None;
@@ -59,8 +59,8 @@ pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
     gap_of_active_folder(desired, &observed.live)
 }
 
-/// What the members leave out, if they already serve older data that no run has chosen. That happens if they restart
-/// after someone has put back an old bootstrap ConfigMap.
+/// Describes the missing writes if the members are already serving older data without the user's approval. This
+/// happens if they restart after someone has restored an old bootstrap ConfigMap.
 fn unapproved_gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
     let live = &observed.live;
     if !folders::is_unapproved(desired, live) {
@@ -92,7 +92,8 @@ fn gap_of_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
     })
 }
 
-/// What `status` says about data that the members have left, or are about to leave, and how to get it back.
+/// Returns the `status` warning for an unfinished restore or an outdated data directory, with instructions for
+/// returning to the earlier data.
 pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
     let live = &observed.live;
     if let Some(gap) = unapproved_gap(desired, observed) {
@@ -117,8 +118,8 @@ pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
     })
 }
 
-/// Whether `--abandon` undoes the unfinished restore: it has not switched the members yet, and the data that they
-/// point at may be the newest.
+/// Returns true if `--abandon` is enough to undo the unfinished restore: the members have not switched data
+/// directories yet, and their current directory is not known to be outdated.
 pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
     let run = live.journal.found().and_then(Journal::unfinished);
     let is_pending = run.is_some_and(|run| restore::pending(desired, live, &run.intended).is_some());
@@ -126,8 +127,8 @@ pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
         && !record(desired, live).is_ok_and(|record| record.served.excludes(&data_folder(desired, live)))
 }
 
-/// Says which writes a plan gives up, as in "gives up any writes that a.db lacks". Advice that includes
-/// `--allow-rollback` always includes this too. `None` if the plan does not need that allowance.
+/// Describes the writes that a plan discards, as in "gives up any writes that the snapshot lacks". This accompanies
+/// all advice to use `--allow-rollback`. Returns `None` if the plan does not need that flag.
 pub fn given_up(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
     if !plan.needs().rollback {
         return None;
@@ -160,8 +161,8 @@ fn other_served_folders(desired: &Desired, live: &Live) -> String {
     }
 }
 
-/// Describes the data that clients have or may have been served from other folders than `started`. `None` if there
-/// is no such folder.
+/// Describes the data directories, other than `started`, that clients may have used. Returns `None` if there are
+/// none.
 fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<String> {
     let Served { last, since } = &record.served;
     let descriptions = record.served.other_than(started).map(|folder| {
@@ -176,8 +177,7 @@ fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<S
     Some(descriptions.reduce(|joined, next| format!("{joined}, or {next}"))? + doubt)
 }
 
-/// Names the data in a folder as precisely as is known: by its cluster ID, or else by the snapshot that it began
-/// with.
+/// Describes a data directory by its cluster ID or, failing that, by the snapshot that was restored into it.
 fn describe(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
     let (founding, cluster) = match journal.set_aside.get(folder) {
         Some(dormant) => (&dormant.founding, dormant.cluster_id),
@@ -193,11 +193,10 @@ fn describe(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
     format!("{what} in the folder {}", backquoted(folder))
 }
 
-/// Adds a warning to a plan, and makes it need `--allow-rollback`, if it starts data that may lack what clients
-/// were last served. That data can be an older folder, the unchecked copy of a move, or a cluster that lacks some
-/// of its keys.
+/// Adds a warning and requires `--allow-rollback` if the plan would serve data that may lack recent writes: an older
+/// data directory, moved data that could not be compared with its source, or partly restored keys.
 ///
-/// A pending restore does not start the current folder, so it only gets a warning that names the newer data.
+/// A pending restore never starts members on the current directory, so it only gets a warning about the newer data.
 pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
     let live = &observed.live;
     if plan.intended.end.is_some() {
@@ -243,8 +242,8 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
     })
 }
 
-/// Names the served data that this plan's restore leaves out. It is asked when an earlier restore has left the
-/// members pointing at data that may not be the newest.
+/// Warns that this restore leaves out data that clients have used. Called when an earlier restore has left the
+/// members pointing at a data directory that may be outdated.
 fn replaced_by_restore(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
     let (journal, record) = (live.journal.found()?, record(desired, live).ok()?);
     let started = match &plan.intended.restore.as_ref()?.source {

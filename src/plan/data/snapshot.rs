@@ -1,4 +1,4 @@
-//! Does a plan owe a snapshot before it deletes members or data, or does an earlier snapshot still count?
+//! Decides whether a plan must save a snapshot before it deletes members or data, or can reuse an earlier one.
 //!
 //! For example, a scale-down from 5 to 3 members saves a snapshot, removes one member, and is interrupted. An hour
 //! later, on the same machine, the rest of the run needs no new snapshot. Two days later, or on a machine that
@@ -11,10 +11,10 @@ use crate::{
     world::observed::{Live, journal::Run},
 };
 
-/// How long a run's snapshot is good for the run that resumes it.
+/// How long a resumed run may reuse the snapshot that the interrupted run saved.
 const GOOD_FOR: SignedDuration = SignedDuration::from_hours(24);
 
-/// Whether the snapshot that comes before members or data are deleted is still to be saved.
+/// Whether the plan still has to save a snapshot before it deletes members or data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Snapshot {
     /// The plan has to save a snapshot.
@@ -22,7 +22,7 @@ pub enum Snapshot {
     Owed,
     /// The interrupted run has saved a snapshot, or an earlier step of this plan does.
     Saved,
-    /// The user wants no snapshot.
+    /// The user chose to skip the snapshot.
     Skipped,
 }
 
@@ -31,18 +31,18 @@ impl Snapshot {
         self == Snapshot::Owed
     }
 
-    /// The state for the steps that follow an earlier step. `saves` says whether that step saves a snapshot, which
-    /// is then no longer owed.
+    /// Returns the state after a step has run. `saves` is true if that step saves a snapshot.
     pub fn after(self, saves: bool) -> Snapshot {
         if saves && self.is_owed() { Snapshot::Saved } else { self }
     }
 }
 
-/// The interrupted run whose snapshot still counts: it is less than 24 hours old, and this machine has the file.
-/// `None` if there is no such run, or if it is abandoned.
+/// Returns the interrupted run if its snapshot can be reused: the snapshot is less than 24 hours old, and this
+/// machine can access it. Returns `None` if the run is being abandoned.
 pub fn saved_by<'a>(live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&'a Run> {
     let run = intent.unfinished_run(live)?;
-    // A run that saves a snapshot before each minor version may not have got to the snapshot that is due now.
+    // An upgrade across several minor versions saves a snapshot before each, so the saved snapshot may belong to an
+    // earlier stage of the upgrade.
     let saving = action_hashes(&[Step::snapshot()]);
     (run.actions.iter().filter(|hash| saving.contains(hash)).count() <= 1).then_some(())?;
     (live.has_snapshot && now.duration_since(run.snapshot.as_ref()?.saved_at) < GOOD_FOR).then_some(run)

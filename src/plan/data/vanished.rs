@@ -1,4 +1,4 @@
-//! Has a stack that does not exist now existed before? Only its backups can tell.
+//! Uses backups to detect that a stack which looks new has existed before.
 //!
 //! For example, someone deletes the namespace, with the journal and all PVCs. The next plan looks like a first one,
 //! and would create an empty cluster. But the bucket has a snapshot at revision 5000, so the plan warns, and says
@@ -13,15 +13,15 @@ use crate::{
     world::observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup},
 };
 
-/// The backup with the last write, if the stack does not exist. `None` if the stack exists or may exist, or if no
-/// backup has a write.
+/// Returns the backup with the newest writes, if the stack is known not to exist. Ignores backups of an empty
+/// cluster.
 pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     let choices = is_absent(desired, live).then(|| way_back::judge(desired, live).choices)?;
     choices.into_iter().find(|backup| backup.revision > EMPTY_REVISION)
 }
 
-/// Whether the stack is known not to exist: there is no StatefulSet, no founding has begun, and no cluster is
-/// recorded. `false` if something that would show it could not be read.
+/// Returns true if the stack has no StatefulSet, no bootstrap in progress and no recorded cluster. Returns false if
+/// any of these could not be read.
 fn is_absent(desired: &Desired, live: &Live) -> bool {
     let has_begun = live.journal.found().and_then(|journal| journal.founding.as_ref()).is_some();
     live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)
@@ -30,8 +30,8 @@ fn is_absent(desired: &Desired, live: &Live) -> bool {
         && matches!(recorded_cluster(desired, live), Ok(None))
 }
 
-/// Warns that a plan creates an empty cluster although backups of an earlier one exist, or could not be listed.
-/// Clients would find a healthy cluster without their keys. `None` if the plan restores data or puts keys back.
+/// Warns if a plan creates an empty cluster although an earlier cluster has backups, or the backups could not be
+/// listed. Clients would find a healthy cluster without their keys. Returns `None` if the plan restores data.
 pub fn warning(given: Given<'_>) -> Option<String> {
     let (desired, live) = (given.desired, &given.observed.live);
     if given.restore.is_some() || given.intended.put_back.is_some() || !is_absent(desired, live) {

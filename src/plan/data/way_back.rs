@@ -1,7 +1,7 @@
-//! Which backup should a plan advise, and which writes does it leave out by choosing other data?
+//! Recommends a backup to restore, and reports the writes that a plan loses by using other data.
 //!
-//! The judge in `world::rules::way_back` compares the backups with each other. This module adds what the stack has
-//! recorded and what its members have, and turns the verdict into refusals, warnings and advice.
+//! `Judge` in `world::rules::way_back` compares the backups with each other. This module adds the journal and the
+//! members' revisions to that comparison, and turns the result into errors, warnings and advice.
 //!
 //! For example, the only member that still has data is at revision 900, and a snapshot of the same cluster has
 //! reached revision 1200. `--recover` would lose 300 revisions that still exist, so it is refused, and the help
@@ -26,16 +26,17 @@ fn cluster(desired: &Desired, live: &Live) -> Option<Id> {
     recorded_cluster(desired, live).ok()?
 }
 
-/// The judge of this stack's backups. It is told the recorded cluster, and since when an unfinished restore has
-/// been saving the members' data.
+/// Returns a `Judge` that compares this stack's backups. It takes into account the recorded cluster ID, and the time
+/// at which any unfinished restore began saving the members' data.
 pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
     let rescued = live.journal.found().and_then(Journal::rescued_since);
     Judge::knowing(&live.snapshots, cluster(desired, live), rescued)
 }
 
-/// The backup with the most of the members' own history. If their cluster's history has several branches, the
-/// members may be on any of them, so this is the backup with the lowest revision. `None` if no cluster is recorded,
-/// or if it has no backup.
+/// Returns the newest backup of the members' cluster, or `None` if no cluster is recorded or it has no backup.
+///
+/// If the cluster's history has diverged, the members may be on any branch. This then picks the branch whose newest
+/// backup has the lowest revision.
 pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     judge(desired, live)
         .of_cluster(cluster(desired, live)?)
@@ -44,8 +45,8 @@ pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
         .cloned()
 }
 
-/// Refuses to continue with the members' data, whose highest revision is `best`, if a backup of their own history
-/// has a higher one. Continuing would lose writes that can still be restored.
+/// Blocks a recovery if a backup of the same cluster is newer than `best`, the members' highest revision. The
+/// recovery would lose writes that can still be restored.
 pub fn has_more(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option<Blocked> {
     let newest = of_members(desired, &observed.live).filter(|backup| backup.revision > best)?;
     let what = if newest.is_log() { "the change log" } else { "a snapshot" };
@@ -56,8 +57,8 @@ pub fn has_more(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option
     ))
 }
 
-/// Advice that gives the restore command for each backup that can be chosen, and says why a person has to choose,
-/// if so. `None` without a backup.
+/// Returns advice with a restore command for each candidate backup. If the user has to choose, the advice explains
+/// why. Returns `None` if there are no backups.
 pub fn help(desired: &Desired, live: &Live) -> Option<String> {
     let judge = judge(desired, live);
     let options = judge
@@ -70,8 +71,8 @@ pub fn help(desired: &Desired, live: &Live) -> Option<String> {
 
 /// The backups that may have writes which the members lack.
 ///
-/// Without a quorum, the backup of the members' own history is not compared by revision here: their volumes may
-/// have more than any member that answers, and are compared once a run has read them.
+/// Without a quorum, backups of the members' own history are not compared by revision here. A volume may have newer
+/// data than any responding member, so that comparison waits until a run has read the volumes.
 pub fn beyond_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
     let best = roster.members().filter_map(Known::answer).map(|status| status.revision).max();
     let revision = best.filter(|_| roster.has_quorum()).unwrap_or(i64::MAX);
@@ -79,8 +80,8 @@ pub fn beyond_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec
     judge(desired, &observed.live).beyond(cluster, revision).into_iter().cloned().collect()
 }
 
-/// The path of the snapshot or the point that takes the place of all data, whether it is restored onto volumes or
-/// put back as keys. `None` for any other plan, also for one that only puts back the keys with a prefix.
+/// Returns the path of the snapshot or point in time that replaces all of the cluster's data, whether it is restored
+/// onto volumes or key by key. Returns `None` for all other plans, including those with `--prefix`.
 pub fn source(intended: &Intended) -> Option<&str> {
     let keys = intended.put_back.as_ref().filter(|keys| keys.prefix.0.is_empty()).map(|keys| &keys.origin);
     match (intended.restore.as_ref().map(|restored| &restored.source), keys) {
@@ -89,8 +90,8 @@ pub fn source(intended: &Intended) -> Option<&str> {
     }
 }
 
-/// The warnings of a plan that chooses its data: which backups have writes that this data may lack, and whether
-/// some backups could not be listed. A move and `--restore previous` get none.
+/// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
+/// apply to a move or to `--restore previous`.
 pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     if !intended.chooses_data() {
         return Vec::new();
@@ -118,11 +119,10 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
     left_out.into_iter().chain(unread).collect()
 }
 
-/// The pod that restores the snapshot or point at `source`, or the members' own data if that is `None`.
+/// Builds the pod that restores the backup at `source`, or the members' own data if `source` is `None`.
 ///
-/// The restored revision jumps past every revision that any backup has, so that no revision which clients have seen
-/// is given out again. The journal's count of earlier restores is not enough for that, because a new journal knows
-/// of none.
+/// The pod bumps the revision past that of every backup, so that no revision that clients have seen is reused.
+/// Counting the earlier restores in the journal is not enough, because the journal may have been recreated.
 pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Object {
     let judge = judge(desired, live);
     let from = source.map_or_else(|| of_members(desired, live), |path| Some(judge.locate(path)?.1));
@@ -131,8 +131,9 @@ pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Obje
     restore_pod_past(&desired.stack, &desired.names, live.journal.found().map_or(0, Journal::clusters), ahead)
 }
 
-/// The number of steps after which the data that a person has chosen is being served, so that the run can record
-/// the choice. `None` if the plan chooses no data, or ends the stack.
+/// Returns how many steps must finish before the cluster serves the data that the user chose to restore. The run
+/// records the choice at that point. Returns `None` if the plan makes no such choice, or destroys or releases the
+/// stack.
 pub fn chosen_after(plan: &Plan, names: &Names) -> Option<usize> {
     let serves = |action: &Action| match action {
         Action::Apply { object, expects: Expects::Absent, .. } => object.key == names.client_service(),

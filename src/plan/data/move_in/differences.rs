@@ -1,7 +1,7 @@
-//! What can clients do at the source of a move that they could not do at the stack?
+//! Warns about differences between the source of a move and the new stack that could break clients.
 //!
-//! Only data travels, and no option does. The source's *habits* are what this tool has found out about its options.
-//! Each difference is a warning, which names the key of the stack file that mends it, if there is such a key.
+//! A move copies data, but no configuration. `Habits` holds what this tool could detect about the source's
+//! configuration. Where a key in the stack file can remove a difference, the warning names that key.
 //!
 //! For example, the source has a quota of 8 GiB, and the stack file sets 2 GiB. The plan warns that the source
 //! allows a larger database, and says to raise `etcd.quota`.
@@ -16,7 +16,7 @@ use crate::{
     world::observed::Live,
 };
 
-/// All warnings about differences, after a warning if the source's certificate is not verified.
+/// Returns a warning for each difference from the source. Also warns if the source's certificate was not verified.
 pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<String> {
     let mut warnings = Vec::from_iter(source.is_unverified.then(|| UNVERIFIED.to_owned()));
     if let Some(habits) = &source.habits {
@@ -32,8 +32,8 @@ pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<S
 const UNVERIFIED: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, so whoever can intercept the connection to the source \
                           can read its password, and choose the data that is moved in";
 
-/// Warns if the stack would refuse clients that the source accepts. `shows` is the least that this tool had to show
-/// to connect to the source, and `has_auth` says whether the source has auth enabled.
+/// Warns if the stack would reject clients that the source accepts. `shows` is the least secure kind of connection
+/// that the source accepted from this tool. `has_auth` is true if the source has auth enabled.
 fn locked_out(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String> {
     let accepted = accepted_clients(&desired.stateful_set)?;
     let mode = match shows {
@@ -49,7 +49,7 @@ fn locked_out(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String>
     };
     let needs =
         if desired.checks_certificates() { "a certificate, as `[[tls.users]]` issues" } else { "TLS" };
-    // With auth, this tool itself logs in with a certificate.
+    // With auth enabled, this tool logs in with a certificate, so we cannot suggest a weaker TLS mode.
     let otherwise = if has_auth || desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled) {
         ". With auth, that also holds for clients with a password".to_owned()
     } else {
@@ -60,9 +60,8 @@ fn locked_out(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String>
     ))
 }
 
-/// Warns if the source's clients may not trust the stack's CA. The CAs in `ETCDCTL_CACERT` stand for what they
-/// trust. `None` if the stack uses no TLS, if its CA is among them, or if its CA is supplied by the user and cannot
-/// be compared.
+/// Warns if the source's clients may not trust the stack's CA. We assume that they trust the CAs in `ETCDCTL_CACERT`.
+/// Returns `None` if the stack does not use TLS, or if the user supplies its CA and it cannot be compared.
 fn other_authority(desired: &Desired, live: &Live, habits: &Habits) -> Option<String> {
     let authority = certificate_in(live, &desired.names.client_authority());
     let signer =
@@ -106,12 +105,12 @@ fn v2_keys(habits: &Habits) -> Option<&'static str> {
     }
 }
 
-/// Warns of each limit that is or may be higher at the source than at the stack. The last warning is always there:
-/// the source's other options cannot be read.
+/// Warns about each limit that may be higher at the source than in the stack. Always ends with a warning that the
+/// source's other options cannot be read.
 fn limits(desired: &Desired, habits: &Habits) -> Vec<String> {
     let (etcd, limits) = (&desired.stack.etcd, desired.stack.etcd.request_limits());
     let (bytes, quota) = (Quantity::from_bytes(limits.bytes), Quantity::from_bytes(etcd.quota));
-    // Each row has whether the source allows more (`None` if unknown), what it then allows, and the key to raise.
+    // Columns: whether the source's limit is higher (`None` if unknown), a description, and the key to raise.
     let compared = [
         (habits.takes_larger_requests, format!("requests above {bytes}"), "etcd.max_request"),
         (

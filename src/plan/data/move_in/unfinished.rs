@@ -1,13 +1,14 @@
-//! Where does a move stand that has reached its fence: who accepts writes, and which ways are open?
+//! Describes a move that was interrupted after fencing its source: which cluster accepts writes, and what the user
+//! can do next.
 //!
-//! The *phase* is what runs have recorded. The *stage* adds whether the copy may have accepted writes, because from
-//! then on, going back to the source loses them. The copy is made from a fenced source, so it begins with the same
-//! fence.
+//! The *phase* is the progress recorded in the journal. The *stage* also reflects whether the copied data may have
+//! received new writes, which going back to the source would lose. The copy inherits the source's fence, the CORRUPT
+//! alarm that blocks writes.
 //!
-//! For example, the source's stop is confirmed, and the run is killed before the StatefulSet exists. The stage is
-//! `Stopped`: nobody accepts writes, and a person can finish the move, or `destroy` the stack and return to the
-//! source without loss. Once a member could have started, anyone could have disarmed its alarm, so the stage is
-//! `MayServe`. Once that member is seen with a quorum and no fence, the stage is `Serves`.
+//! For example, the source is confirmed stopped, and the run is killed before the StatefulSet exists. The stage is
+//! `Stopped`: neither cluster accepts writes, and the user can finish the move, or `destroy` the stack and return to
+//! the source without loss. Once a member could have started, anyone could have disarmed its alarm, so the stage is
+//! `MayServe`. Once that member is seen with a quorum and no alarm, the stage is `Serves`.
 
 use super::finish;
 use crate::{
@@ -25,12 +26,12 @@ use crate::{
 
 pub(super) const BY_HAND: &str = "`etcdctl alarm disarm` at the source lifts the fence";
 
-/// A move whose source may be fenced.
+/// An unfinished move that may have blocked writes to its source cluster.
 #[derive(Clone, Copy)]
 pub struct Unfinished<'a> {
     pub moving: &'a Moving,
     pub stage: Stage,
-    /// What the source says, if it answers.
+    /// The source cluster's status, or `None` if it does not respond.
     pub source: Option<&'a SourceReading>,
     /// The PVCs that are known to exist.
     claims: &'a [Claim],
@@ -51,7 +52,7 @@ pub enum Stage {
     CopyLost(CopyWrites),
 }
 
-/// Whether the copy of a move could have accepted writes of its own.
+/// Whether the new cluster could have accepted writes after the source's data was copied to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CopyWrites {
     None,
@@ -69,7 +70,7 @@ impl CopyWrites {
     }
 }
 
-/// The advice for a move whose copy is gone.
+/// Explains how to return to the source cluster after the copied data was lost.
 pub fn back_to_source(writes: CopyWrites) -> String {
     format!(
         "go back to the source: run {}, and start the source; then {BY_HAND}. Note that {}",
@@ -79,8 +80,8 @@ pub fn back_to_source(writes: CopyWrites) -> String {
 }
 
 impl<'a> Unfinished<'a> {
-    /// The move as runs have recorded it, without asking any member or the source. `None` if there is no move, or
-    /// if it has not reached its fence. `claims` is `None` if the PVCs could not be read.
+    /// Returns the move's recorded state, without querying etcd. Returns `None` if there is no move, or if the source
+    /// has not been fenced yet. `claims` is `None` if the PVCs could not be read.
     pub fn recorded(journal: &'a Journal, served: &Served, claims: Option<&'a [Claim]>) -> Option<Self> {
         let moving = journal.moving.as_ref()?;
         let stage = match moving.phase {
@@ -95,8 +96,8 @@ impl<'a> Unfinished<'a> {
         Some(Unfinished { moving, stage, source: None, claims: claims.unwrap_or_default() })
     }
 
-    /// The recorded move, corrected by what the first member and the source say now. `None` if there is no move, or
-    /// if it has not reached its fence.
+    /// Returns the move's recorded state, updated with the current status of both clusters. Returns `None` if there
+    /// is no move, or if the source has not been fenced yet.
     pub fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
         let live = &observed.live;
         let journal = live.journal.found().filter(|journal| journal.moving.is_some())?;
@@ -106,7 +107,7 @@ impl<'a> Unfinished<'a> {
         let (fence, roster) = (recorded.moving.fence, Roster::of(&desired.names, observed));
         let serves = roster.has_quorum()
             && roster.reading.is_some_and(|reading| !reading.alarms.contains(&fence.alarm()));
-        // The source's address may already lead to the new member.
+        // Check the cluster ID, because the source's address may already route to the new member.
         let is_the_source =
             |source: &&SourceReading| source.statuses().any(|status| status.cluster_id == fence.cluster_id);
         Some(Unfinished {
@@ -116,23 +117,23 @@ impl<'a> Unfinished<'a> {
         })
     }
 
-    /// Whether `destroy` forgets the copy, which it does unless the copy may have writes that only exist there.
+    /// Returns true if `destroy` can safely discard the copied data, because it holds no writes that the source lacks
+    /// or is already gone.
     pub fn is_copy_dispensable(self) -> bool {
         match self.stage {
             Stage::BeforeTheStop | Stage::Stopped | Stage::CopyLost(CopyWrites::None) => true,
-            // The PVC may have been recreated around the same volume.
+            // The PVC may have been recreated and bound to the same volume.
             Stage::CopyLost(CopyWrites::Possible) => self.claims.is_empty(),
             Stage::MayServe | Stage::Serves => false,
         }
     }
 
-    /// Whether the source is seen without its fence, so that it accepts writes. `false` if it does not answer.
+    /// Returns true if the source responds and is no longer fenced, so it accepts writes.
     pub fn is_source_open(self) -> bool {
         self.source.is_some_and(|source| !source.alarms.contains(&self.moving.fence.alarm()))
     }
 
-    /// Whether the source is seen to have writes that the copy lacks, or to accept writes. `false` if it does not
-    /// answer.
+    /// Returns true if the source responds, and either accepts writes or has changed since it was copied.
     pub(super) fn has_source_changed(self) -> bool {
         let mut statuses = self.source.into_iter().flat_map(SourceReading::statuses);
         self.is_source_open() || statuses.any(|status| Some(status.revision) > self.copied_revision())
@@ -143,7 +144,7 @@ impl<'a> Unfinished<'a> {
         self.moving.copied.as_ref().map(|copied| copied.position.revision)
     }
 
-    /// Says who accepts writes.
+    /// Describes the state of the move, including which cluster accepts writes.
     pub fn describe(self) -> String {
         let id = self.moving.fence.cluster_id;
         match self.stage {
@@ -183,8 +184,8 @@ impl<'a> Unfinished<'a> {
         }
     }
 
-    /// Whether the move is a problem for clients, and does not only need attention: neither side accepts writes,
-    /// both do, or it is unknown whether the copy does.
+    /// Returns true if the move is disrupting clients: neither cluster accepts writes, both do, or we cannot tell
+    /// whether the new cluster does.
     pub fn is_outage(self) -> bool {
         match self.stage {
             Stage::Serves => self.is_source_open(),
@@ -193,8 +194,8 @@ impl<'a> Unfinished<'a> {
         }
     }
 
-    /// The advice on how to end the move. If each side may have writes that the other lacks, a person has to
-    /// choose.
+    /// Explains how to finish or abandon the move. If each cluster may have writes that the other lacks, asks the
+    /// user to choose between them.
     pub fn way_on(self) -> String {
         match self.stage {
             Stage::BeforeTheStop => format!(
@@ -241,7 +242,7 @@ impl<'a> Unfinished<'a> {
         )
     }
 
-    /// What it takes to go back to a source that was stopped.
+    /// Explains how to return to a source cluster that has been stopped.
     pub(super) fn way_back(self) -> String {
         if self.stage == Stage::Stopped {
             return format!("To go back instead, run {} first; then {BY_HAND}", destroy());
@@ -253,8 +254,8 @@ impl<'a> Unfinished<'a> {
         )
     }
 
-    /// The warning for a plan that destroys or releases the stack: what becomes of the source, its fence and the
-    /// copy.
+    /// Returns a warning about what destroying or releasing the stack means for the fenced source and the copied
+    /// data.
     pub fn after(self, ending: Ending) -> String {
         let id = self.moving.fence.cluster_id;
         match (self.stage, ending) {

@@ -1,11 +1,11 @@
-//! Can a recovery move to larger volumes, where the StorageClass cannot grow the old ones?
+//! Lets a recovery move to larger volumes when the StorageClass cannot expand the existing ones.
 //!
-//! A new claim needs the name of the old claim. So the old claims are deleted, once their data is saved, and the
-//! StatefulSet is recreated with the new size.
+//! Each new PVC must have the same name as the old one. So the recovery saves the data, deletes the old PVCs, and
+//! recreates the StatefulSet with the new size.
 //!
-//! For example, three members are down because their volumes of 1Gi are full. `--recover` is refused, and advises a
-//! `storage.size` of twice that. With the new size, it saves the newest database, deletes the three claims, and
-//! restores onto new ones.
+//! For example, three members are down because their 1Gi volumes are full. `--recover` is blocked, and suggests
+//! doubling `storage.size`. With the new size, it saves the newest database, deletes the three PVCs, and restores
+//! onto new ones.
 
 use std::collections::BTreeSet;
 
@@ -19,8 +19,8 @@ use crate::{
     },
 };
 
-/// The ordinals of the members whose claims are smaller than `storage.size` and cannot grow. Empty unless the
-/// StatefulSet is to be `recreated`, because only then would new claims be larger.
+/// Returns the ordinals of members whose PVCs are smaller than `storage.size` and cannot be expanded. The result is
+/// empty unless the StatefulSet is being `recreated`, because new PVCs would otherwise be just as small.
 pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
     let is_small = |claim: &Claim| {
         claim.requested < Some(given.desired.stack.storage.size) && !may_grow(&given.observed.live, claim)
@@ -28,9 +28,9 @@ pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
     given.ordinals(|known| recreated && known.claim.is_some_and(is_small))
 }
 
-/// Whether a restore may also recreate the StatefulSet. Only a recovery from full volumes may, and only if every
-/// claim has the wanted size afterwards. A small claim that no node can reach rules that out, because it would be
-/// deleted without being read.
+/// Returns true if the restore may also recreate the StatefulSet. This is only allowed when recovering from full
+/// volumes, and only if every PVC ends up with the desired size. Every undersized PVC must be reachable from a node,
+/// or it would be deleted without being read.
 pub fn may_recreate(given: Given<'_>) -> bool {
     let (size, small) = (given.desired.stack.storage.size, too_small(given, true));
     let fits = |known: &Known<'_>| {
@@ -44,8 +44,8 @@ pub fn may_recreate(given: Given<'_>) -> bool {
     given.restore.is_some_and(Restored::is_recovery) && is_due && given.roster.members().all(fits)
 }
 
-/// Refuses a recovery that would have to write to a full volume which can neither grow nor is replaced, and advises
-/// twice its size.
+/// Blocks a recovery onto a full volume that cannot be expanded and is not being replaced. Suggests doubling its
+/// size.
 pub fn still_full(given: Given<'_>, recreated: bool) -> Option<Blocked> {
     given.restore.filter(|restored| restored.is_recovery())?;
     let small = too_small(given, recreated);

@@ -1,11 +1,10 @@
-//! Are too many voters lost for a cluster ever to have a quorum again?
+//! Decides whether a cluster has lost too many voters to ever regain quorum.
 //!
-//! A member that *cannot start again* has lost its claim or its data. A member that *cannot serve again* may also
-//! be one that still has its data, for example on a full volume that cannot grow.
+//! `cannot_start_again` means that a member has lost its PVC or its data. `cannot_serve_again` also covers members
+//! that still have their data, for example on a full volume that cannot be expanded.
 //!
-//! For example, two of three voters have lost their PVCs. One is left and a quorum needs two, so the cluster is
-//! mostly lost, and cannot revive. If the two instead have full volumes that cannot grow, it is mostly lost too,
-//! but may revive once they have room.
+//! For example, if two of three voters have lost their PVCs, `is_mostly_lost` is true and `may_revive` is false. If
+//! the two have full volumes instead, both are true, because the members could start again if space were freed.
 
 use crate::{
     desired::{CLUSTER_ID, Desired},
@@ -17,11 +16,11 @@ use crate::{
     },
 };
 
-/// The voters, as the journal records them. If the journal was deleted, they are taken from a member's list. If no
-/// member answers either, their number is inferred: see `likely_size`.
+/// Returns the voters recorded in the journal. If the journal was deleted, uses etcd's member list. If no member
+/// responds either, estimates their number with `likely_size`.
 pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec<&'a Known<'a>> {
     let recorded: Vec<&Known<'_>> = roster.members().filter(|known| known.record.is_some()).collect();
-    // A journal that was taken from the record on a volume has its cluster, but neither members nor a first claim.
+    // A journal rebuilt from the volume record has a cluster ID, but no members and no UID for the bootstrap PVC.
     let is_founded_here = live.journal.found().is_some_and(|journal| {
         let founding = journal.founding.as_ref();
         founding.is_some_and(|founding| founding.claim_uid.is_some() || journal.cluster_id.is_none())
@@ -40,9 +39,11 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
     roster.members().filter(is_voter).collect()
 }
 
-/// How many members a cluster has that neither the journal nor a member describes: as many as its StatefulSet starts.
-/// If that starts none, a member counts up to the highest claim, because the stack file may ask for members that
-/// have never joined. Starting too few members does no harm: they just get no quorum.
+/// Estimates the cluster's size from the StatefulSet's replicas, for when neither the journal nor etcd lists the
+/// members.
+///
+/// With no replicas, counts up to the highest ordinal that has a PVC, because the stack file may ask for members that
+/// never joined. Underestimating is safe: the members just fail to reach quorum.
 fn likely_size(desired: &Desired, live: &Live, roster: &Roster<'_>) -> usize {
     let started = live.object(&desired.names.stateful_set()).map_or(0, replicas);
     if started > 0 {
@@ -53,17 +54,18 @@ fn likely_size(desired: &Desired, live: &Live, roster: &Roster<'_>) -> usize {
     with_claims.map(|known| known.ordinal + 1).max().unwrap_or(wanted).min(wanted)
 }
 
-/// Whether too few voters can serve again to ever form a quorum. `false` if no voter is known.
+/// Returns true if so many voters are permanently down that the rest cannot form a quorum. Returns false if no voters
+/// are known.
 pub fn is_mostly_lost(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
     are_too_few(desired, live, roster, |known| known.cannot_serve_again())
 }
 
-/// Whether the members can never serve the data directory in use again.
+/// Returns true if the cluster in the active data directory can never serve clients again.
 pub fn is_beyond_repair(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
     is_mostly_lost(desired, live, roster) || has_lost_restored_volume(live, roster)
 }
 
-/// Whether the volume that a snapshot was restored to is gone, before a second member was recorded.
+/// Returns true if the volume that a snapshot was restored to was lost before a second member joined.
 pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
     let (Some(journal), Some(claims)) = (live.journal.found(), live.claims.found()) else { return false };
     let Some(uid) = journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref()) else {
@@ -73,7 +75,7 @@ pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
         restore.instead_of != journal.folder && !matches!(restore.source, Source::Folder(_))
     });
     let is_only_volume = journal.members.values().all(|member| is_being_restored && member.claim_uid == *uid);
-    // A backup tool may have recreated the PVC around the same data.
+    // A backup tool may have recreated the PVC with the same data and a new UID.
     let is_recreated = claims.iter().any(|claim| {
         claim.uid != *uid && claim.cluster_id.is_some() && claim.cluster_id == journal.cluster_id
     });
@@ -84,18 +86,18 @@ pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
         && !roster.members().any(|known| known.answer().is_some_and(|status| status.role == Role::Voter))
 }
 
-/// Whether enough voters have their data to elect a leader at any moment, if the fault passes. Such a cluster could
-/// accept more writes while a recovery reads its data.
+/// Returns true if enough voters still have their data to elect a leader as soon as the fault clears. Such a cluster
+/// could accept more writes while a recovery reads its data.
 pub fn may_revive(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
     !are_too_few(desired, live, roster, |known| known.cannot_start_again())
 }
 
-/// Whether less than a quorum of voters is left without those for which `is_lost` holds, and those that were
-/// removed. `false` if no voter is known.
+/// Returns true if the voters that are neither lost (according to `is_lost`) nor removed cannot form a quorum.
+/// Returns false if no voters are known.
 fn are_too_few(desired: &Desired, live: &Live, roster: &Roster<'_>, is_lost: fn(&Known<'_>) -> bool) -> bool {
     let all_voters = voters(desired, live, roster);
-    // A member list without a quorum may be older than a member that it lacks. So a member only counts as removed
-    // if its process also keeps exiting, as that of a removed member does.
+    // Without a quorum, the member list may be stale and omit a recently added member. So an unlisted member only
+    // counts as removed if its process also keeps exiting, which is what removed members do.
     let is_removed = |known: &Known<'_>| {
         let exits = known.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
         roster.reading.is_some() && known.listed.is_none() && exits

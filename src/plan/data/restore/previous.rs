@@ -1,4 +1,4 @@
-//! Decides whether `--restore previous` can start the data that the members have left, and with which members.
+//! Decides whether `--restore previous` can return to the data from before the last restore, and with which members.
 //!
 //! A quorum of intact volumes is enough, because one member of any quorum has every acknowledged write. The other
 //! members are replaced afterwards.
@@ -19,12 +19,12 @@ use crate::{
     },
 };
 
-/// The data directory that `--restore previous` returns to, or why there is none.
+/// Returns the data directory that `--restore previous` switches to, or the reason why it cannot.
 pub(super) fn folder(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Result<String, Blocked> {
     let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
     let journal = live.journal.found();
     let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
-    // An earlier restore may have left the members on data that `--abandon` must not start, or cannot.
+    // `--abandon` does not help if an earlier restore left the members on data that is outdated or lost.
     let is_abandon_enough = || {
         roster.has_quorum()
             || !folders::may_be_outdated(desired, live) && !is_beyond_repair(desired, live, roster)
@@ -53,7 +53,7 @@ pub(super) fn folder(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Res
     }
 }
 
-/// The flags that return to the data that the members have left. `None` if there is none, or it cannot be started.
+/// Returns the flags that switch back to the previous data directory, or `None` if it is missing or unusable.
 pub fn intent(desired: &Desired, live: &Live) -> Option<Intent> {
     let journal = live.journal.found()?;
     let (_, cluster) = journal.previous()?;
@@ -69,7 +69,7 @@ pub fn intent(desired: &Desired, live: &Live) -> Option<Intent> {
     })
 }
 
-/// The voters of a dormant cluster, by ordinal.
+/// The ordinals of the voters of a dormant cluster, which is a cluster whose data directory is not in use.
 pub struct Voters {
     pub all: BTreeSet<usize>,
     /// The voters whose volumes were deleted or replaced.
@@ -84,7 +84,8 @@ impl Voters {
         let annotated_id = |ordinal: usize| live.claim(&names.claim(ordinal).name)?.cluster_id;
         let mut all: BTreeSet<usize> =
             cluster.members.keys().filter_map(|name| names.ordinal_named(name)).collect();
-        // A run records the cluster before its first member.
+        // Member 0 is always a voter, but a run may have been interrupted between recording the cluster and the
+        // member.
         all.insert(0);
         // If the journal was deleted, only the PVCs' annotations show who the members were.
         if cluster.members.is_empty() && cluster.cluster_id.is_some() {
@@ -97,11 +98,11 @@ impl Voters {
             })
         };
         let is_intact = |ordinal: usize| match (cluster.members.get(&names.member(ordinal)), bootstrap_uid) {
-            // A backup tool may have recreated the PVC around the same data.
+            // A backup tool may have recreated the PVC with the same data and a new UID.
             _ if is_annotated(ordinal) => true,
             (Some(member), _) => Claim::has_volume(claims, &member.claim_uid),
             (None, Some(uid)) if ordinal == 0 => Claim::has_volume(claims, uid),
-            // Nothing shows which PVC the only member had, so the present one is not known to be another.
+            // The only member's PVC was not recorded, so assume that the current PVC is the original.
             (None, _) if cluster.cluster_id.is_some() && all.len() == 1 => {
                 live.claim(&names.claim(0).name).is_some()
             }

@@ -1,12 +1,12 @@
-//! What is left of the data of a cluster that will not have a quorum again, and where?
+//! Finds the data that `--recover` can save from a cluster that has permanently lost quorum.
 //!
-//! Members that answer can send what they have. The volume of any other member may still hold a database, whatever
-//! keeps that member from starting. So data only counts as lost once its claim is gone, or its volume was read. A
-//! volume is *stranded* if no node can reach it.
+//! Members that respond can send a snapshot. Any other member's volume may still hold a database, even if the member
+//! cannot start. So data only counts as lost once its PVC is gone, or reading its volume has found nothing. A volume
+//! is *stranded* if no node can reach it.
 //!
-//! For example, of three members, the first answers at revision 900, the second can never start again but still has
-//! its PVC, and the third has lost its PVC. The remains are the first member and the volume of the second. A
-//! recovery saves both, and restores the database with the higher revision.
+//! For example, of three members, the first responds at revision 900, the second cannot start but still has its PVC,
+//! and the third has lost its PVC. A recovery saves the first member's snapshot and the second member's database, and
+//! restores the one with the higher revision.
 
 use std::collections::BTreeSet;
 
@@ -35,35 +35,35 @@ use crate::{
     },
 };
 
-/// Where data is left, by ordinal.
+/// The ordinals of the members whose data a recovery can still save.
 #[derive(Clone, Debug, Default)]
 pub struct Remains {
-    /// Members that answer, and so can send a snapshot.
+    /// Members that respond, and so can send a snapshot.
     pub answering: BTreeSet<usize>,
     /// Members whose volumes have to be read.
     pub volumes: BTreeSet<usize>,
-    /// Whether the members stop before their volumes are read, because they might serve again and write more.
+    /// Whether to stop the members before reading their volumes, because they might regain quorum and accept writes.
     pub stops_first: bool,
 }
 
-/// What is left of the data, if the cluster can only continue with a recovery. The error says why a recovery is not
-/// possible, or not needed.
+/// Returns the recoverable data of a cluster that has permanently lost quorum. The error explains why a recovery is
+/// impossible or unnecessary.
 pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
     remains_of(given, false)
 }
 
-/// What is left of the data for a recovery that a person asks for. Unlike `remains`, this also accepts a cluster
-/// that might still come back, once it has not served for a while.
+/// Returns the recoverable data when the user passes `--recover`. Unlike `remains`, this also accepts a cluster that
+/// might still regain quorum, once it has been down for two minutes.
 pub fn remains_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
     remains_of(given, stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now))
 }
 
-/// Finds the members to save and the volumes to read. `is_given_up` says whether a cluster that might still come
-/// back may be recovered too.
+/// Finds the members to snapshot and the volumes to read. `is_given_up` allows recovering a cluster that might still
+/// regain quorum.
 ///
-/// It refuses if it is too early, if a volume that is needed is stranded, if stopping the members would delete
-/// unsaved data, if a backup has more, or if nothing is left. Backups are only compared once every volume was read,
-/// because an unread volume may have more than any of them.
+/// Fails if a recovery would be premature, a required volume is unreachable, stopping the members would delete
+/// unsaved data, a backup is newer, or no data is left. Backups are only compared after every volume has been read,
+/// because an unread volume may be newer than all of them.
 fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let all_voters = voters(desired, live, roster);
@@ -75,21 +75,21 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     let answering: Vec<&Known<'_>> = all_voters.iter().copied().filter(|known| answers(known)).collect();
     let to_read = all_voters.iter().copied().filter(|known| stops_first || !answers(known));
     let may_have_data = |known: &&Known<'_>| {
-        // No new pod can use a claim that is being deleted.
+        // A new pod cannot mount a PVC that is being deleted.
         known.may_hold_data()
             && !known.claim_is_terminating()
             && intended.read.get(&known.name).is_none_or(|revision| *revision > OF_ANOTHER_CLUSTER)
     };
     let (stranded, volumes): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
         to_read.filter(may_have_data).partition(|known| known.is_stranded());
-    // The first volume takes the recovered data.
+    // The first member's volume is always needed, because the recovered data is restored onto it.
     let is_needed =
         stranded.iter().any(|known| known.ordinal == 0) || answering.is_empty() && volumes.is_empty();
     if is_needed && let Some(help) = help_for_stranded(&stranded) {
         let reason = format!("the volume of {} is out of reach", names(&stranded));
         return Err(Blocked::because(Code::CannotRecover, reason, help));
     }
-    // Stopping the members would delete that data before any was saved.
+    // Stopping a member whose PVC is terminating would delete its data before anything has been saved.
     if stops_first
         && answering.is_empty()
         && !volumes.is_empty()
@@ -112,9 +112,8 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     }
 }
 
-/// Why the cluster may not be given up yet: too little is known about it, it has a quorum, a member may be running
-/// unseen, or enough members have their volumes for it to come back by itself. A recovery could then lose writes
-/// for no reason. `None` if it may go ahead.
+/// Blocks a recovery that could lose writes unnecessarily: the cluster's state is unknown, it has a quorum, a member
+/// may still be running on a NotReady node, or enough members have their volumes to regain quorum.
 fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
@@ -183,9 +182,8 @@ fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> 
     not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
 }
 
-/// Refuses to continue while a member's data only exists as long as its pod: the PVC is being deleted, so no other pod
-/// can mount it. `has_other_volumes` says whether the help can offer to recover from other volumes instead. `None`
-/// if there is no such member.
+/// Blocks the recovery if a member's PVC is being deleted. No other pod can mount that PVC, and its data is deleted
+/// as soon as the member's pod stops. If `has_other_volumes` is true, the help offers to recover from those instead.
 fn kept_by_pods(given: Given<'_>, all_voters: &[&Known<'_>], has_other_volumes: bool) -> Option<Blocked> {
     let is_kept_by_its_pod = |known: &&Known<'_>| {
         known.pod.is_some_and(|pod| !pod.terminating) && known.may_hold_data() && known.claim_is_terminating()
@@ -209,8 +207,8 @@ fn kept_by_pods(given: Given<'_>, all_voters: &[&Known<'_>], has_other_volumes: 
     Some(Blocked::because(Code::ClaimLost, reason, help))
 }
 
-/// The refusal for a cluster of which no member or volume has data that a recovery could read. The help names the
-/// best that is left: a pod that still holds its volume, the snapshot of an interrupted run, or a backup.
+/// Builds the error for a cluster that has no data left to recover. The help points to the best alternative: a pod
+/// that still mounts its volume, an interrupted run's snapshot, or a backup.
 fn data_gone(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     if let Some(reason) = kept_by_pods(given, all_voters, false) {
@@ -241,7 +239,7 @@ fn names(members: &[&Known<'_>]) -> String {
     members.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-/// What to do about the stranded volumes of these members; `None` if none is stranded.
+/// Returns advice about any of these members' volumes that no node can reach, or `None` if all are reachable.
 fn help_for_stranded(among: &[&Known<'_>]) -> Option<String> {
     let claims = claims_of(among.iter().copied().filter(|known| known.is_stranded()));
     (!claims.is_empty()).then(|| {
@@ -253,8 +251,8 @@ fn help_for_stranded(among: &[&Known<'_>]) -> Option<String> {
     })
 }
 
-/// Says who has saved the members' data where, in an interrupted restore, and how to continue with that file.
-/// `None` if no pending restore has saved a snapshot.
+/// If an interrupted restore saved a snapshot of the members' data, says who saved it, where it is, and how to
+/// restore it.
 fn where_saved(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let restored = pending(desired, live, &run.intended)?;
@@ -298,8 +296,8 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
         .collect()
 }
 
-/// Says how many Raft entries a recovery loses because databases are older than their write-ahead logs, which it
-/// does not replay. `None` if a member answers, or if no member has logged such a gap.
+/// Reports how many Raft entries a recovery loses because they are only in the write-ahead logs, which it does not
+/// replay. Returns `None` if a member responds, or if no member has logged that its database is behind.
 pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
     let behind = |known: &Known<'_>| known.evidence()?.database_behind;
     let (databases, logs): (Vec<u64>, Vec<u64>) = roster.members().filter_map(behind).unzip();
@@ -315,9 +313,9 @@ pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
     })
 }
 
-/// Blocks the plain plan of a cluster on volumes that will never have a quorum again. The help says what to keep
-/// and advises `--recover`, or says why that would not help. `None` if the cluster has a quorum or may regain it,
-/// or if it is too early to tell.
+/// Blocks an ordinary plan if a cluster with volumes has permanently lost quorum. The help says which pods and PVCs
+/// to keep and suggests `--recover`, or explains why that would not work. Returns `None` if the cluster may regain
+/// quorum.
 pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     if desired.names.data_in_pods || roster.has_quorum() {

@@ -1,7 +1,7 @@
-//! Does each member's volume have room for a restore?
+//! Checks that each member's volume has enough free space for a restore.
 //!
-//! A restore writes a new folder beside the old one. That takes the size of the snapshot, and 128 MB for etcd's
-//! write-ahead log. A member frees 64 MB when it stops.
+//! A restore writes a new data directory next to the old one. It needs the size of the snapshot, plus 128 MB for
+//! etcd's write-ahead log (WAL). A member frees 64 MB when it stops.
 //!
 //! For example, a snapshot of 500 MB needs 628 MB. If a kubelet has measured 600 MB free, the plan only warns,
 //! because the member frees enough by stopping. With 550 MB free, the plan is blocked if the cluster has a quorum.
@@ -17,11 +17,11 @@ use crate::{
     },
 };
 
-/// The bytes that a member frees when it stops: etcd allocates the next file of its log in advance.
+/// The size of the WAL file that etcd preallocates. A member frees this space when it stops.
 const NEXT_FILE: u64 = NEW_LOG / 2;
 
-/// Refuses a snapshot of `bytes` that, together with the first member's database, exceeds the capacity of that
-/// member's volume. This needs no measurement of free space. `None` if it may fit, or if the capacity is unknown.
+/// Blocks the restore if a snapshot of `bytes` plus the first member's database exceeds the capacity of that member's
+/// volume. This works even if free space was not measured. Returns `None` if the capacity is unknown.
 pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let first = roster.at(0)?;
     let capacity = first.claim?.capacity?;
@@ -38,8 +38,8 @@ pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     })
 }
 
-/// Refuses to stop a cluster with a quorum if a kubelet has measured too little room on a volume, even with what
-/// the member frees by stopping. A cluster that is down has nothing to lose by trying.
+/// Blocks the restore if a kubelet reports too little free space on a volume, even counting what the member frees by
+/// stopping. Only applies with a quorum, because a cluster that is down has nothing to lose by trying.
 pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
     let (known, free) = too_full(given, size(intent).saturating_add(NEW_LOG - NEXT_FILE))
         .filter(|_| given.roster.has_quorum())?;
@@ -53,8 +53,8 @@ pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
     Some(Blocked::because(Code::NoRoom, reason, help))
 }
 
-/// The warning that says how much room the restore needs on each volume, and whether the kubelets have measured
-/// that much. `None` if the restore writes no new folder, or if the first member has no claim yet.
+/// Returns a warning that says how much space the restore needs on each volume, and whether that much is free.
+/// Returns `None` if the restore writes no new data directory, or if the first member has no PVC yet.
 pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
     let claim = given.roster.at(0)?.claim.filter(|_| needs_etcdutl(given))?;
     let free = &given.observed.live.free_bytes;
@@ -84,13 +84,13 @@ pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
     Some(format!("on each member's volume, the restore needs {}. {verdict}", amount(intent)))
 }
 
-/// The members that have a claim, and that the stack file still asks for.
+/// Returns the members that have a PVC and are not being removed by a scale-down.
 fn staying<'a>(Given { desired, roster, .. }: Given<'a>) -> impl Iterator<Item = &'a Known<'a>> {
     roster.members().take(desired.stack.members.into()).filter(|known| known.claim.is_some())
 }
 
-/// The first staying member whose volume was measured to have less than `needs` bytes free, and its free space,
-/// rounded down to mebibytes. `None` if there is no such member, or if the restore writes no new folder.
+/// Finds the first member with less than `needs` bytes free, and returns it with its free space in whole MiB. Ignores
+/// members that are being removed. Returns `None` if the restore writes no new data directory.
 fn too_full<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity)> {
     staying(given).filter(|_| needs_etcdutl(given)).find_map(|known| {
         let free = *given.observed.live.free_bytes.get(&known.name)?.as_ref().ok()?;
@@ -98,7 +98,7 @@ fn too_full<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity
     })
 }
 
-/// The room that the restore needs, in words. It has no total if the size of the snapshot is not known.
+/// Describes the disk space that the restore needs. Gives a total only if the snapshot's size is known.
 fn amount(intent: &Intent) -> String {
     match size(intent) {
         0 => {

@@ -1,4 +1,4 @@
-//! What has to be saved before a restore stops the members, and when is the snapshot of an interrupted run enough?
+//! Decides what to save before a restore stops the members, and when an interrupted run's snapshot can be reused.
 //!
 //! With a quorum, one ordinary snapshot has every write. Without a quorum, the data is *rescued*: it is saved from
 //! each member separately.
@@ -30,11 +30,11 @@ use crate::{
     },
 };
 
-/// The members and volumes to save one by one before a restore stops the members. Without a quorum, no member can
-/// speak for the others, and none would answer again after a restart.
+/// Returns the members and volumes to save individually before a restore stops the members. Without a quorum, any
+/// member may have the newest data, and none would respond again after a restart.
 ///
-/// `is_owed` says whether the plan owes a snapshot. A recovery saves the members even if it does not, because it
-/// restores what it saves. The error says why a recovery is not possible.
+/// `is_owed` is true if the plan has to save a snapshot. A recovery always saves the members' data, because that is
+/// what it restores. The error explains why a recovery is not possible.
 pub fn to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
     let Given { roster, intended, .. } = given;
     // A learner refuses to send a snapshot.
@@ -63,9 +63,11 @@ pub fn saves_again(desired: &Desired, live: &Live) -> bool {
         && !is_scaled_to_zero(desired, live)
 }
 
-/// The interrupted run's snapshot, if this plan keeps it in the journal. A recovery restores that snapshot, so it
-/// only accepts a snapshot that a recovery saved. Any other restore accepts it once the members are stopped. A run
-/// with the same approval keeps its snapshot regardless, until it saves another.
+/// Returns the interrupted run's snapshot, if this plan reuses it and so keeps it in the journal.
+///
+/// A recovery restores that snapshot, so it only reuses one saved by a recovery. Other restores reuse it if the
+/// members are already stopped. Separately, a run resumed with the same approval keeps its snapshot until it saves
+/// another.
 pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
     let (desired, live) = (given.desired, &given.observed.live);
     let (begun, saved) = interrupted(desired, live)?;
@@ -74,12 +76,11 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
     counts.then_some(saved)
 }
 
-/// What a recovery has yet to save. If an interrupted recovery has saved a snapshot, members are only saved again
-/// if one of them has a higher revision now, as after a quorum that came back for a while. Volumes are not read
-/// twice.
+/// Returns the data that a recovery still has to save. If an interrupted recovery saved a snapshot, the members are
+/// only saved again if one now has a higher revision, for example because quorum returned briefly. Volumes are never
+/// read twice.
 ///
-/// The interrupted run may have stopped the members since, so most refusals no longer count once they are stopped.
-/// A backup that has more still does.
+/// If the members are already stopped, the only error that still blocks the resumed recovery is a newer backup.
 fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
     let Given { desired, observed, roster, intended, .. } = given;
     let (Some(saved), false) = (already_saved(given), roster.has_quorum()) else {
@@ -97,7 +98,8 @@ fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
     {
         answering.clear();
     }
-    // Members may have been stopped by others, so only the journal shows that volumes were read.
+    // Stopped members do not prove that the volumes were read, as someone else may have stopped them. Use the
+    // journal.
     if intended.read.values().any(|revision| *revision != OF_ANOTHER_CLUSTER) {
         volumes.clear();
     }

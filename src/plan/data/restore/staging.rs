@@ -1,13 +1,11 @@
-//! Does the snapshot come into the cluster before the members stop, what can keep it out, and how long are they
-//! stopped?
+//! Decides whether a restore uploads the snapshot before stopping the members, and estimates the downtime.
 //!
-//! A snapshot is *staged* if a pod receives and verifies it while the members still serve, and then waits for them
-//! to stop. That takes more disk, but the transfer is no part of the downtime. The pods that a restore needs are
-//! built here too, for their dry-runs.
+//! A snapshot is *staged* if a pod receives and verifies it while the members are still serving clients. Staging
+//! needs more disk space, but the transfer causes no downtime. This module also builds the restore's pods for dry
+//! runs.
 //!
-//! For example, a snapshot of 1 GiB is restored into a cluster that serves. It is staged, and the plan expects
-//! about 30 s of downtime: 8 s for the pods, and 20 s to restore at 50 MiB/s. With `--stop-first`, the time to send
-//! the snapshot comes on top.
+//! For example, a 1 GiB snapshot is restored into a running cluster. It is staged, and the plan expects about 30 s of
+//! downtime: 8 s for the pods, and 20 s to restore at 50 MiB/s. `--stop-first` adds the time to send the snapshot.
 
 use crate::{
     desired::{DISK, Desired, Staging, holder_claim, restore_pod, restorer, staged, with_disk},
@@ -30,7 +28,7 @@ use crate::{
 
 /// How many seconds it takes for one pod to stop, and for two to start.
 const RESTARTING: u64 = 8;
-/// How many bytes a second etcdutl restores and etcd then reads, on a disk that moves 125 MB/s.
+/// The combined speed of restoring a snapshot with etcdutl and loading it in etcd, on a 125 MB/s disk.
 const RATE: u64 = 50 << 20;
 
 /// How a snapshot gets to the first member.
@@ -43,8 +41,8 @@ pub struct Delivery {
 }
 
 impl Delivery {
-    /// Decides whether the snapshot is staged. It only is while the members serve, or seem to: otherwise no client
-    /// gains from keeping them running during the transfer.
+    /// Decides whether to upload the snapshot before stopping the members. That is only worthwhile if they appear to
+    /// be serving clients.
     pub fn of(given: Given<'_>, intent: &Intent) -> Self {
         let Given { desired, observed, roster, .. } = given;
         let serves = roster.has_quorum() || roster.serves_unseen();
@@ -58,7 +56,7 @@ impl Delivery {
         Delivery { staged, bytes: size(intent) }
     }
 
-    /// For how long the cluster is unavailable, in words; `None` if the size of the snapshot is not known.
+    /// Describes the expected downtime, as in "about 30 s". Returns `None` if the snapshot's size is unknown.
     pub fn downtime(&self) -> Option<String> {
         let time = match (self.bytes > 0).then_some(RESTARTING + self.bytes / RATE)? {
             seconds @ ..=90 => format!("{} s", seconds.next_multiple_of(5)),
@@ -68,8 +66,8 @@ impl Delivery {
         Some(format!("about {time}{sending}"))
     }
 
-    /// Warns if a snapshot that is named by an address is not staged, although members still answer. Nothing reads
-    /// all of it before they stop, so damage would only show when the cluster is down.
+    /// Warns if responding members will be stopped before a snapshot at a URL is downloaded. A corrupt snapshot would
+    /// then only be detected once the cluster is down.
     pub fn unverified(&self, given: Given<'_>) -> Option<String> {
         let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
@@ -77,9 +75,8 @@ impl Delivery {
         })
     }
 
-    /// Why the API server would refuse a pod or claim that brings the snapshot in, as their dry-runs show. An
-    /// exceeded quota does not count against the pod that runs after the members have stopped, if they free that
-    /// resource.
+    /// Blocks the plan if the API server rejected a dry run of one of the restore's pods or PVCs. For the pod that
+    /// runs after the members stop, an exceeded ResourceQuota is ignored if stopping them frees that resource.
     pub fn refused(&self, given: Given<'_>) -> Option<Blocked> {
         let rejection = |key: &ObjectKey| match given.observed.proposals.get(key)? {
             Proposal::Rejected { message, .. } => Some((key.clone(), message.as_str())),
@@ -99,7 +96,7 @@ impl Delivery {
         }
         let (key, message) = rejection(&restorer(&given.desired.names))?;
         let is_disk = message.contains(DISK);
-        // The members free their share of a quota first.
+        // The members stop before the restore pod is created, which frees their share of the ResourceQuota.
         let frees = !is_disk || given.desired.stack.resources.requests.contains_key(DISK);
         if admission_help::is_quota_exceeded(message) && frees {
             return None;
@@ -112,7 +109,8 @@ impl Delivery {
         })
     }
 
-    /// The help for a pod or claim that a quota or a LimitRange refuses. `message` is the API server's refusal.
+    /// Returns the help for a pod or PVC rejected by a ResourceQuota or LimitRange. `message` is the API server's
+    /// error.
     fn help_for_room(&self, message: &str) -> String {
         let what = if admission_help::is_quota_exceeded(message) { "quota" } else { "LimitRange" };
         if message.contains("storage") && self.bytes > 0 {
@@ -129,8 +127,8 @@ impl Delivery {
 const STOP_FIRST: &str = "Or add `--stop-first`, which needs half the disk and takes the members' place, but \
                           keeps the cluster down while the snapshot is sent";
 
-/// The pods that restore or save snapshots, and the staged pod's claim, for their dry-runs. Each requests the disk
-/// that it would request in a run.
+/// Returns the objects to dry-run: the pods that restore or save snapshots, and the staging pod's PVC. Each requests
+/// as much disk space as it would in a real run.
 pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
     let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent, None));
@@ -155,8 +153,8 @@ pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<
     needs_pod.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), size(intent)))
 }
 
-/// The restoring pod of a recovery, with disk for the largest database. That size is only known once the members
-/// have answered. `None` if this is no recovery, or if no member answers.
+/// Returns the restore pod for a recovery, with enough disk space for the largest database that a member reports.
+/// Returns `None` if the plan is not a recovery, or if no member responds.
 pub fn recovering_pod(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Object> {
     if intent.restore != Some(Restore::Survivors) {
         return None;
@@ -165,7 +163,7 @@ pub fn recovering_pod(desired: &Desired, observed: &Observed, intent: &Intent) -
     Some(with_disk(pod, largest_database(&Roster::of(&desired.names, observed))?))
 }
 
-/// The size of the largest database among the members that answer.
+/// Returns the largest database size that any member reports, in bytes.
 pub fn largest_database(roster: &Roster<'_>) -> Option<u64> {
     u64::try_from(roster.members().filter_map(Known::answer).map(|status| status.db_size).max()?).ok()
 }
@@ -175,9 +173,9 @@ pub(super) fn size(intent: &Intent) -> u64 {
     if let Some(Restore::Snapshot { bytes, .. }) = intent.restore { bytes } else { 0 }
 }
 
-/// The pod that receives the snapshot while the members run. `None` if they stop first: no pod is Ready,
-/// `--stop-first` was typed, this is a recovery, or the pod could end up where the first member's volume is out of
-/// reach.
+/// Builds the pod that receives the snapshot while the members are running. Returns `None` if they should stop first:
+/// no pod is Ready, the user passed `--stop-first` or `--recover`, or the pod could be scheduled on a node that
+/// cannot reach the first member's volume.
 fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&str>) -> Option<Object> {
     let (stack, names) = (&desired.stack, &desired.names);
     let runs = live.object(&names.stateful_set()).is_some_and(|set| replicas(set) > 0)
@@ -189,7 +187,8 @@ fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&s
     let claim = live.claim(&names.claim(0).name);
     let is_shared =
         claim.is_some_and(|claim| claim.phase == "Bound" && !claim.terminating && !claim.is_exclusive);
-    // Without the member's pod, nothing keeps a second volume in the zone of the first.
+    // Unless the first member's pod is scheduled, the staging volume could end up in a different zone from its
+    // volume.
     if !has_node && !is_shared && claim.is_some_and(|claim| claim.phase == "Bound") {
         return None;
     }

@@ -1,6 +1,6 @@
-//! From when on may a person give up a cluster that might come back by itself, but has not?
+//! Decides when the user may run `--recover` on a cluster that is down but might still regain quorum.
 //!
-//! The cause does not matter: after a while, a person may continue with the data on the cluster's volumes.
+//! After two minutes of downtime, whatever the cause, the user may rebuild the cluster from the data on its volumes.
 //!
 //! For example, the three pods have not been Ready since 10:00:00, 10:00:05 and 10:00:30. `--recover` is refused
 //! until 10:02:30, two minutes after the last of them went down.
@@ -12,12 +12,13 @@ use crate::{
     world::roster::Roster,
 };
 
-/// How long the members must have been down: longer than an election, a restart, or a change of a Secret takes.
+/// How long the members must be down before `--recover` is allowed. This leaves time for an election, a restart or a
+/// Secret update.
 const A_WHILE: SignedDuration = SignedDuration::from_mins(2);
 
-/// The time from which a cluster without a quorum may be given up. `None` if a member may be serving, if there are
-/// no pods, or if a pod does not tell since when it is down. A pod that is Ready although it serves nobody counts
-/// from its creation.
+/// Returns the earliest time at which a cluster without a quorum may be recovered. Returns `None` if a member may be
+/// serving clients, if there are no pods, or if we cannot tell when a pod went down. A pod that is Ready but not
+/// serving counts as down since its creation.
 pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
     if roster.members().any(|known| known.may_serve_unseen()) {
         return None;
@@ -32,9 +33,10 @@ pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
     )
 }
 
-/// Why it is too early to give the cluster up: a member may be serving, or the members only went down a moment ago.
-/// It does not look at the clock, so the caller must know that `recoverable_from` has not been reached. `None` if
-/// no member may be serving and the pods tell no time.
+/// Explains why it is too early for `--recover`: a member may be serving clients, or the members have only just gone
+/// down. Returns `None` if no member may be serving and we cannot tell when they went down.
+///
+/// This does not check the clock. Only call it before the time that `recoverable_from` returns.
 pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     let (reason, help) = match recoverable_from(roster) {
         Some(from) => (

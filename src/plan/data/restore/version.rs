@@ -1,4 +1,4 @@
-//! Which etcd version wrote the data that a restore replaces, and may the restored cluster run another?
+//! Works out which etcd version wrote the members' current data, and whether a restore may change the version.
 //!
 //! The restored cluster keeps that minor version, so that members can still start with the old data if the restore
 //! is abandoned or undone. The exceptions are 3.4 and older, which cannot restore a snapshot, and data that is lost
@@ -28,8 +28,8 @@ use crate::{
     },
 };
 
-/// An etcd version that can start on the members' data; `None` if nothing tells. During an unfinished upgrade or
-/// downgrade, members may report two versions. Either can read the data, so the stack file decides.
+/// Returns an etcd version that can read the members' data, or `None` if none is known. During an upgrade or
+/// downgrade, members may report two versions. Both can read the data, so this prefers the stack file's version.
 pub(super) fn version_for_data(
     desired: &Desired,
     live: &Live,
@@ -39,21 +39,21 @@ pub(super) fn version_for_data(
     let (replaced, configured) = (being_replaced(desired, live), configured_version(desired, live));
     let wanted = reported.iter().copied().find(|version| version.minor == desired.stack.version.minor);
     let chosen = wanted.or(replaced).or(reported.first().copied()).or(configured)?;
-    // The patch version is part of the digest, so it should not depend on which members answer.
+    // The patch version is part of the plan's digest, so it should not depend on which members respond.
     let mut recorded = [replaced, configured, live.version_before()].into_iter().flatten();
     Some(recorded.find(|version| version.minor == chosen.minor).unwrap_or(chosen))
 }
 
-/// Whether a snapshot replaces data that members can never go back to: too many voters are lost, and no member
-/// answers. The version of such data no longer matters.
+/// Returns true if a snapshot replaces data that is permanently lost: too many voters are gone, and no member
+/// responds. The version that wrote such data no longer matters.
 fn replaces_lost_data(desired: &Desired, live: &Live, roster: &Roster<'_>, source: &Source) -> bool {
     matches!(source, Source::Snapshot { .. })
         && is_mostly_lost(desired, live, roster)
         && !roster.has_answers()
 }
 
-/// The version from before an unfinished upgrade or downgrade, if the stack file returns to it and
-/// no member answers. Only starting the members shows whether it can still read their data.
+/// Returns the version from before an unfinished upgrade or downgrade, if the stack file reverts to it and no member
+/// responds. We cannot tell whether that version can still read the data until the members start.
 fn untried(given: Given<'_>) -> Option<Version> {
     given
         .observed
@@ -62,14 +62,14 @@ fn untried(given: Given<'_>) -> Option<Version> {
         .filter(|version| !given.roster.has_answers() && version.minor == given.desired.stack.version.minor)
 }
 
-/// The version of the old data, as an unfinished restore has recorded it. `None` if there is no such restore, or
-/// once it has switched folders.
+/// Returns the old data's etcd version, as recorded by an unfinished restore. Returns `None` once that restore has
+/// switched data directories.
 fn being_replaced(desired: &Desired, live: &Live) -> Option<Version> {
     live.journal.found()?.version_being_replaced(&data_folder(desired, live))?.parse().ok()
 }
 
-/// The version of the members' data, if this plan restores other data or abandons a restore. A
-/// restore updates the template first, so the StatefulSet may show another one.
+/// Returns the etcd version of the members' data, if this plan performs or abandons a restore. The StatefulSet may
+/// show a different version, because a restore updates the pod template first.
 pub fn old_version(given: Given<'_>) -> Option<Version> {
     let (desired, live) = (given.desired, &given.observed.live);
     match given.restore {
@@ -81,14 +81,14 @@ pub fn old_version(given: Given<'_>) -> Option<Version> {
     }
 }
 
-/// The version that the stack file asked for when an unfinished restore began. `None` if there is no such restore,
-/// or once it has switched folders.
+/// Returns the version that the stack file specified when the unfinished restore began. Returns `None` once that
+/// restore has switched data directories.
 fn version_at_start(desired: &Desired, live: &Live) -> Option<Version> {
     being_replaced(desired, live)?;
     live.journal.found()?.version.as_deref()?.parse().ok()
 }
 
-/// Whether the restored cluster runs another minor version than the old data, and is allowed to.
+/// Returns true if the restore changes etcd's minor version and is allowed to do so.
 pub fn changes_version(given: Given<'_>) -> bool {
     let Some(Restored { source, .. }) = given.restore else { return false };
     let (desired, live, wanted) = (given.desired, &given.observed.live, given.desired.stack.version);
@@ -108,13 +108,13 @@ fn moves_on_to_3_5(given: Given<'_>) -> bool {
     needs_etcdutl(given) && given.desired.stack.version.minor == 5 && is_old
 }
 
-/// Whether the plan restores a database into a new folder, which takes `etcdutl`. Every restore does, except a
-/// return to an earlier folder.
+/// Returns true if the plan runs `etcdutl` to create a new data directory. Every restore does, except
+/// `--restore previous`.
 pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
     given.restore.is_some_and(|restored| !matches!(restored.source, Source::Folder(_)))
 }
 
-/// Why the restored cluster cannot run the version in the stack file, and which version to set. `None` if it can.
+/// Blocks the restore if it cannot use the etcd version in the stack file, and says which version to set.
 pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let runs = old_version(given).unwrap_or(wanted);
@@ -146,10 +146,10 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(Code::CannotRestore, reason, help))
 }
 
-/// Whether a plan without the restore could start the members on the version from before an unfinished upgrade or
-/// downgrade. The refusal then offers that as a second way.
+/// Returns true if a plan without `--restore` could roll back the unfinished upgrade or downgrade. If so, the error
+/// suggests trying that first.
 fn can_go_back(given: Given<'_>) -> bool {
-    // In a recovery, too few members are left.
+    // A cluster that needs a recovery has too few members left to start on either version.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
     // Stopped members keep their version, unless a restore stopped them.
     let is_stopped = given.observed.members == Members::NotRunning
