@@ -1,19 +1,21 @@
-//! Carries out a plan: precondition, act, wait, record.
+//! Executes a plan, one step at a time.
 //!
-//! [`execute`] decides nothing itself: a question that can only be answered during a run goes to `world::rules`. It
-//! takes a plan's steps in order. For each step, it checks the preconditions, does the actions, and waits for what
-//! must hold afterwards. Every action can be repeated: if an answer was lost, the live state is read again and
-//! decides. So a run may end anywhere, and the next plan resumes from the state that the run has left.
+//! For each step, [`execute`] checks the preconditions, performs the actions, waits for their results and updates the
+//! journal. Decisions that depend on the state during the run are delegated to `world::rules`.
+//!
+//! Every action is idempotent. If a response is lost, the action reads the live state again to see whether the request
+//! took effect. A run can therefore be interrupted at any point, and the next plan resumes from there.
 //!
 //! ```text
-//! precondition       what must hold before a step; `health` is about the voters
-//! may_stop           whether the members that a step stops can come back, and the others carry on
-//! act                each action; most have a file of their own
-//! wait, awaited      what must hold after a step; `diagnose` says why a member is not there yet
-//! deliver, moving    a snapshot on its way
-//! until, held        how a run waits; the lock, checked before every write
-//! record_*           the journal, and the record on the first member's PVC
-//! world, live, fake  what a run can read and write: the trait, the real cluster, and a fake for tests
+//! precondition       checks before a step; `health` checks the voters
+//! may_stop           checks that stopped members can start again, and that the cluster works without them
+//! act                dispatches the actions, most of which have their own file
+//! wait, awaited      conditions to wait for after a step; `diagnose` explains why a member is not ready
+//! deliver, moving    snapshot transfers and their progress
+//! until              polling and retries
+//! held               checks the lock before every write
+//! record_*           updates the journal, and the record on the first member's PVC
+//! world, live, fake  the trait for a run's reads and writes, its real implementation, and a fake for tests
 //! ```
 
 use std::{
@@ -89,25 +91,25 @@ pub use read_volumes::OnVolume;
 pub use record_run::finished;
 pub use world::World;
 
-/// Who runs the plan and by what approval, and how long a step may take.
+/// The settings of a run: its timeout, and the details to record in the journal.
 #[derive(Clone, Debug)]
 pub struct Options {
     /// The digest of the plan that was approved.
     pub approved: String,
-    /// How many steps of the approved plan were done before it was planned again: the namespace is created before
-    /// the lock that lives in it.
+    /// The number of steps of the approved plan that are already done. The lock lives in the stack's namespace, so a
+    /// new namespace is created first, and the rest is then planned again.
     pub steps_before: usize,
-    /// User, host and process.
+    /// The user, host and process that run the plan.
     pub who: String,
     /// The tool's version.
     pub tool_version: String,
     /// The text of the stack file.
     pub stack: String,
-    /// How long one wait may take.
+    /// The timeout for each wait within a step.
     pub step_timeout: Duration,
 }
 
-/// A request to stop, set by a signal.
+/// Lets a signal handler ask a run to stop.
 #[derive(Debug, Default)]
 pub struct Stop(AtomicU8);
 
@@ -134,9 +136,9 @@ enum Halt {
     Interrupted,
     /// The run was asked to stop immediately, and has stopped in the middle of a step.
     BrokenOff,
-    /// The run has lost its lock, so it may write nothing more.
+    /// The run has lost its lock, and must not write anything else.
     LockLost(String),
-    /// Something failed or did not hold. `details` are further lines for the user, such as evidence and help.
+    /// An action, check or wait failed. `details` holds extra lines for the user, such as diagnostics and advice.
     Stopped { reason: String, details: Vec<String> },
 }
 
@@ -155,7 +157,7 @@ impl From<Failure> for Halt {
     }
 }
 
-/// One run: the world, and what the run records.
+/// The state of a plan's execution.
 struct Run<'a, W> {
     world: Held<'a, W>,
     names: &'a Names,
@@ -166,29 +168,29 @@ struct Run<'a, W> {
     volumes: record_served::Volumes,
     /// The number of the current step, as the user sees it.
     number: usize,
-    /// What had to hold when the current step began. Some actions check these preconditions again.
+    /// The current step's preconditions. Some actions check them again.
     preconditions: Vec<Precondition>,
-    /// Whether the current step has passed its first checks, so that its actions may have begun.
+    /// Whether the current step has passed its initial checks, in which case it may have changed something.
     has_begun: bool,
-    /// Which actions of the step are done, by index.
+    /// The indices of the current step's completed actions.
     acted: Vec<usize>,
-    /// What the step waits for, as last reported.
+    /// The last "waiting for" message of the current step, or an empty string if there has been none.
     said: String,
-    /// The ordinal of the voter to ask first, normally the voter that last returned the member list. `None` before
-    /// the first answer, and after a round in which no voter answered.
+    /// The ordinal of the voter to query first, normally the last one that returned the member list. `None` before the
+    /// first response, or if no voter responded to the last attempt.
     answered: Option<usize>,
-    /// The uids of pods that turned out to need no restart, so that no wait expects them to be replaced.
+    /// The UIDs of pods that turned out not to need a restart. The run does not wait for them to be recreated.
     left_alone: BTreeSet<String>,
-    /// The pods that have replaced pods of the plan during this run: from the uid in the plan to the new uid. A
-    /// plan that restarts a member twice cannot know the uid of the pod in between.
+    /// Maps the UID that a pod has in the plan to the UID of its replacement. If a plan restarts a member twice, both
+    /// restarts name the original pod, because its replacement did not exist when the plan was made.
     replaced: BTreeMap<String, String>,
-    /// Whether this is the run of a guard.
+    /// Whether this run is a repair started by a guard.
     is_repair: bool,
-    /// The pod that a move has started ahead of its snapshot, until the snapshot is delivered to it.
+    /// The pod that `--move-in` started in advance to receive the snapshot. `deliver` consumes this value.
     waiting_pod: Option<deliver::WaitingPod>,
 }
 
-/// Carries out a plan.
+/// Executes a plan, passing its progress to `events`, and returns a report of how far it got.
 pub async fn execute<W: World>(
     plan: &Plan,
     names: &Names,
@@ -200,7 +202,7 @@ pub async fn execute<W: World>(
     execute_after(options.steps_before, plan, names, world, options, stop, events).await
 }
 
-/// Carries out a plan that continues an earlier plan: its steps are numbered from `steps_before + 1`.
+/// Like `execute`, but numbers the steps from `steps_before + 1`, for a plan that continues an earlier one.
 pub(crate) async fn execute_after<W: World>(
     steps_before: usize,
     plan: &Plan,
@@ -233,8 +235,8 @@ pub(crate) async fn execute_after<W: World>(
     Report { outcome, done: steps_before + done, left }
 }
 
-/// Does one action of a plan whose run has ended early, without preconditions, waits or events, and without
-/// recording a run. A guard seals the bootstrap list this way. Returns `true` if the action succeeded.
+/// Performs a single action without preconditions, waits or events, and without recording a run. Returns true on
+/// success. A guard uses this to seal the bootstrap list after its run has stopped early.
 pub(crate) async fn act_alone<W: World>(
     action: &Action,
     names: &Names,
@@ -277,8 +279,8 @@ impl<'a, W: World> Run<'a, W> {
         }
     }
 
-    /// Records the start of the run, takes every step in order, and records the end. `done` counts the finished
-    /// steps, so that the caller knows how far the run got if it halts.
+    /// Executes the steps in order, and records the start and end of the run. `done` counts the completed steps, so
+    /// that the caller knows how far a failed run got.
     async fn run_all_steps(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
         let steps_before = self.number;
         self.begin(plan).await?;
@@ -314,11 +316,11 @@ impl<'a, W: World> Run<'a, W> {
         self.finish(plan.complete, !plan.restarts().is_empty()).await
     }
 
-    /// Takes one step: checks that it may begin, does its actions, waits for their results, and records it. `stops`
-    /// are the members that the step stops or removes.
+    /// Executes one step: checks its preconditions, performs its actions, waits for their results, and records it.
+    /// `stops` lists the members that the step stops or removes.
     ///
-    /// A step that restarts several members is checked member by member instead, just before each restart, and may
-    /// change their order: see `several_restarts`.
+    /// If the step restarts several members, the checks run just before each restart instead, and the restarts may be
+    /// reordered. See `several_restarts`.
     async fn step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
         let restarts_several = several_restarts::are_in(step);
         if !restarts_several {
@@ -347,12 +349,12 @@ impl<'a, W: World> Run<'a, W> {
         self.step_done().await
     }
 
-    /// Returns once the step's preconditions hold and its members are safe to stop. Fails if waiting does not help.
+    /// Waits until the step's preconditions hold and its members are safe to stop.
     async fn may_begin(&mut self, before: &[Precondition], stops: &[stopping::Stop]) -> Result<(), Halt> {
         for precondition in before {
             self.precondition(precondition).await?;
         }
-        // A precondition that held before `may_stop` waited may no longer hold.
+        // The cluster may change while we wait here, in which case the preconditions need checking again.
         let has_waited = self.may_stop(stops).await?;
         if has_waited {
             for precondition in before {
@@ -370,7 +372,7 @@ impl<'a, W: World> Run<'a, W> {
         }
     }
 
-    /// Reports that the step takes another way than expected.
+    /// Shows the user a note about the current step, for example that it is using a fallback.
     fn note(&mut self, text: String) {
         (self.events)(Event::StepNote { number: self.number, text });
     }
@@ -380,8 +382,8 @@ impl<'a, W: World> Run<'a, W> {
         if self.stop.is_immediate() { Err(Halt::BrokenOff) } else { Ok(()) }
     }
 
-    /// The outcome of a run that was stopped in the middle of a step: which actions of the step were done, which
-    /// were not, and what the step was waiting for.
+    /// Builds the outcome of a run that was aborted in the middle of a step. It lists the step's completed and
+    /// remaining actions, and what the step was waiting for.
     fn aborted(&self, number: usize, step: Option<&Step>) -> Outcome {
         let describe_actions = |are_done: bool| {
             let actions = step.into_iter().flat_map(|step| &step.actions).enumerate();

@@ -1,7 +1,7 @@
-//! Does one action of a step: passes each kind of action to the code that carries it out.
+//! Dispatches each action to the code that implements it.
 //!
-//! This file also has what most actions share: reading a live object, pod or claim while the API server may be
-//! briefly unavailable, and applying an object.
+//! This file also has the helpers that most actions use: applying an object, and reading objects, pods and PVCs with
+//! retries in case the API server is briefly unavailable.
 
 use std::time::Duration;
 
@@ -18,11 +18,11 @@ use crate::{
     world::observed::{Claim, Conflict, Lookup, Pod},
 };
 
-/// How long the API server may be unavailable during a run.
+/// How long to retry a failing read from the API server.
 const PATIENCE: Duration = Duration::from_secs(20);
 
 impl<W: World> Run<'_, W> {
-    /// Does one action. Doing it twice has the same effect as doing it once.
+    /// Performs one action. All actions are idempotent.
     pub(super) async fn act(&mut self, action: &Action) -> Result<(), Halt> {
         match action {
             Action::CreateNamespace { object } => self.create_namespace(object).await,
@@ -123,8 +123,9 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Reads the live object that an action is about to write, and fails unless it is in the state that the plan
-    /// expects. This keeps a run from overwriting an object that someone has created or recreated since the plan
-    /// was made. `None` if the object is absent as expected, and is to be created.
+    /// expects. Returns `None` if the object is absent, as expected.
+    ///
+    /// This keeps a run from overwriting an object that someone has created or recreated since the plan was made.
     pub(super) async fn expected(
         &mut self,
         object: &Object,
@@ -141,8 +142,8 @@ impl<W: World> Run<'_, W> {
             Expects::Uid(uid) if live.uid() != Some(uid) => {
                 Err(Halt::because(format!("`{key}` was recreated after the plan was made")))
             }
-            // An object with the stack's label is accepted: it was created by an earlier step, or by a call of this
-            // run whose answer was lost.
+            // An object with the stack's label is accepted. It was created by an earlier step, or by a request whose
+            // response was lost.
             Expects::Absent | Expects::MadeBefore if live.label(STACK_LABEL) != stack => {
                 Err(Halt::because(format!("`{key}` exists and does not belong to this stack")))
             }
@@ -150,26 +151,27 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Reads a live object. `None` if it does not exist.
+    /// Reads a live object. Returns `None` if it does not exist.
     pub(super) async fn look(&mut self, key: &ObjectKey) -> Result<Option<Object>, Halt> {
         self.patiently(&format!("`{key}`"), async |world| world.object(key).await).await
     }
 
-    /// Reads the claim that holds a member's data. `None` if it does not exist.
+    /// Reads a member's PVC. Returns `None` if it does not exist.
     pub(super) async fn claim(&mut self, ordinal: usize) -> Result<Option<Claim>, Halt> {
         let key = self.names.claim(ordinal);
         self.patiently(&format!("`{key}`"), async |world| world.claim(ordinal).await).await
     }
 
-    /// Reads a member's pod. `None` if it does not exist.
+    /// Reads a member's pod. Returns `None` if it does not exist.
     pub(super) async fn pod(&mut self, ordinal: usize) -> Result<Option<Pod>, Halt> {
         let name = self.names.member(ordinal);
         self.patiently(&format!("pod `{name}`"), async |world| world.pod(ordinal).await).await
     }
 
-    /// Reads something from the API server, and retries for up to `PATIENCE` while the read fails. `None` means
-    /// that the thing is known to be absent: a read that keeps failing ends the run, and is never taken for
-    /// absence. `what` names the thing in that message.
+    /// Reads a resource from the API server, retrying failures for up to `PATIENCE`.
+    ///
+    /// Returns `None` only if the resource is known to be absent. A read that keeps failing is an error, whose message
+    /// refers to the resource as `what`.
     pub(super) async fn patiently<T>(
         &mut self,
         what: &str,
@@ -188,11 +190,11 @@ impl<W: World> Run<'_, W> {
         read.await?.map_err(|reason| Halt::because(format!("{what} cannot be read: {reason}")))
     }
 
-    /// Applies an object, with the values filled in that the plan could not know. Every attempt reads the live
-    /// object again and checks it against the plan. `take` lists the fields to take from other managers.
+    /// Applies an object, after filling in the values that were unknown at planning time. Every attempt reads the live
+    /// object again and checks it against the plan. `take` lists the fields to take from other field managers.
     ///
-    /// Applying the StatefulSet may let members serve, so the record on the PVCs is updated first.
-    /// Applying the bootstrap list may switch the members to another folder, so the journal follows it afterwards.
+    /// Applying the StatefulSet may start members that serve clients, so the record on the PVCs is updated first.
+    /// Applying the bootstrap ConfigMap may switch to another data directory, so the journal is updated afterwards.
     pub(super) async fn apply(
         &mut self,
         object: &Object,
@@ -227,7 +229,7 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// When the first of the certificates in these Secrets expires. `None` if no Secret has a readable certificate.
+    /// Returns the earliest expiry time of the certificates in these Secrets, or `None` if none of them is readable.
     async fn first_expiry(&mut self, secrets: &[ObjectKey]) -> Result<Option<jiff::Timestamp>, Halt> {
         let mut dates = Vec::new();
         for key in secrets {
@@ -237,9 +239,10 @@ impl<W: World> Run<'_, W> {
         Ok(dates.into_iter().min())
     }
 
-    /// A copy of the object with the values that are only known during the run: the cluster token, the data folder
-    /// and the cluster ID. A token that the live object already has is always kept. `apply` fills in the expiry,
-    /// which needs further reads.
+    /// Returns a copy of the object with the run-time values filled in: the cluster token, the data directory and the
+    /// cluster ID. If the live object already has a token, that token is kept.
+    ///
+    /// The certificate expiry needs further reads, so `apply` fills it in.
     fn filled(&self, object: &Object, fill: &[Fill], live: Option<&Object>) -> Result<Object, Halt> {
         let mut body = object.clone();
         let token =
@@ -276,8 +279,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Whether an object of this kind must be unchanged between the read and the write: an outdated run must not reopen
-/// a bootstrap window, or reset replicas that were raised.
+/// Returns true if writes to this kind of object need a `resourceVersion` precondition. Without one, a run with stale
+/// data could unseal the bootstrap list or undo a scale-up.
 fn needs_same_version(kind: Kind) -> bool {
     matches!(kind, Kind::ConfigMap | Kind::StatefulSet)
 }

@@ -5,8 +5,8 @@
 //! that the run writes afterwards.
 //!
 //! For example, the leader is at entry 5000 and orders-3 has applied 4950, so orders-3 has caught up. The run then
-//! writes entry 5001. If orders-3 applies that entry within 2 s, it is promoted. Otherwise the run tries again
-//! until the step's time is over.
+//! writes entry 5001. If orders-3 applies that entry within 2 s, it is promoted. Otherwise the run retries until the
+//! step times out.
 
 use std::time::Duration;
 
@@ -20,14 +20,14 @@ use crate::{
     world::observed::Trouble,
 };
 
-/// A learner that applies nothing for this long is stuck.
+/// A learner that applies no Raft entries for this long is considered stuck.
 const STALL: Duration = Duration::from_secs(5 * 60);
-/// How many entries a learner may be behind and still count as caught up: the leader keeps writing meanwhile.
+/// How many entries a learner may lag by and still count as caught up. Some lag is normal while clients write.
 const LAG: u64 = 100;
 
 impl<W: World> Run<'_, W> {
-    /// Adds a learner, unless etcd already lists its peer URL. While etcd refuses for now, each attempt goes to the
-    /// next voter.
+    /// Adds a learner, unless etcd already lists its peer URL. After a transient error, retries through the next
+    /// voter.
     pub(super) async fn add_learner(&mut self, name: &str, peer_url: &str) -> Result<(), Halt> {
         let mut refusals = 0;
         let added = self.until(Deadline::Refusals, SECOND, async |run| {
@@ -37,7 +37,7 @@ impl<W: World> Run<'_, W> {
             }
             run.end_downgrade_to_oldest(&membership).await?;
             let via = run.via().await?;
-            // Even after a success, only the next read of the member list ends the loop.
+            // Even if this request succeeds, the next iteration confirms it by reading the member list.
             let answer = run.world.change(via, &Change::AddLearner(peer_url.to_owned())).await;
             let Err(reason) = or_later(answer)? else { return Ok(Probe::Again) };
             run.say(format!("etcd to add {name}: {reason}"));
@@ -73,9 +73,10 @@ impl<W: World> Run<'_, W> {
         Err(self.gave_up(ordinal, reason).await)
     }
 
-    /// Fails if a joining member has started once, and has since lost its data together with its pod. Such a member
-    /// can never start again under its ID, so waiting for it is pointless. This only concerns stacks without
-    /// volumes. A name in etcd's member list shows that the member has started.
+    /// Fails if a joining member has already started, but then lost its data when its pod was recreated. Such a member
+    /// can never start again under its ID, so there is no point in waiting. Only stacks without volumes are affected.
+    ///
+    /// etcd only lists a name for a member that has started.
     pub(super) async fn fail_if_lost_again(&mut self, ordinal: usize) -> Result<(), Halt> {
         if !self.names.data_in_pods {
             return Ok(());
@@ -92,7 +93,7 @@ impl<W: World> Run<'_, W> {
         if !listed.is_ok_and(|list| list.at(&peer_url).is_some_and(|member| !member.name.is_empty())) {
             return Ok(());
         }
-        // The status of a pod can still show a crash when its member has just started.
+        // The pod's status can still show an earlier crash just after the member has started, so check again.
         self.pause(2 * SECOND).await?;
         match self.world.status(ordinal).await.is_err() && is_empty(self).await {
             true => Err(Halt::because(format!("{name} has lost its data with its pod while it was joining"))),
@@ -100,10 +101,10 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Requests the promotion. Returns `None` on success, and the reason if another attempt may help.
+    /// Asks etcd to promote a learner. Returns `None` on success, or the error message if a retry may help.
     ///
-    /// The request goes to the leader: a follower would pass it on without the name in our certificate, so with
-    /// auth it would be refused. <https://github.com/etcd-io/etcd/issues/20757>
+    /// The request goes to the leader. A follower would forward it without the user name from our certificate, so it
+    /// would be rejected when auth is enabled. See <https://github.com/etcd-io/etcd/issues/20757>.
     async fn promote_now(&mut self, id: Id, membership: &Membership) -> Result<Option<String>, Halt> {
         let voter = self.via().await?;
         let status = self.answer(voter).await?;
@@ -133,8 +134,8 @@ impl<W: World> Run<'_, W> {
         Err(self.gave_up(ordinal, reason).await)
     }
 
-    /// The ordinal of the leader that this status names. If it names no member of this stack, the ordinal of the
-    /// voter that answered last.
+    /// Returns the ordinal of the leader reported in `status`. If there is no leader, or it is not part of this stack,
+    /// falls back to the voter that responded last.
     fn leader(&self, membership: &Membership, status: &Status) -> Result<usize, Halt> {
         let leader = membership.members.iter().find(|member| member.id == status.leader);
         let ordinal = leader.and_then(|member| self.names.ordinal(member));
@@ -143,8 +144,8 @@ impl<W: World> Run<'_, W> {
             .ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
     }
 
-    /// Writes one entry and checks that the learner applies it, because the learner's own status does not prove a
-    /// connection. Returns `None` if the learner is connected, and otherwise why that could not be shown.
+    /// Writes a Raft entry and checks that the learner applies it, because the learner's status alone does not prove
+    /// that it is connected. Returns `None` on success, or the reason why the check failed.
     async fn show_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
         let via = self.via().await?;
         if let Err(reason) = or_later(self.world.change(via, &Change::WriteEntry).await)? {
@@ -170,7 +171,7 @@ mod tests {
     use super::*;
     use crate::engine::execute::fake::{Fake, id};
 
-    /// Three members, the last of which is still a learner.
+    /// Returns a cluster of two voters and a learner, which has ordinal 2.
     fn joining() -> Fake {
         let fake = Fake::of(3);
         fake.state().membership.as_mut().unwrap().members[2].role = Role::Learner;

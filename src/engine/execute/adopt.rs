@@ -1,4 +1,4 @@
-//! Adopts an object that another tool made.
+//! Adopts an object that another tool created.
 
 use super::{Halt, Run, World, until::SOON};
 use crate::{
@@ -11,8 +11,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Transfers to this tool the fields of the managers that the plan has shown (`from`), and of no other manager.
-    /// Doing it twice has the same effect as doing it once.
+    /// Takes ownership of the object's fields from the field managers in `from`, which the plan showed to the user.
+    /// Other field managers keep their fields. This is idempotent.
     pub(super) async fn adopt(
         &mut self,
         object: &Object,
@@ -31,8 +31,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Fails if a manager now owns one of the stack's fields that the plan did not show for that manager. The user has
-/// only approved taking over what the plan showed.
+/// Fails if the adoption would now take fields, or affect field managers, that the approved plan did not show.
 fn as_planned(object: &Object, live: &Object, from: &[Predecessor]) -> Result<(), Halt> {
     let live_managers = takeover::predecessors(&live.body, &object.body);
     match live_managers.iter().find(|manager| !from.iter().any(|planned| planned.covers(manager))) {
@@ -71,7 +70,7 @@ mod tests {
         assert!(holds(json!([helm(), set_by("ann", json!({ "f:note": {} }))])));
         assert!(!holds(json!([helm(), set_by("kubectl-edit", json!({ "f:type": {} }))])));
         assert!(!holds(json!([set_by("helm", json!({ "f:type": {}, "f:ports": {} }))])));
-        // Already transferred to us.
+        // This tool already owns the field.
         assert!(holds(
             json!([{ "manager": "etcdctl-stack", "operation": "Apply", "fieldsV1": { "f:spec": { "f:type": {} } } }])
         ));

@@ -1,7 +1,7 @@
-//! Asks etcd's members for their status and for the member list.
+//! Queries etcd members for their status and for the member list.
 //!
-//! The member list comes from any voter that answers. The voter that answered last is asked first, so a dead member
-//! costs only one timeout.
+//! Any voter can provide the member list. The voter that responded last is tried first, so a dead member costs only
+//! one timeout.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Waits until a member answers, and returns its status. Fails with a diagnosis when the step's time is over.
+    /// Waits until a member responds, and returns its status. If the step times out, fails with diagnostics.
     pub(super) async fn answer(&mut self, ordinal: usize) -> Result<Status, Halt> {
         let (name, mut since) = (self.names.member(ordinal), self.world.now());
         let answer = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
@@ -34,9 +34,10 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// A member's status once it has applied this entry, or its last status after `KEEPS_UP`: the caller must check
-    /// which it is. Several voters are asked concurrently, so this short wait cannot use `until`, which needs the
-    /// run for itself.
+    /// Waits up to `KEEPS_UP` for a member to apply the Raft entry `entry`, and returns its latest status. A timeout
+    /// is not an error, so the caller must check the applied index.
+    ///
+    /// This runs for several voters concurrently, so it cannot use `until`, which needs `&mut self`.
     pub(super) async fn applying(&self, ordinal: usize, entry: u64) -> Result<Status, Failure> {
         let began = self.world.now();
         loop {
@@ -48,19 +49,19 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The ordinals of the listed voters. A voter that does not belong to this stack is left out.
+    /// Returns the ordinals of the voters in the member list, skipping any that do not belong to this stack.
     pub(super) fn voters(&self, membership: &Membership) -> Vec<usize> {
         let voters = membership.members.iter().filter(|member| member.role == Role::Voter);
         voters.filter_map(|member| self.names.ordinal(member)).collect()
     }
 
-    /// The member list, from whichever voter answers.
+    /// Waits until a voter returns the member list.
     pub(super) async fn list(&mut self) -> Result<Membership, Halt> {
         self.list_but(None).await
     }
 
-    /// Waits until a voter returns the member list. `going` is a member that is about to stop or be removed, and is
-    /// not asked.
+    /// Waits until a voter other than `going` returns the member list. Use this to avoid a member that is about to be
+    /// stopped or removed.
     pub(super) async fn list_but(&mut self, going: Option<usize>) -> Result<Membership, Halt> {
         let listed = self.until(Deadline::Step, SECOND, async |run| match run.try_list(going).await? {
             Ok(membership) => Ok(Probe::Done(membership)),
@@ -74,9 +75,8 @@ impl<W: World> Run<'_, W> {
             .map_err(|reason| Halt::because(format!("no voter answers, or there is no quorum: {reason}")))
     }
 
-    /// Asks the members in turn, each once and `going` not at all, until a voter returns the member list. That
-    /// voter is remembered in `answered`. If no voter does, the inner error is the reason of the first member
-    /// asked.
+    /// Tries each member except `going` once, until a voter returns the member list, and remembers that voter for
+    /// later requests. If every member fails, the inner `Err` holds the first error message.
     pub(super) async fn try_list(
         &mut self,
         going: Option<usize>,
@@ -98,8 +98,8 @@ impl<W: World> Run<'_, W> {
         Ok(Err(reason.unwrap_or_else(|| "no members are known".to_owned())))
     }
 
-    /// Every ordinal, in the order in which to ask: the voter that answered last, then the members in the journal,
-    /// then all others.
+    /// Returns all ordinals in the order to query them: the voter that responded last, then the members in the
+    /// journal, then the rest.
     pub(super) fn asking_order(&self) -> Vec<usize> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         let mut ordinals: Vec<usize> = Vec::new();
@@ -111,9 +111,8 @@ impl<W: World> Run<'_, W> {
         ordinals
     }
 
-    /// The member list from one member, or the reason why that member has no usable list. A learner is not asked
-    /// for the list. The list of another cluster than the recorded cluster is rejected, so that no decision rests
-    /// on it.
+    /// Reads the member list from one member. The inner `Err` holds the reason if the request fails, or if the member
+    /// is a learner or belongs to a different cluster than the journal records.
     async fn list_of(&mut self, ordinal: usize) -> Result<Result<Membership, String>, Halt> {
         if self.answered != Some(ordinal) {
             match self.world.status(ordinal).await {
@@ -136,9 +135,11 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Picks the voter to ask first from now on: the voters take turns as `refusals` grows. Each voter judges a
-    /// change to the member list by its own connections, and after a peer has restarted, a voter may consider that
-    /// peer lost for good.
+    /// Chooses the voter to try next after etcd has rejected a membership change `refusals` times, in round-robin
+    /// order.
+    ///
+    /// Another voter may accept the change, because each voter checks it against its own peer connections. After a
+    /// peer restarts, a voter can go on treating that peer as disconnected indefinitely.
     pub(super) fn ask_another(&mut self, membership: &Membership, going: Option<usize>, refusals: usize) {
         let mut voters = self.voters(membership);
         voters.retain(|ordinal| Some(*ordinal) != going);
@@ -146,15 +147,15 @@ impl<W: World> Run<'_, W> {
         self.answered = voters.into_iter().cycle().nth(refusals);
     }
 
-    /// The ordinal of a voter that has just returned the member list, and through which a request can be sent.
+    /// Returns the ordinal of a voter to send a request to, after checking that it can return the member list.
     pub(super) async fn via(&mut self) -> Result<usize, Halt> {
         self.list().await?;
         self.answered.ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
     }
 }
 
-/// Turns a member's failure into a reason, so that the next member can be asked. A lost lock or a stale object ends
-/// the run instead.
+/// Converts a failed request into an error message, so that the caller can try the next member. A lost lock or a stale
+/// object halts the run instead.
 fn reason_or_halt<T>(failure: Failure) -> Result<Result<T, String>, Halt> {
     match failure {
         Failure::LockLost(_) | Failure::Stale(_) => Err(failure.into()),

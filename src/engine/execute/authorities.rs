@@ -1,5 +1,5 @@
-//! Asks the running members which authorities they have loaded, and which authority signed the certificates that
-//! they present. A rotation needs both answers before it continues, and a TLS handshake gives them.
+//! Uses TLS handshakes to find out which CAs the running members trust, and which CA signed their certificates. A CA
+//! rotation checks both before it moves on.
 
 use std::time::Duration;
 
@@ -14,8 +14,8 @@ use crate::value::{
 const SELDOM: Duration = Duration::from_secs(5);
 
 impl<W: World> Run<'_, W> {
-    /// Fails unless every member has loaded this authority: a member that has not would reject the certificates
-    /// that the authority signs. A member that asks for no client certificate passes.
+    /// Fails unless every member has loaded this CA, because a member without it would reject the certificates that it
+    /// signs. Members that do not ask for a client certificate pass the check.
     pub(super) async fn accepts(&mut self, side: Side, authority: &str) -> Result<(), Halt> {
         let has_loaded = |handshake: &Handshake| {
             handshake.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == authority))
@@ -29,8 +29,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The first member that does not answer, or presents a certificate that another authority signed. `None` if
-    /// there is no such member.
+    /// Returns the first member that is unresponsive or presents a certificate signed by a CA other than `authority`.
     pub(super) async fn not_presented(&mut self, side: Side, authority: &str) -> Result<Missing, Halt> {
         let presents =
             |handshake: &Handshake| handshake.issuer.as_deref().is_none_or(|issuer| issuer == authority);
@@ -40,8 +39,8 @@ impl<W: World> Run<'_, W> {
         Ok(Some((ordinal, format!("{name} to present a certificate that {} signed", backquoted(authority)))))
     }
 
-    /// The ordinal of the first listed member that does not answer, or whose handshake does not satisfy `holds`.
-    /// Members without TLS on this side are left out. `None` if all other members pass.
+    /// Returns the ordinal of the first member that is unresponsive, or whose handshake does not satisfy the
+    /// predicate. Skips members that do not use TLS on this `side` (client or peer).
     async fn first_that_lacks(
         &mut self,
         side: Side,

@@ -1,11 +1,11 @@
-//! Answers one question for each kind of wait: what is still missing before the step is done?
+//! Checks the conditions that a step waits for after its actions.
 //!
-//! Each function checks once; `wait` repeats the check. `Some` has the missing thing in words that follow "waiting
-//! for", `None` means that the wait is over, and an error ends the run, as it does when waiting cannot help.
+//! Each function checks once, and the `wait` module does the polling. A check returns `None` if its condition is met,
+//! or else a phrase that completes "waiting for ...". An error halts the run, for example if waiting cannot help.
 //!
-//! For example, after the restart of orders-1 the answers may be "orders-1 to be recreated", "orders-1 to answer",
-//! "orders-1 to catch up: entry 900 of 1000", "orders-1 to be Ready", and then `None`. If orders-1 comes back with
-//! another member ID, it runs on other data than before, and the run ends.
+//! After orders-1 is restarted, successive checks might return "orders-1 to be recreated", "orders-1 to answer",
+//! "orders-1 to catch up: entry 900 of 1000", "orders-1 to be Ready", and finally `None`. If orders-1 comes back with
+//! a different member ID, it no longer has its original data, and the run fails.
 
 use super::{Failure, Halt, Run, World};
 use crate::{
@@ -15,11 +15,11 @@ use crate::{
     world::observed::Pod,
 };
 
-/// The ordinal of the member that is waited for, and what is missing. `None` when the wait is over.
+/// The ordinal of the member to wait for, and a phrase that completes "waiting for ...". `None` if the wait is over.
 pub(super) type Missing = Option<(usize, String)>;
 
 impl<W: World> Run<'_, W> {
-    /// What is still missing before a wait is over.
+    /// Checks a wait's condition once. Returns what to keep waiting for, or `None` if the condition is met.
     pub(super) async fn lacks(&mut self, wait: &Wait) -> Result<Missing, Halt> {
         let (ordinal, missing) = match wait {
             Wait::Founded { ordinal } => (*ordinal, self.why_not_bootstrapped(*ordinal).await?),
@@ -42,11 +42,12 @@ impl<W: World> Run<'_, W> {
         Ok(missing.map(|missing| (ordinal, missing)))
     }
 
-    /// What the first member of a new or restored cluster still lacks. It must answer, lead and report no error.
-    /// Its pod must also be Ready, because clients can only connect then.
+    /// Checks that the first member of a new or restored cluster responds, is the leader and reports no errors. Its
+    /// pod must also be Ready, or clients cannot connect.
     ///
-    /// In a move, this check also lifts the fence that came with the snapshot. Any other inherited alarm, except
-    /// NOSPACE, ends the run: a person has to decide whether to trust the data.
+    /// `--move-in` blocks writes to its source with a CORRUPT alarm, which the snapshot inherits. This check clears
+    /// that alarm. Any other alarm except NOSPACE fails the run, because the user must decide whether to trust the
+    /// data.
     async fn why_not_bootstrapped(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         let mut status = match self.world.status(ordinal).await {
@@ -59,8 +60,8 @@ impl<W: World> Run<'_, W> {
         if status.repeats_alarms() && Box::pin(self.lift_inherited_fence()).await? {
             return Ok(Some(format!("{name} to accept writes")));
         }
-        // A snapshot includes the alarms of its cluster, and etcd never clears an alarm by itself. The alarm of a
-        // full database can be ignored here, because it is cleared when the cluster is recorded.
+        // A snapshot includes its cluster's alarms, and etcd never clears an alarm by itself. NOSPACE can be ignored
+        // here, because it is cleared when the cluster is recorded.
         status.forget_alarms_of_space();
         if status.repeats_alarms() {
             return Err(Halt::because(format!(
@@ -75,9 +76,9 @@ impl<W: World> Run<'_, W> {
         self.not_ready(ordinal).await
     }
 
-    /// Handles a first member whose data has auth enabled, but that does not check client certificates, and so
-    /// cannot tell who this tool is. A newer pod template may correct that, so an outdated pod is deleted and the
-    /// wait continues. If the pod has the current template, the run ends.
+    /// Handles a member that cannot authenticate this tool, because its data has auth enabled but it does not check
+    /// client certificates. A newer pod template may fix that, so an outdated pod is deleted and the wait continues.
+    /// Fails if the pod already uses the current template.
     async fn locked_out(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         match self.pod(ordinal).await?.filter(|pod| !pod.terminating) {
@@ -94,7 +95,7 @@ impl<W: World> Run<'_, W> {
         Ok((!is_ready).then(|| format!("{} to be Ready", self.names.member(ordinal))))
     }
 
-    /// What a new member lacks before it has joined. etcd lists a member without a name until it has started.
+    /// Checks that a new member has joined. etcd lists a member without a name until it has started.
     async fn not_joined(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
         Ok(match self.started(ordinal, peer_url).await? {
             Err(missing) => Some(missing),
@@ -114,8 +115,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// A member's entry in the member list once the member answers; until then, the inner error says what is
-    /// missing. Fails if the member belongs to another cluster, or if etcd no longer lists it.
+    /// Returns a member's entry in the member list, provided that the member responds. Fails if it belongs to another
+    /// cluster, or if etcd no longer lists it.
     async fn started(&mut self, ordinal: usize, peer_url: &str) -> Result<Result<Member, String>, Halt> {
         let name = self.names.member(ordinal);
         let Ok(status) = self.world.status(ordinal).await else {
@@ -132,13 +133,13 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Says that the claim with this uid has yet to go. A new claim with the same name does not count.
+    /// Checks that the PVC with this UID is gone. A new PVC with the same name is ignored.
     async fn claim_stays(&mut self, ordinal: usize, uid: &str) -> Result<Option<String>, Halt> {
         let claim = self.claim(ordinal).await?.filter(|claim| claim.uid == uid);
         Ok(claim.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
     }
 
-    /// What is missing before a member has a new, empty claim in place of the claim with this uid, and a pod again.
+    /// Checks that the PVC with this UID has been replaced by a new one, and that the member has a pod again.
     async fn why_not_emptied(&mut self, ordinal: usize, claim_uid: &str) -> Result<Option<String>, Halt> {
         let holder = self.names.holder(ordinal);
         Ok(match self.claim(ordinal).await? {
@@ -154,11 +155,10 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// What a restarted member still lacks. The old pod must have been replaced by a pod from the current template,
-    /// unless the pod turned out to need no restart. Then the member must answer, have caught up and be healthy,
-    /// and its pod must be Ready.
+    /// Checks that a member has finished restarting. It must have a new pod from the current template, unless the
+    /// restart turned out to be unnecessary. It must also be healthy, caught up and Ready.
     ///
-    /// At that point the new pod's uid is noted in `replaced`, because a later step may restart the member again.
+    /// On success, remembers the new pod's UID, because a later step may restart the member again.
     async fn not_restarted(
         &mut self,
         ordinal: usize,
@@ -196,8 +196,8 @@ impl<W: World> Run<'_, W> {
         Ok(missing)
     }
 
-    /// What a restarted member lacks before it has caught up and is healthy, measured against the voter that
-    /// returned the member list. Fails if the member's ID is not the listed ID, because then its data has changed.
+    /// Checks that a restarted member is healthy and has caught up with the voter that returned the member list. Fails
+    /// if its ID differs from the one in the list, which means that it no longer has its original data.
     async fn why_not_caught_up(
         &mut self,
         ordinal: usize,
@@ -228,17 +228,17 @@ impl<W: World> Run<'_, W> {
         Ok(complaint.map(|complaint| format!("{name} to be healthy: it {complaint}")))
     }
 
-    /// The status of the voter that last returned the member list. `None` if no voter did.
+    /// Reads the status of the voter that last returned the member list, if there is one.
     async fn status_of_last_voter(&mut self) -> Option<Result<Status, Failure>> {
         Some(self.world.status(self.answered?).await)
     }
 
-    /// The first voter among these members that does not answer, does not follow the same leader as the others, or
-    /// is not Ready. While the member list cannot be read, all of these members are checked.
+    /// Returns the first voter in `ordinals` that is unresponsive, disagrees about the leader, or is not Ready. If the
+    /// member list cannot be read, all of them are treated as voters.
     async fn first_voter_not_back(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
         let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
         let mut leader = None;
-        // A learner is never Ready, and an unlisted member does not serve.
+        // Only wait for voters. A learner is never Ready, and a member that etcd does not list serves no clients.
         for ordinal in
             ordinals.iter().filter(|ordinal| listed.as_ref().is_none_or(|list| list.contains(ordinal)))
         {
@@ -256,8 +256,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Says that a pod has yet to go. For a terminating pod it names the node, because that node's kubelet must confirm
-/// the stop.
+/// Returns the "waiting for" phrase for a pod's deletion. If the pod is terminating, the phrase names its node,
+/// because the kubelet there must confirm that the pod has stopped.
 pub(super) fn leaving(pod: &Pod) -> String {
     match &pod.node {
         Some(node) if pod.terminating => format!("{} to stop on {node}", pod.name),
@@ -275,8 +275,7 @@ mod tests {
         value::member::{Id, Role},
     };
 
-    /// A claim in use is only marked for deletion, and a pod exists until
-    /// its kubelet says so.
+    /// Deletion is not immediate. A PVC remains while it is in use, and a pod until its kubelet has stopped it.
     #[test]
     fn what_is_deleted_is_waited_for_by_its_identity() {
         let fake = Fake::of(3);
@@ -347,7 +346,6 @@ mod tests {
 
     type Change = dyn Fn(&mut FakeState);
 
-    /// A Ready pod alone is not enough, nor is one from the old template.
     #[test]
     fn a_member_is_back_when_it_is_new_healthy_level_and_ready() {
         let lacks = |change: &Change| {

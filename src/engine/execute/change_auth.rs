@@ -1,4 +1,4 @@
-//! Changes etcd's own users and roles, and records which of them runs have created.
+//! Changes etcd's users and roles, and records in the journal which of them this tool created.
 
 use super::{Halt, Run, World, until::SECOND};
 use crate::{
@@ -10,11 +10,11 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Makes one change to users, roles or auth itself, and repeats it until the outcome is known.
+    /// Changes a user or role, or enables or disables auth, retrying after transient errors.
     ///
-    /// A change that creates something or enables auth is recorded in the journal before it is made, and any other
-    /// change afterwards. So wherever the run is killed, the journal lists all that runs have created, and a later
-    /// run can delete it.
+    /// Creating a user or role, or enabling auth, is recorded in the journal first. Other changes are recorded
+    /// afterwards. That way, even if the run is killed, the journal lists everything that a later run may need to
+    /// delete.
     pub(super) async fn change_auth(
         &mut self,
         change: &Change,
@@ -47,8 +47,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Notes a change in the journal, together with the version of the Secret that a password was read from.
-    /// Permissions and the roles of a user are not recorded. The journal is only written if it has changed.
+    /// Records an auth change in the journal, along with the version of the password's Secret. Permissions and role
+    /// assignments are not recorded. Skips the write if the journal is unchanged.
     async fn record_access(&mut self, change: &Change, password: Option<&SecretVersion>) -> Result<(), Halt> {
         let before = self.journal.auth.clone();
         let Made { enabled, roles, users, had_password } = &mut self.journal.auth;

@@ -1,18 +1,18 @@
-//! Deletes pods, and claims with their data. May this claim be deleted now?
+//! Deletes members' pods and PVCs, including their data.
 //!
-//! Only if it still has the uid that the plan names, and etcd does not list its member. Every deletion is by uid,
-//! so that an object that was recreated since is kept.
+//! A PVC is only deleted if it still has the UID from the plan, and its member is not in etcd's member list. Every
+//! deletion has a UID precondition, so an object that has since been recreated is kept.
 //!
-//! For example, a plan removes orders-3 and deletes its claim, which has the uid `a1`. If the claim has the uid
-//! `b2` by then, it is kept and the step continues. If it still has `a1` but etcd lists orders-3 again, it is kept
-//! and the run ends.
+//! For example, a plan removes orders-3 and deletes its PVC, whose UID is `a1`. If the UID has changed to `b2`, the
+//! PVC is kept and the step continues. If it is still `a1` but etcd lists orders-3 again, the PVC is kept and the run
+//! fails.
 
 use super::{Halt, Run, World, until::SECOND};
 use crate::value::object::ObjectKey;
 
 impl<W: World> Run<'_, W> {
-    /// Deletes the claim with this uid, and does nothing if that claim is gone. Fails if etcd lists the claim's
-    /// member, because a listed member still needs its data.
+    /// Deletes the PVC with this UID, if it still exists. Fails if its member is in etcd's member list, because the
+    /// member then still needs its data.
     pub(super) async fn delete_claim(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
         let claim = self.claim(ordinal).await?;
         if claim.is_none_or(|claim| claim.uid != uid) {
@@ -29,9 +29,10 @@ impl<W: World> Run<'_, W> {
         self.delete(&self.names.claim(ordinal), uid).await
     }
 
-    /// Deletes a member's claim and then its pod, so that the StatefulSet recreates both. The pod has to go because
-    /// a claim in use is kept until its pod is gone. The claim goes first because no new pod is bound to a claim
-    /// that is being deleted.
+    /// Deletes a member's PVC and then its pod, so that the StatefulSet recreates both.
+    ///
+    /// The pod must be deleted because Kubernetes keeps a PVC while a pod uses it. Deleting the PVC first ensures that
+    /// the new pod cannot mount the old volume.
     pub(super) async fn empty(&mut self, ordinal: usize, claim_uid: &str) -> Result<(), Halt> {
         let claim = self.claim(ordinal).await?;
         if claim.is_none_or(|claim| claim.uid != claim_uid) {
@@ -44,8 +45,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Deletes the object with this uid, and repeats the request while its outcome is unknown. Does not wait until
-    /// the object is gone.
+    /// Deletes the object with this UID, retrying after transient errors. Does not wait until the object is gone.
     pub(super) async fn delete(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| Ok(run.world.delete(key, uid).await)).await
     }

@@ -1,5 +1,7 @@
-//! Deletes objects. Each object is read and checked just before, deleted exactly as it was read, and waited for. So
-//! the check cannot miss a change that someone makes in between.
+//! Deletes Kubernetes objects and waits until they are gone.
+//!
+//! Each object is read and checked first. The deletion is conditional on the UID and `resourceVersion` that were read,
+//! so a concurrent change cannot slip past the check.
 
 use super::{
     Halt, Run, World,
@@ -11,9 +13,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Deletes the object with this uid, and returns once it is gone. An object that was recreated since is kept.
-    /// Fails if the object no longer belongs to this stack, or if it is a StatefulSet that would now take its
-    /// claims and their data with it.
+    /// Deletes the object with this UID and waits until it is gone. An object that has been recreated is kept. Fails
+    /// if the object no longer belongs to this stack, or if it is a StatefulSet whose PVCs would be deleted with it.
     pub(super) async fn delete_if_ours(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
             let Some(object) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
@@ -39,7 +40,7 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Waits until a deleted object is gone, which finalizers can delay.
+    /// Waits until a deleted object is gone. Finalizers can delay this.
     pub(super) async fn gone(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.until_nothing_lacks(async |run| {
             let Some(object) = run.still_there(key, uid).await? else { return Ok(Probe::Done(())) };
@@ -48,12 +49,12 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// The live object, if it has this uid. `None` if it is gone or was recreated.
+    /// Reads the object with this UID. Returns `None` if it is gone or has been recreated.
     pub(super) async fn still_there(&mut self, key: &ObjectKey, uid: &str) -> Result<Option<Object>, Halt> {
         Ok(self.look(key).await?.filter(|object| object.uid() == Some(uid)))
     }
 
-    /// Fails if another manager has set a field, because someone may rely on the object.
+    /// Fails if another field manager has set fields in the object, which suggests that someone else relies on it.
     pub(super) async fn require_no_other_manager(&mut self, key: &ObjectKey) -> Result<(), Halt> {
         let others = self.look(key).await?.map(|object| set_by_others(&object)).unwrap_or_default();
         match others.as_slice() {
@@ -66,7 +67,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// The object's finalizers, as the end of a message. Empty if it has none.
+/// Lists the object's finalizers as a suffix for a message. Returns an empty string if there are none.
 fn finalizers(object: &Object) -> String {
     let list = object.body.pointer("/metadata/finalizers").and_then(|list| list.as_array());
     let names: Vec<&str> = list.into_iter().flatten().filter_map(|name| name.as_str()).collect();

@@ -1,8 +1,8 @@
-//! Gets a snapshot into a pod, and follows that pod until it has verified or restored the snapshot.
+//! Transfers a snapshot to a pod, and waits until the pod has verified or restored it.
 //!
-//! The pod *fetches* the snapshot from its bucket if it can. Otherwise it *receives* the snapshot from the machine
-//! that runs this tool. A snapshot is transferred only once: a pod that already has it is used. `rules::restorer`
-//! decides from the pod's status what to do next, and this module does it.
+//! If possible, the pod *fetches* the snapshot directly from the bucket. Otherwise it *receives* the snapshot from the
+//! machine that runs this tool. A pod that already has the snapshot is reused. `rules::restorer` chooses each next
+//! action from the pod's status, and this module performs it.
 
 use super::{
     Failure, Halt, Run, World,
@@ -19,35 +19,36 @@ use crate::{
     },
 };
 
-/// A pod that this run has started ahead of its snapshot.
+/// A pod that this run started in advance, to receive a snapshot that had not been taken yet.
 pub(super) struct WaitingPod {
     uid: String,
-    /// Whether the pod has received the snapshot already, while the snapshot was being saved.
+    /// Whether the snapshot was already streamed to the pod while it was being saved.
     pub has_snapshot: bool,
 }
 
-/// One snapshot on its way.
+/// The state of a snapshot's transfer to a pod.
 struct Shipment<'a> {
     /// The pod that this tool sends the snapshot to.
     pod: Object,
-    /// The variant of `pod` that reads the snapshot from its bucket. `None` if no pod can, or once that has failed.
+    /// A variant of `pod` that fetches the snapshot from the bucket. `None` if that is impossible or has failed.
     fetching: Option<Object>,
     file: &'a SnapshotFile,
     task: Task,
-    /// The uid of the pod that is followed. `None` until the run has seen that pod.
+    /// The UID of the live pod, or `None` until the run has seen it.
     uid: Option<String>,
-    /// Whether the followed pod needs nothing more to be sent, even if its status does not show that yet.
+    /// Whether there is nothing left to send to the pod. The pod's status may not show this yet.
     has_all: bool,
-    /// How many bytes the followed pod has fetched.
+    /// The number of bytes that the pod has fetched.
     fetched: u64,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Gets the snapshot into the pod, and returns the pod's uid once it has done its task.
+    /// Transfers the snapshot to the pod, waits until the pod has finished `task`, and returns the pod's UID.
     ///
-    /// A pod with the same name may exist already. It is used if this run has started it ahead and it has the
-    /// snapshot or is ready to receive it, or if an earlier run has left it and it needs nothing to be sent. Any
-    /// other such pod is deleted first.
+    /// An existing pod with the same name is deleted first, except in two cases where it can be reused:
+    ///
+    /// - This run started the pod in advance, and it has the snapshot or is ready to receive it.
+    /// - An earlier run left the pod behind, and nothing needs to be sent to it.
     pub(super) async fn deliver(
         &mut self,
         pod: Object,
@@ -70,13 +71,13 @@ impl<W: World> Run<'_, W> {
         let pod = if receives { self.world.with_room(pod, file).await } else { pod };
         let fetching = if receives { self.world.fetching(&pod, file) } else { None };
         let mut shipment = Shipment { pod, fetching, file, task, uid: None, has_all, fetched: 0 };
-        // A pod is only started ahead in a move, where writes pause until it is done, so it is checked more often.
+        // Only `--move-in` starts a pod in advance. Client writes are blocked meanwhile, so poll more often.
         let pause = if waiting.is_some() { SOON / 3 } else { HALF_A_SECOND };
         self.until_nothing_lacks_every(pause, async |run| Box::pin(run.advance(&mut shipment)).await).await
     }
 
-    /// Starts the pod ahead of its snapshot, so that scheduling it, pulling its image and attaching its volume do
-    /// not lengthen the pause of writes in a move.
+    /// Starts the receiving pod before the snapshot is taken. Scheduling, the image pull and the volume attachment
+    /// then happen before `--move-in` blocks writes.
     pub(super) async fn start_receiver(&mut self, pod: &Object) -> Result<(), Halt> {
         if let Some(leftover) = self.look(&pod.key).await? {
             self.end_pod(&pod.key, leftover.uid().unwrap_or_default()).await?;
@@ -98,7 +99,7 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Looks at the shipment's pod once, and does the next thing that it needs. `Probe::Done` has the pod's uid.
+    /// Reads the pod's status and performs the next action of the transfer. `Probe::Done` holds the pod's UID.
     async fn advance(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
         let (key, name) = (shipment.pod.key.clone(), shipment.pod.key.name.clone());
         let Some(live_pod) = self.look(&key).await? else { return self.create_for(shipment).await };
@@ -161,8 +162,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Creates the shipment's pod, as the fetching variant if there is one. Fails if the run has already seen the
-    /// pod, because then someone has deleted or evicted it.
+    /// Creates the pod, preferring the variant that fetches from the bucket. Fails if the run has seen the pod before,
+    /// which means that it has been deleted or evicted.
     async fn create_for(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
         let name = shipment.pod.key.name.clone();
         if shipment.uid.is_some() {
@@ -179,8 +180,7 @@ impl<W: World> Run<'_, W> {
         Ok(Probe::NotYet(format!("{name} to start")))
     }
 
-    /// Gives up fetching from the bucket, and tells the user why. The next pod receives the snapshot from this
-    /// tool.
+    /// Falls back to sending the snapshot from this machine, and tells the user why the pod cannot fetch it.
     fn go_through_this_machine(&mut self, shipment: &mut Shipment<'_>, why: &str) {
         (shipment.fetching, shipment.uid, shipment.has_all) = (None, None, false);
         self.note(format!(
@@ -188,8 +188,8 @@ impl<W: World> Run<'_, W> {
         ));
     }
 
-    /// Checks whether an eviction explains a broken transfer, and returns a sentence that says so. The connection
-    /// breaks before the kubelet reports the eviction, so this waits a few seconds. `None` if none is reported.
+    /// Checks whether a transfer failed because the pod was evicted, and if so returns an error message. Waits a few
+    /// seconds, because the connection breaks before the kubelet reports the eviction.
     async fn eviction(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
         let reported = self.until(Deadline::After(REPORTED_WITHIN), HALF_A_SECOND, async |run| {
             Ok(match run.world.object(key).await.found().map(progress) {
@@ -203,7 +203,6 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Deletes the pod, and ends the run with this reason.
     async fn give_up<T>(&mut self, key: &ObjectKey, uid: &str, reason: String) -> Result<T, Halt> {
         self.end_pod(key, uid).await?;
         Err(Halt::because(reason))

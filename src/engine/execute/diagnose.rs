@@ -1,5 +1,5 @@
-//! Explains to the person on call why a member is missing: in one line while the run waits, and with everything
-//! that they would look up next once the wait has failed. Nothing here changes the cluster.
+//! Explains why a member is not ready: with a one-line summary while the run waits, and with full diagnostics if the
+//! wait fails. This module only reads from the cluster.
 
 use std::time::Duration;
 
@@ -21,14 +21,14 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// The state of a member's pod in parentheses, to end a progress line with.
+    /// Returns a summary of a member's pod in parentheses, to append to a progress message.
     pub(super) async fn describe_pod(&mut self, ordinal: usize) -> String {
         format!(" ({})", self.summarize_pod(ordinal).await)
     }
 
-    /// The most telling fact about a member's pod, in this order: a finalizer that holds up a deletion, why there
-    /// is no pod, a node that is not Ready, the pod's trouble, and its phase. If the pod waits for its volume, an
-    /// event about the claim is shown instead of the trouble.
+    /// Returns the most useful fact about a member's pod. In order of priority, that is a finalizer that blocks a
+    /// deletion, the reason why the pod is missing, a NotReady node, the pod's error, or its phase. If the error is an
+    /// unbound PVC, an Event about the PVC is preferred.
     async fn summarize_pod(&self, ordinal: usize) -> String {
         if let Some(hold) = self.holds(ordinal).await.first() {
             return hold.to_string();
@@ -61,14 +61,13 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// What keeps a member's pod and claim from being deleted.
+    /// Returns the finalizers that are blocking the deletion of a member's pod or PVC.
     async fn holds(&self, ordinal: usize) -> Vec<Hold> {
         let (pod, claim) = join(self.world.pod(ordinal), self.world.claim(ordinal)).await;
         Hold::on_deletion(pod.found(), claim.found()).collect()
     }
 
-    /// Says that a pod's node is not Ready. `None` if the node is Ready or unknown, or if the pod is Ready and not
-    /// terminating.
+    /// Returns a message if the pod's node is NotReady. Skips the check if the pod is Ready and not terminating.
     async fn lost_node(&self, pod: &Pod) -> Option<String> {
         if pod.ready && !pod.terminating {
             return None;
@@ -76,8 +75,8 @@ impl<W: World> Run<'_, W> {
         self.world.node(pod.node.as_deref()?).await.found().and_then(|node| lost(pod, node))
     }
 
-    /// The halt for a failed wait on a member. Its details have everything that the person on call would look up
-    /// next: the pod, its node, the claim, finalizers, the likely cause, other clues, and the state of the quorum.
+    /// Builds the error for a wait on a member that timed out. Its details cover what the user would look up next: the
+    /// pod, node, PVC and finalizers, the likely cause, other clues, and the state of the quorum.
     pub(super) async fn gave_up(&mut self, ordinal: usize, reason: String) -> Halt {
         let name = self.names.member(ordinal);
         let id = self.journal.members.get(&name).map(|member| member.id);
@@ -116,15 +115,15 @@ impl<W: World> Run<'_, W> {
         Halt::Stopped { reason, details }
     }
 
-    /// The members that were killed for memory since the run began, a line each.
+    /// Returns a message for each member that has been OOM-killed since `began`.
     pub(super) async fn killed_for_memory(&self, began: Timestamp) -> Vec<String> {
         let stopped = self.world.now();
         let mut lines = Vec::new();
         for ordinal in 0..ORDINALS {
             while let Lookup::Found(pod) = self.world.pod(ordinal).await {
                 let killed = memory::killed_since(&pod, began);
-                // If a pod is Ready while its member is silent, the kubelet may have yet to report a kill, so it
-                // gets a few seconds.
+                // If the pod is Ready but etcd is unresponsive, the kubelet may not have reported the OOM kill yet.
+                // Give it a few seconds.
                 let is_final =
                     killed.is_some() || !pod.ready || self.passed(stopped, memory::REPORTED_WITHIN);
                 if is_final || self.world.status(ordinal).await.is_ok() {
@@ -137,7 +136,7 @@ impl<W: World> Run<'_, W> {
         lines
     }
 
-    /// Says in one line how many voters answer, and whether they are a quorum. `None` if no member list can be
+    /// Describes how many voters respond and whether they form a quorum. Returns `None` if the member list cannot be
     /// read.
     async fn describe_members(&mut self) -> Option<String> {
         let mut membership = None;
@@ -161,13 +160,13 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Says that a node is not Ready, and what that means for its pod. `None` if the node is Ready.
+/// Describes a NotReady node and its effect on the pod. Returns `None` if the node is Ready.
 fn lost(pod: &Pod, node: &Node) -> Option<String> {
     let end = if pod.terminating { ": the pod will be deleted once the node is back or removed" } else { "" };
     (!node.ready).then(|| format!("on {}, which is not Ready{end}", node.name))
 }
 
-/// The state of a pod that has no known trouble.
+/// Describes a pod's phase and restart count.
 fn state(pod: &Pod) -> String {
     let state = if pod.terminating { "Terminating" } else { &pod.phase };
     match pod.restarts {
@@ -183,8 +182,7 @@ fn times(restarts: i32) -> String {
     }
 }
 
-/// Describes a pod in one line. If its process has died, the last log message and its meaning follow in one line
-/// each.
+/// Describes a pod in one line, followed by lines for its last log message and the meaning of its error, if known.
 fn described(pod: &Pod) -> Vec<String> {
     let node = pod.node.as_ref().map(|node| format!(" on {node}")).unwrap_or_default();
     let subject = format!("pod {}{node}", pod.name);
@@ -202,8 +200,8 @@ fn described(pod: &Pod) -> Vec<String> {
     lines
 }
 
-/// Says that a claim is being deleted or has lost its volume; otherwise `None`. A pending claim needs no line here,
-/// because its events explain it.
+/// Returns a message if the PVC is being deleted or has lost its volume. A Pending PVC needs no message, because its
+/// Events explain the problem.
 fn describe_claim(claim: &Claim) -> Option<String> {
     if claim.terminating {
         return Some(format!("PVC {} is being deleted", claim.name));
@@ -211,7 +209,7 @@ fn describe_claim(claim: &Claim) -> Option<String> {
     (claim.phase == "Lost").then(|| format!("PVC {} is Lost: its volume is gone", claim.name))
 }
 
-/// Whether the scheduler cannot place the pod because its claim has no volume yet.
+/// Returns true if the pod is unschedulable because its PVC is not bound yet.
 fn is_unbound(trouble: &Trouble) -> bool {
     trouble.reason == "Unschedulable" && trouble.message.contains("unbound")
 }
@@ -265,7 +263,7 @@ mod tests {
         let told = fake.run(async |run| run.killed_for_memory(began).await);
         assert_eq!(told, [format!("orders-1 was killed for memory at 08:00:05 UTC: {}", memory::RAISE)]);
         assert_eq!(fake.now(), began);
-        // The kubelet gets some time to report a member that is silent although its pod is Ready.
+        // If a member is unresponsive but its pod is Ready, the run waits for the kubelet to report an OOM kill.
         fake.state().statuses.remove(&2);
         assert_eq!(fake.run(async |run| run.killed_for_memory(began).await), told);
         assert_eq!(fake.now(), began + memory::REPORTED_WITHIN);

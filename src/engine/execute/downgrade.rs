@@ -1,7 +1,7 @@
-//! Changes the etcd version whose format the members' data has.
+//! Changes the storage version of the members' data.
 //!
-//! The run only enables or cancels a downgrade in etcd. The members then change the format by themselves: to the
-//! older version while the downgrade is enabled, and back to their own version once it is cancelled.
+//! The run only enables or cancels a downgrade in etcd. The members then convert their data themselves: to the older
+//! format while the downgrade is enabled, and back to their own format once it is cancelled.
 
 use super::{Failure, Halt, Run, World, awaited::Missing, until::SECOND};
 use crate::{
@@ -29,7 +29,7 @@ impl<W: World> Run<'_, W> {
             if current_target == to {
                 return Ok(Ok(()));
             }
-            // A downgrade that is under way must end before another downgrade can begin.
+            // An active downgrade must be cancelled before another one can be enabled.
             let next = if current_target.is_some() { None } else { to.map(str::to_owned) };
             let is_last = next.as_deref() == to;
             let changed = run.world.change(via, &Change::Downgrade(next)).await;
@@ -41,9 +41,8 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Before a member is added, cancels a downgrade that no voter would report, because the new member could not
-    /// start during it: see [`hides_downgrade`]. Whether there is such a downgrade is unknown, so etcd's answer
-    /// that there is none counts as success.
+    /// Cancels a downgrade that may be active although no voter reports it (see [`hides_downgrade`]). It would keep a
+    /// new member from starting. We cannot check first, so etcd's "no inflight downgrade" error counts as success.
     pub(super) async fn end_downgrade_to_oldest(&mut self, membership: &Membership) -> Result<(), Halt> {
         for ordinal in self.voters(membership) {
             if !hides_downgrade(&self.answer(ordinal).await?) {
@@ -59,8 +58,8 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// The ordinal of a member that reports whether a downgrade is enabled, which etcd 3.5 does not. If there is no
-    /// such member, the ordinal of any voter that answers.
+    /// Returns the ordinal of a member that reports its downgrade status, which needs etcd 3.6 or later. Falls back to
+    /// any responsive voter.
     async fn via_newer(&mut self) -> Result<usize, Halt> {
         let via = self.via().await?;
         for ordinal in [via].into_iter().chain(0..ORDINALS) {
@@ -71,9 +70,10 @@ impl<W: World> Run<'_, W> {
         Ok(via)
     }
 
-    /// Makes every member save a snapshot of its log, which clears the entries that etcd 3.7 cannot read. Members
-    /// do that whenever the format of the data gets older, so this switches the format to 3.5 and back.
-    /// (`server/etcdserver/server.go`, `ForceSnapshot`)
+    /// Forces every member to take a Raft snapshot, which clears the log entries that etcd 3.7 cannot read.
+    ///
+    /// Members take a snapshot whenever their storage version is lowered, so this downgrades it to 3.5 and back. See
+    /// `ForceSnapshot` in etcd's `server/etcdserver/server.go`.
     pub(super) async fn flush_logs(&mut self) -> Result<(), Halt> {
         for (to, minor) in [(Some("3.5"), "3.5"), (None, "3.6")] {
             self.downgrade(to).await?;
@@ -82,8 +82,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// The first member that does not answer, or whose data does not have the format of version `minor`. With
-    /// `settled`, a member that still reports a downgrade counts too. `None` if there is no such member.
+    /// Returns the first member that is unresponsive or whose storage version is not `minor`. If `settled` is true, a
+    /// member that still reports a downgrade also counts.
     pub(super) async fn data_not_of(&mut self, minor: &str, settled: bool) -> Result<Missing, Halt> {
         for member in self.list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
@@ -102,7 +102,7 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// The version whose format a member's data has. etcd 3.5 does not report a format, and only has its own.
+/// Returns a member's storage version. etcd 3.5 does not report one, but always uses its own version's format.
 fn format_of(status: &Status) -> &str {
     if status.storage_version.is_empty() { &status.version } else { &status.storage_version }
 }

@@ -1,4 +1,5 @@
-//! Ends a stack: deletes its last pods, its journal and its lock, and releases the objects that are kept.
+//! The final actions of destroying or releasing a stack: deleting its remaining pods, its journal and its lock, and
+//! releasing the objects that are kept.
 
 use super::{Halt, Run, World, until::SECOND};
 use crate::{desired::STACK_LABEL, value::object::ObjectKey};
@@ -18,8 +19,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Gives up this tool's ownership of an object, and drops the object from the journal's inventory. The object
-    /// stays. If it was recreated since the plan was made, it is left alone.
+    /// Stops managing an object without deleting it, and removes it from the journal's inventory. An object that has
+    /// been recreated since the plan was made is not modified.
     pub(super) async fn release(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
             let Some(object) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
@@ -48,8 +49,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if the namespace contains objects of others, even if they came after the plan, or if some kinds cannot
-    /// be listed. Deleting the namespace would delete those objects too.
+    /// Fails if the namespace contains objects that do not belong to the stack, because deleting the namespace would
+    /// delete them too. Also fails if some kinds of object cannot be listed.
     pub(super) async fn require_no_foreign_objects(&mut self) -> Result<(), Halt> {
         let key = self.names.namespace_key();
         let what = format!("the contents of `{key}`");

@@ -1,4 +1,4 @@
-//! Why a call failed, classified by what the run can do about it. Each client's errors are mapped to these classes.
+//! Classifies Kubernetes, etcd and snapshot errors by how a run should react to them.
 
 use thiserror::Error;
 
@@ -10,20 +10,20 @@ use crate::{
 /// Why a call failed, classified by what the run can do about it.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum Failure {
-    /// Nothing was done, and a retry would not help.
+    /// The call had no effect, and retrying would not help.
     #[error("{0}")]
     Refused(String),
-    /// Nothing was done, and waiting may help: `unhealthy cluster`, a learner
-    /// that lags, a pod that does not answer yet.
+    /// The call had no effect, but may succeed later. Examples are etcd's `unhealthy cluster` error, a lagging
+    /// learner, and a pod that is still starting.
     #[error("{0}")]
     NotNow(String),
-    /// It is unknown whether the call had its effect: read the live state, then decide.
+    /// The call may or may not have taken effect. Read the live state to find out.
     #[error("{0}")]
     Unknown(String),
     /// The object was recreated or changed since it was read.
     #[error("{0}")]
     Stale(String),
-    /// Another run holds the lock: nothing more may be written.
+    /// The run has lost its lock or could not renew it, and must not write anything else.
     #[error("{0}")]
     LockLost(String),
 }
@@ -50,8 +50,7 @@ impl From<etcd::Error> for Failure {
     }
 }
 
-/// A snapshot that broke off or arrived damaged may be whole on a retry, but an unusable folder or file stays
-/// unusable.
+/// An interrupted or corrupted download may succeed on a retry. A problem with a local directory or file will persist.
 impl From<snapshot::Error> for Failure {
     fn from(error: snapshot::Error) -> Self {
         let text = format!("{error}; {}", error.help());

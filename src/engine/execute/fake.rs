@@ -1,5 +1,5 @@
-//! A small world for the tests of this module: it returns what a test has set, and
-//! refuses whatever these tests do not need.
+//! An in-memory `World` for the executor's unit tests. Reads return the state that the test has set up, and operations
+//! that no test needs return an error.
 
 use std::{
     cell::{RefCell, RefMut},
@@ -30,7 +30,7 @@ use crate::{
     },
 };
 
-/// The cluster that every fake has.
+/// The ID of the fake cluster.
 pub const CLUSTER: Id = Id(0xc);
 
 #[derive(Default)]
@@ -45,22 +45,22 @@ pub struct FakeState {
     pub alarms: Vec<Alarm>,
     /// The data hashes of members whose data differs from the rest.
     pub hashes: BTreeMap<usize, DataHash>,
-    /// The IDs that a member's database marks as removed.
+    /// For each ordinal, the member IDs that its database marks as removed.
     pub marks: BTreeMap<usize, Vec<Id>>,
-    /// Members that answer this tool but are cut off from the others.
+    /// Members that respond to this tool but are partitioned from their peers.
     pub apart: BTreeSet<usize>,
-    /// Whether auth is enabled, and members do not know who asks.
+    /// Whether status requests fail because auth is enabled and the client is not authenticated.
     pub wants_a_user: bool,
-    /// Members that refuse to change the member list.
+    /// Members that reject membership changes.
     pub refusing: BTreeSet<usize>,
-    /// How many entries a lagging member applies in a tenth of a second.
+    /// For each lagging member, the number of entries that it applies every 100 ms.
     pub pace: BTreeMap<usize, u64>,
     pub journal: Journal,
-    /// What members say in TLS handshakes.
+    /// The result of a TLS handshake with each member's client or peer port.
     pub handshakes: BTreeMap<(usize, Side), Handshake>,
     /// The parts of the StatefulSet that a test needs.
     pub set: Value,
-    /// What was changed, in order.
+    /// The changes that the run has made, in order.
     pub log: Vec<String>,
 }
 
@@ -70,7 +70,7 @@ pub struct Fake {
 }
 
 impl Fake {
-    /// A healthy cluster, recorded in the journal, with one member on each node; 0 leads.
+    /// Creates a healthy cluster that is recorded in the journal. Each member has its own node, and orders-0 leads.
     pub fn of(members: usize) -> Self {
         let names = Names::of_a_test();
         let mut state = FakeState { now: Timestamp::constant(1_800_000_000, 0), ..FakeState::default() };
@@ -98,7 +98,7 @@ impl Fake {
         self.state.borrow_mut()
     }
 
-    /// Runs some work against this world, with its journal.
+    /// Calls `work` with a `Run` that uses this fake and a copy of its journal.
     pub fn run<T>(&self, work: impl AsyncFnOnce(&mut Run<'_, Fake>) -> T) -> T {
         let options = Options {
             approved: "a".into(),
@@ -114,17 +114,17 @@ impl Fake {
         work(&mut run).now_or_never().expect("nothing here waits")
     }
 
-    /// Gives the StatefulSet its second generation. The controller has seen this one, with this revision.
+    /// Sets the StatefulSet's `observedGeneration` and `updateRevision`. Its `metadata.generation` is always 2.
     pub fn template_seen(&self, generation: u64, revision: &str) {
         let status = json!({ "observedGeneration": generation, "updateRevision": revision });
         self.state().set = json!({ "metadata": { "generation": 2 }, "status": status });
     }
 
-    /// Raises an alarm on one member, which the status of every member repeats.
+    /// Raises an alarm on one member. As in etcd, the alarm appears in every member's status.
     pub fn raise(&self, ordinal: usize, name: &str) {
         let mut state = self.state();
         state.alarms = vec![Alarm { member_id: id(ordinal), name: name.to_owned() }];
-        // etcd prints the id in decimal there.
+        // In status errors, etcd prints the member ID in decimal.
         let echo = format!("memberID:{} alarm:{name} ", id(ordinal).0);
         state.statuses.values_mut().for_each(|status| status.errors = vec![echo.clone()]);
     }
@@ -136,18 +136,18 @@ impl Fake {
     }
 }
 
-/// The id of a member.
+/// Returns the member ID for an ordinal.
 pub fn id(ordinal: usize) -> Id {
     Id(0xa0 + ordinal as u64)
 }
 
-/// A member that has just been added.
+/// Returns the member list entry of a learner that has not started yet.
 fn learner(ordinal: usize, peer_url: String) -> Member {
     let (name, peer_urls, client_urls) = (String::new(), vec![peer_url], Vec::new());
     Member { id: id(ordinal), name, peer_urls, client_urls, role: Role::Learner }
 }
 
-/// Why a pod is not running, in one word.
+/// Returns a pod error that has only a reason, such as `CrashLoopBackOff`.
 pub fn trouble(reason: &str) -> Trouble {
     Trouble { reason: reason.to_owned(), message: String::new(), last_words: None, exit_code: None }
 }

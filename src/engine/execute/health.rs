@@ -1,12 +1,12 @@
-//! Are the voters healthy enough, right now, for the change that a step makes?
+//! Checks that the voters are healthy enough for a step to go ahead.
 //!
-//! This module asks the voters, and `rules::health` judges their answers. An *objection* says why a precondition
-//! does not hold. The *target* is the voter that the step removes, restarts or defragments. The entry that is *due*
-//! is the newest committed entry that any voter knows; a healthy voter applies it within `KEEPS_UP`.
+//! This module queries the voters, and `rules::health` evaluates their responses. The *target* is the voter that the
+//! step removes, restarts or defragments. `due` is the highest commit index that any voter reports, and a healthy
+//! voter applies that entry within `KEEPS_UP`.
 //!
-//! For example, orders-2 of three voters is down. A restart of orders-2 may go ahead, because the others already do
-//! without it. A restart of orders-0 would cost the quorum, so the run waits up to 30 s for orders-2, and then ends
-//! with "only 2 of 3 voters are known to be healthy, but restarting orders-0 needs 3".
+//! For example, there are three voters and orders-2 is down. Restarting orders-2 is safe, because the cluster already
+//! works without it. Restarting orders-0 would lose the quorum, so the run waits up to 30 s for orders-2 to recover,
+//! and then fails.
 
 use std::time::Duration;
 
@@ -25,21 +25,20 @@ use crate::{
     },
 };
 
-/// How long members may take to become healthy: an election, and the five seconds of
-/// connection that etcd requires before it changes membership.
+/// How long to wait for members to become healthy. This allows for an election, plus the five seconds for which peers
+/// must be connected before etcd accepts a membership change.
 pub(super) const SETTLE: Duration = Duration::from_secs(30);
 
 /// Why a precondition does not hold, and what is wrong with each voter.
 struct Objection {
-    /// What the run waits for, in words that follow "waiting for".
+    /// A phrase that completes "waiting for ..." in the progress message.
     wanted: String,
     reason: String,
     details: Vec<String>,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Returns once the voters are as healthy as the precondition requires. After `SETTLE`, fails with the last
-    /// objection.
+    /// Waits until the voters are healthy enough for the precondition. Fails with the latest problem after `SETTLE`.
     pub(super) async fn healthy_enough(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         let healthy = self.until(Deadline::After(SETTLE), HALF_A_SECOND, async |run| {
             let Some(Objection { wanted, reason, details }) = run.objection(precondition).await? else {
@@ -51,13 +50,13 @@ impl<W: World> Run<'_, W> {
         healthy.await?
     }
 
-    /// Whether the voters are as healthy as the precondition requires now, without waiting for them to recover.
+    /// Checks whether the voters are healthy enough for the precondition, without waiting for them to recover.
     pub(super) async fn holds_now(&mut self, precondition: &Precondition) -> Result<bool, Halt> {
         Ok(self.objection(precondition).await?.is_none())
     }
 
-    /// Why the precondition does not hold now; `None` if it holds. Only a restart can be judged without a member
-    /// list, so every other precondition waits for the list.
+    /// Returns the reason why the precondition does not hold, or `None` if it does. Waits for the member list first,
+    /// except for a restart, which can be checked without it.
     async fn objection(&mut self, precondition: &Precondition) -> Result<Option<Objection>, Halt> {
         if let Precondition::MayRestart { ordinal, .. } = precondition {
             return self.objection_to_restart(precondition, *ordinal).await;
@@ -66,9 +65,10 @@ impl<W: World> Run<'_, W> {
         Ok(self.objection_from_voters(precondition, &membership).await)
     }
 
-    /// Asks every voter, and objects if too few are healthy or if an alarm forbids the change. Alarms that cannot
-    /// be read are an objection too, if the precondition has a target or needs every voter healthy. `None` if the
-    /// precondition holds.
+    /// Queries every voter, and returns an objection if too few are healthy or an alarm forbids the change.
+    ///
+    /// If the precondition targets a specific voter or needs all voters to be healthy, the alarms must also be
+    /// readable.
     async fn objection_from_voters(
         &mut self,
         precondition: &Precondition,
@@ -94,8 +94,8 @@ impl<W: World> Run<'_, W> {
         Some(Objection { wanted, reason, details })
     }
 
-    /// Why this member must not restart now; `None` if it may. A member without a pod has nothing to lose. This
-    /// does not wait for a member list, because the restart may be what brings the quorum back.
+    /// Returns the reason why this member must not restart now, if any. A member without a pod can always restart.
+    /// This does not wait for the member list, because the restart may be needed to restore the quorum.
     async fn objection_to_restart(
         &mut self,
         precondition: &Precondition,
@@ -111,8 +111,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Why a pod must not restart while no voter returns the member list, so that there may be no quorum; `None` if
-    /// it may. `answers` is whether the pod's member returns its status, and `unlisted` is why there is no list.
+    /// Checks whether a pod can be restarted when no voter returns the member list, which may mean that the quorum is
+    /// lost. Returns `None` if the restart is safe.
     async fn objection_without_list(&self, pod: &Pod, answers: bool, unlisted: String) -> Option<Objection> {
         let node = match &pod.node {
             Some(node) => Some(self.world.node(node).await),
@@ -123,8 +123,8 @@ impl<W: World> Run<'_, W> {
         Some(Objection { wanted: format!("a voter to answer: {unlisted}"), reason, details: Vec::new() })
     }
 
-    /// Asks all voters concurrently, and notes for each what is wrong with it and whether the others already do
-    /// without it.
+    /// Queries all voters concurrently. For each one, determines what is wrong with it, if anything, and whether the
+    /// cluster already works without it.
     async fn health(&mut self, membership: &Membership, alarms: Vec<Alarm>) -> Health {
         let reading = self.reading(membership, alarms).await;
         let mut voters = Vec::new();
@@ -149,9 +149,11 @@ impl<W: World> Run<'_, W> {
         Health { voters, alarms: reading.alarms }
     }
 
-    /// Whether the other voters already do without this member: it lags, or it shows no leader (or does not answer)
-    /// and has no Ready pod. `rules::health` only spares such a member while the others do not need its vote,
-    /// because it may be cut off from this tool and not from them.
+    /// Returns true if the cluster appears to work without this member already. Either the member lags behind, or it
+    /// has no Ready pod and is unresponsive or leaderless.
+    ///
+    /// The member might only be unreachable from this tool, so `rules::health` also checks that its vote is not
+    /// needed.
     async fn is_done_without(&self, reading: &EtcdReading, ordinal: usize) -> bool {
         match reading.statuses.get(&self.names.member(ordinal)) {
             Some(Ok(status)) if reading.membership.lags(status, reading.due) => true,
@@ -160,9 +162,10 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Each voter's status, and the entry that every voter must have applied already. A voter that has not applied
-    /// it is asked again for a moment, so that no voter is called slow because of a write just before. A voter with
-    /// a mixup counts as not answering, because its status is that of another member or cluster.
+    /// Reads each voter's status, and determines the commit index that all voters should have applied.
+    ///
+    /// A voter that is behind gets a moment to catch up, so that a recent write does not make it look slow. A voter
+    /// that runs on the data of another member or cluster is treated as unresponsive.
     pub(super) async fn reading(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
         let reject_mixup = |ordinal: usize, status: Status| match Mixup::of(
             &self.names.member(ordinal),
@@ -196,7 +199,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The alarms that are raised, from the voter that last returned the member list, or why they cannot be read.
+    /// Reads the active alarms from the voter that last returned the member list.
     pub(super) async fn raised(&mut self) -> Result<Vec<Alarm>, String> {
         match self.answered {
             Some(via) => self.world.alarms(via).await.map_err(|failure| failure.to_string()),
@@ -205,13 +208,12 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Why a pod must not be deleted while there is no member list, although it may serve nothing; `None` if it may be.
+/// Returns the reason why a pod must not be deleted while the member list is unavailable, or `None` if that is safe.
 ///
-/// - A member that answers without a quorum would not open its client port after a restart, so its data could no
-///   longer be saved. (`server/embed/serve.go` waits for `ReadyNotify`)
-/// - A member on a node that is not Ready or cannot be read may be cut off from this tool, and still serve its
-///   peers.
-/// - A pod without a node runs nothing, so it may be deleted.
+/// - A responsive member is kept. Without a quorum it would not reopen its client port after a restart, so its data
+///   could no longer be saved. (etcd's `server/embed/serve.go` waits for `ReadyNotify`.)
+/// - A member whose node is NotReady or cannot be read is kept, because its peers may still be able to reach it.
+/// - An unscheduled pod is not running, so it can be deleted.
 fn objection_without_list(pod: &Pod, answers: bool, node: Option<&Lookup<Node>>) -> Option<String> {
     let name = &pod.name;
     if pod.ready || answers {
@@ -304,7 +306,7 @@ mod tests {
         assert!(precondition(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(2) }).is_ok());
     }
 
-    /// Three members, of which 1 has 1000 entries left to apply, at this pace.
+    /// Returns a cluster of three in which orders-1 is 1000 entries behind, and applies `pace` entries every 100 ms.
     fn behind(pace: u64) -> Fake {
         let fake = Fake::of(3);
         fake.state().statuses.values_mut().for_each(|status| status.raft_index = 1007);

@@ -1,4 +1,4 @@
-//! The world as a run sees it: nothing is changed unless the run still holds the lock.
+//! Wraps a `World` so that a run can only write while it holds the stack's lock.
 
 use std::{
     cell::Cell,
@@ -22,7 +22,7 @@ use crate::{
     world::observed::{Conflict, Journal, journal::Snapshot},
 };
 
-/// A world whose writes check the lock first. Reads go straight through.
+/// A `World` wrapper that checks the lock before each write. Reads are forwarded through `Deref`.
 pub(super) struct Held<'a, W> {
     world: &'a W,
     /// Whether the run has begun to delete its own lock and journal.
@@ -37,8 +37,8 @@ impl<W> Deref for Held<'_, W> {
     }
 }
 
-/// Hides each of these methods of [`World`] behind a method with the same name that checks the lock first.
-/// `tests/layers.rs` checks that no write is missing.
+/// Shadows each listed method of [`World`] with a method that checks the lock first. `tests/layers.rs` verifies that
+/// every write is listed.
 macro_rules! under_the_lock {
     ($(fn $name:ident($($argument:ident: $type:ty),*) -> $answer:ty;)*) => {$(
         pub(super) async fn $name(&self, $($argument: $type),*) -> Result<$answer, Failure> {
@@ -53,18 +53,18 @@ impl<'a, W: World> Held<'a, W> {
         Held { world, is_deleted: Cell::new(false) }
     }
 
-    /// Renews the lock if it is due, and fails if it was lost. Code that takes long without writing calls this too,
-    /// so that the lock does not expire. Does nothing once the run deletes its own lock.
+    /// Renews the lock if needed, and fails if it has been lost. Long read-only operations also call this, to keep the
+    /// lock from expiring. Does nothing once the run has begun to delete its own lock.
     pub(super) async fn hold_lock(&self) -> Result<(), Failure> {
         if self.has_records() { self.world.hold_lock().await } else { Ok(()) }
     }
 
-    /// Notes that the run deletes its own lock and journal, so that neither is written again.
+    /// Marks the lock and the journal as deleted, so that the run does not write them again.
     pub(super) fn give_up_records(&self) {
         self.is_deleted.set(true);
     }
 
-    /// Whether the lock and the journal still exist.
+    /// Returns true until the run begins to delete its lock and journal.
     pub(super) fn has_records(&self) -> bool {
         !self.is_deleted.get()
     }

@@ -1,10 +1,9 @@
-//! Transfers leadership before a leader stops: otherwise the cluster is unavailable until the others have held an
-//! election.
+//! Transfers leadership before the leader is stopped. Otherwise the cluster would be unavailable during an election.
 //!
-//! The transfer also tests whether the others can carry on alone. For example, orders-0 leads and is about to
-//! restart, so leadership goes to orders-1. If orders-2, which followed orders-0, does not follow orders-1 within
-//! 10 s, the two may not reach each other. Then orders-0 gets leadership back, and the run ends without stopping
-//! it.
+//! The transfer also tests whether the remaining members can work without the old leader. For example, the leader
+//! orders-0 is about to restart, so leadership moves to orders-1. If orders-2 does not follow orders-1 within 10 s,
+//! those two may be unable to reach each other. The run then returns leadership to orders-0, and fails without
+//! stopping it.
 
 use std::time::Duration;
 
@@ -19,22 +18,20 @@ use crate::{
     value::member::{Id, Member, Membership, Role, Status, complaint},
 };
 
-/// How long a voter may take to follow a new leader, which sends a heartbeat at once.
+/// How long a voter may take to recognize a new leader. A new leader sends its first heartbeat immediately.
 const FOLLOWS_WITHIN: Duration = Duration::from_secs(10);
 
 /// The member that is about to stop.
 pub(super) struct Stopping<'a> {
-    /// Its ordinal; `None` for an unknown member.
+    /// `None` if the member does not belong to this stack.
     pub ordinal: Option<usize>,
-    /// Its name.
     pub name: &'a str,
-    /// Its id.
     pub id: Id,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Returns once another member than `going` leads, and the voters that followed `going` follow the new leader.
-    /// `to` has the ordinals of possible new leaders, the best first. Does nothing if another member leads already.
+    /// Moves leadership away from `going`, and waits until its followers follow the new leader. `to` lists the
+    /// ordinals of the candidates in order of preference. Does nothing if another member is already the leader.
     pub(super) async fn transfer_leadership(
         &mut self,
         going: &Stopping<'_>,
@@ -70,29 +67,28 @@ impl<W: World> Run<'_, W> {
         self.until_all_follow(going, &followers.unwrap_or_default()).await
     }
 
-    /// The ordinals of the other voters that answer, and name `going` as their leader.
+    /// Returns the ordinals of the other voters that report `going` as their leader.
     async fn followers(&self, going: &Stopping<'_>, membership: &Membership) -> Vec<usize> {
         let others = self.voters(membership).into_iter().filter(|ordinal| Some(*ordinal) != going.ordinal);
         let statuses = self.statuses(&others.collect::<Vec<_>>()).await.into_iter();
         statuses.filter(|(_, status)| status.leader == going.id).map(|(ordinal, _)| ordinal).collect()
     }
 
-    /// Asks these members concurrently, and returns the ordinal and status of each member that answers.
+    /// Queries these members concurrently, and returns the ordinal and status of each one that responds.
     async fn statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
         let asked =
             ordinals.iter().map(async |ordinal| Some((*ordinal, self.world.status(*ordinal).await.ok()?)));
         join_all(asked).await.into_iter().flatten().collect()
     }
 
-    /// Whether one of the former followers says that it leads now. They are all asked, because the voter that
-    /// returns the member list may be the very voter that never hears of the new leader.
+    /// Returns true if one of the former followers reports itself as the leader. We query all of them, because any
+    /// single voter might be cut off from the new leader.
     async fn has_new_leader(&self, followers: &[usize]) -> bool {
         self.statuses(followers).await.iter().any(|(_, status)| status.leader == status.member_id)
     }
 
-    /// Waits until every former follower of `going` follows the new leader, which is the only proof that the
-    /// members who stay reach each other. If a follower does not, this tries to give leadership back to `going`,
-    /// and fails.
+    /// Waits until every former follower of `going` follows the new leader, which proves that they can reach it. On a
+    /// timeout, tries to return leadership to `going` and then fails.
     async fn until_all_follow(&mut self, going: &Stopping<'_>, followers: &[usize]) -> Result<(), Halt> {
         let followed = self.until(Deadline::After(FOLLOWS_WITHIN), SOON, async |run| {
             let statuses = run.statuses(followers).await;
@@ -127,8 +123,8 @@ impl<W: World> Run<'_, W> {
         Err(Halt::Stopped { reason, details })
     }
 
-    /// Asks the leader, `going`, to transfer leadership to the first fit member of `to`. Returns what to tell the
-    /// user while waiting: that the transfer is under way, or why it is not. Fails if the leader does not belong to
+    /// Asks the leader, `going`, to transfer leadership to the first eligible member in `to`. Returns a progress
+    /// message, which says that the transfer has started or why it has not. Fails if the leader does not belong to
     /// this stack.
     async fn request_transfer(
         &mut self,
@@ -153,9 +149,9 @@ impl<W: World> Run<'_, W> {
         }))
     }
 
-    /// The ordinal and ID of the first member of `to` that can lead immediately: a healthy voter that has caught up
-    /// with the leader, and has no alarm but that of a full database. `None` if there is no such member, or if the
-    /// leader's status or the alarms cannot be read.
+    /// Returns the ordinal and ID of the first member in `to` that is ready to lead. It must be a healthy voter that
+    /// has caught up and has no alarm except NOSPACE. Returns `None` if there is no such member, or if the leader's
+    /// status or the alarms cannot be read.
     async fn successor(
         &mut self,
         leader: usize,
