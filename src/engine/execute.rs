@@ -215,17 +215,17 @@ pub(crate) async fn execute_after<W: World>(
     let mut run = Run::new(world, names, options, stop, events);
     run.number = steps_before;
     let (began, mut done) = (world.now(), 0);
-    let ended = run.run_all_steps(plan, &mut done).await;
-    if ended.is_err() {
+    let result = run.run_all_steps(plan, &mut done).await;
+    if result.is_err() {
         run.report_outage(plan, done).await;
         run.report_unfinished_move().await;
     }
     let left: Vec<String> = plan.steps[done..].iter().map(|step| step.title.clone()).collect();
     let title = left.first().cloned().unwrap_or_default();
-    let outcome = match ended {
+    let outcome = match result {
         Ok(()) => Outcome::Completed,
         Err(Halt::Interrupted) => Outcome::Interrupted,
-        Err(Halt::BrokenOff) => run.aborted(steps_before + done + 1, plan.steps.get(done)),
+        Err(Halt::BrokenOff) => run.aborted_outcome(steps_before + done + 1, plan.steps.get(done)),
         Err(Halt::LockLost(reason)) => Outcome::LockLost(reason),
         Err(Halt::Stopped { reason, mut details }) => {
             details.extend(run.killed_for_memory(began).await);
@@ -243,8 +243,8 @@ pub(crate) async fn act_alone<W: World>(
     world: &W,
     options: &Options,
 ) -> bool {
-    let (stop, mut quiet) = (Stop::default(), |_| {});
-    let mut run = Run::new(world, names, options, &stop, &mut quiet);
+    let (stop, mut ignore_events) = (Stop::default(), |_| {});
+    let mut run = Run::new(world, names, options, &stop, &mut ignore_events);
     let Ok(journal) = world.journal().await else { return false };
     run.journal = journal;
     run.act(action).await.is_ok()
@@ -324,7 +324,7 @@ impl<'a, W: World> Run<'a, W> {
     async fn step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
         let restarts_several = several_restarts::are_in(step);
         if !restarts_several {
-            self.may_begin(&step.before, stops).await?;
+            self.wait_for_preconditions(&step.before, stops).await?;
         }
         self.has_begun = true;
         let mut awaited = Vec::new();
@@ -350,7 +350,11 @@ impl<'a, W: World> Run<'a, W> {
     }
 
     /// Waits until the step's preconditions hold and its members are safe to stop.
-    async fn may_begin(&mut self, before: &[Precondition], stops: &[stopping::Stop]) -> Result<(), Halt> {
+    async fn wait_for_preconditions(
+        &mut self,
+        before: &[Precondition],
+        stops: &[stopping::Stop],
+    ) -> Result<(), Halt> {
         for precondition in before {
             self.precondition(precondition).await?;
         }
@@ -384,7 +388,7 @@ impl<'a, W: World> Run<'a, W> {
 
     /// Builds the outcome of a run that was aborted in the middle of a step. It lists the step's completed and
     /// remaining actions, and what the step was waiting for.
-    fn aborted(&self, number: usize, step: Option<&Step>) -> Outcome {
+    fn aborted_outcome(&self, number: usize, step: Option<&Step>) -> Outcome {
         let describe_actions = |are_done: bool| {
             let actions = step.into_iter().flat_map(|step| &step.actions).enumerate();
             actions

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// How long to retry a failing read from the API server.
-const PATIENCE: Duration = Duration::from_secs(20);
+const READ_RETRY_TIMEOUT: Duration = Duration::from_secs(20);
 
 impl<W: World> Run<'_, W> {
     /// Performs one action. All actions are idempotent.
@@ -73,11 +73,13 @@ impl<W: World> Run<'_, W> {
             Action::PutKeysBack { keys, max_request } => {
                 Box::pin(self.put_keys_back(keys, *max_request)).await
             }
-            Action::EndPods { ordinals } => self.end_pods(ordinals).await,
+            Action::EndPods { ordinals } => self.delete_orphaned_pods(ordinals).await,
             Action::RestartTogether { ordinals } => self.restart_together(ordinals).await,
             Action::Release { key, uid } => self.release(key, uid).await,
             Action::DeleteRecords => self.delete_records().await,
-            Action::Empty { ordinal, name: _, claim_uid } => self.empty(*ordinal, claim_uid).await,
+            Action::Empty { ordinal, name: _, claim_uid } => {
+                self.delete_pvc_and_pod(*ordinal, claim_uid).await
+            }
             Action::Restart { ordinal, name, pod_uid, why, hand_over } => {
                 self.restart(*ordinal, name, pod_uid, *why, hand_over).await
             }
@@ -153,32 +155,32 @@ impl<W: World> Run<'_, W> {
 
     /// Reads a live object. Returns `None` if it does not exist.
     pub(super) async fn look(&mut self, key: &ObjectKey) -> Result<Option<Object>, Halt> {
-        self.patiently(&format!("`{key}`"), async |world| world.object(key).await).await
+        self.read_with_retries(&format!("`{key}`"), async |world| world.object(key).await).await
     }
 
     /// Reads a member's PVC. Returns `None` if it does not exist.
     pub(super) async fn claim(&mut self, ordinal: usize) -> Result<Option<Claim>, Halt> {
         let key = self.names.claim(ordinal);
-        self.patiently(&format!("`{key}`"), async |world| world.claim(ordinal).await).await
+        self.read_with_retries(&format!("`{key}`"), async |world| world.claim(ordinal).await).await
     }
 
     /// Reads a member's pod. Returns `None` if it does not exist.
     pub(super) async fn pod(&mut self, ordinal: usize) -> Result<Option<Pod>, Halt> {
         let name = self.names.member(ordinal);
-        self.patiently(&format!("pod `{name}`"), async |world| world.pod(ordinal).await).await
+        self.read_with_retries(&format!("pod `{name}`"), async |world| world.pod(ordinal).await).await
     }
 
-    /// Reads a resource from the API server, retrying failures for up to `PATIENCE`.
+    /// Reads a resource from the API server, retrying failures for up to `READ_RETRY_TIMEOUT`.
     ///
     /// Returns `None` only if the resource is known to be absent. A read that keeps failing is an error, whose message
     /// refers to the resource as `what`.
-    pub(super) async fn patiently<T>(
+    pub(super) async fn read_with_retries<T>(
         &mut self,
         what: &str,
-        ask: impl AsyncFn(&W) -> Lookup<T>,
+        lookup: impl AsyncFn(&W) -> Lookup<T>,
     ) -> Result<Option<T>, Halt> {
-        let read = self.until(Deadline::After(PATIENCE), SECOND, async |run| {
-            Ok(match ask(&run.world).await {
+        let read = self.until(Deadline::After(READ_RETRY_TIMEOUT), SECOND, async |run| {
+            Ok(match lookup(&run.world).await {
                 Lookup::Found(live) => Probe::Done(Some(live)),
                 Lookup::Absent => Probe::Done(None),
                 Lookup::Failed(reason) => {
@@ -207,13 +209,13 @@ impl<W: World> Run<'_, W> {
         }
         self.repeated(SOON, async |run| {
             let live = run.expected(object, expects).await?;
-            let mut body = run.filled(object, fill, live.as_ref())?;
+            let mut body = run.fill_placeholders(object, fill, live.as_ref())?;
             if fill.contains(&Fill::Expiry) {
-                expiry::set(&mut body, run.first_expiry(&expiry::secrets(object)).await?);
+                expiry::set(&mut body, run.earliest_expiry(&expiry::secrets(object)).await?);
             }
             run.replicas_may_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
-            let version = if needs_same_version(object.key.kind) {
+            let version = if needs_version_precondition(object.key.kind) {
                 live.as_ref().and_then(Object::resource_version)
             } else {
                 None
@@ -230,10 +232,11 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns the earliest expiry time of the certificates in these Secrets, or `None` if none of them is readable.
-    async fn first_expiry(&mut self, secrets: &[ObjectKey]) -> Result<Option<jiff::Timestamp>, Halt> {
+    async fn earliest_expiry(&mut self, secrets: &[ObjectKey]) -> Result<Option<jiff::Timestamp>, Halt> {
         let mut dates = Vec::new();
         for key in secrets {
-            let facts = self.patiently(&format!("`{key}`"), async |world| world.secret(key).await).await?;
+            let facts =
+                self.read_with_retries(&format!("`{key}`"), async |world| world.secret(key).await).await?;
             dates.extend(facts.and_then(|facts| Some(facts.certificate?.ok()?.not_after)));
         }
         Ok(dates.into_iter().min())
@@ -243,12 +246,17 @@ impl<W: World> Run<'_, W> {
     /// cluster ID. If the live object already has a token, that token is kept.
     ///
     /// The certificate expiry needs further reads, so `apply` fills it in.
-    fn filled(&self, object: &Object, fill: &[Fill], live: Option<&Object>) -> Result<Object, Halt> {
+    fn fill_placeholders(
+        &self,
+        object: &Object,
+        fill: &[Fill],
+        live: Option<&Object>,
+    ) -> Result<Object, Halt> {
         let mut body = object.clone();
         let token =
             live.and_then(|live| live.body.pointer("/data/initial-cluster-token")).and_then(Value::as_str);
-        for hole in fill {
-            match (hole, token) {
+        for placeholder in fill {
+            match (placeholder, token) {
                 (Fill::NewToken | Fill::LiveToken, Some(token)) => {
                     body.body["data"]["initial-cluster-token"] = json!(token)
                 }
@@ -281,6 +289,6 @@ impl<W: World> Run<'_, W> {
 
 /// Returns true if writes to this kind of object need a `resourceVersion` precondition. Without one, a run with stale
 /// data could unseal the bootstrap list or undo a scale-up.
-fn needs_same_version(kind: Kind) -> bool {
+fn needs_version_precondition(kind: Kind) -> bool {
     matches!(kind, Kind::ConfigMap | Kind::StatefulSet)
 }

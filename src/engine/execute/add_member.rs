@@ -1,7 +1,7 @@
 //! Adds a learner, and decides when it is safe to promote the learner to a voter.
 //!
 //! A voter counts towards the quorum, so promoting a learner that is dead or cut off weakens the cluster. A learner
-//! has *caught up* if it is at most `LAG` entries behind the leader. It is *connected* if it also applies an entry
+//! has *caught up* if it is at most `MAX_LAG` entries behind the leader. It is *connected* if it also applies an entry
 //! that the run writes afterwards.
 //!
 //! For example, the leader is at entry 5000 and orders-3 has applied 4950, so orders-3 has caught up. The run then
@@ -21,9 +21,9 @@ use crate::{
 };
 
 /// A learner that applies no Raft entries for this long is considered stuck.
-const STALL: Duration = Duration::from_secs(5 * 60);
+const STALL_TIMEOUT: Duration = Duration::from_secs(5 * 60);
 /// How many entries a learner may lag by and still count as caught up. Some lag is normal while clients write.
-const LAG: u64 = 100;
+const MAX_LAG: u64 = 100;
 
 impl<W: World> Run<'_, W> {
     /// Adds a learner, unless etcd already lists its peer URL. After a transient error, retries through the next
@@ -35,7 +35,7 @@ impl<W: World> Run<'_, W> {
             if membership.at(peer_url).is_some() {
                 return Ok(Probe::Done(()));
             }
-            run.end_downgrade_to_oldest(&membership).await?;
+            run.cancel_hidden_downgrade(&membership).await?;
             let via = run.via().await?;
             // Even if this request succeeds, the next iteration confirms it by reading the member list.
             let answer = run.world.change(via, &Change::AddLearner(peer_url.to_owned())).await;
@@ -59,10 +59,10 @@ impl<W: World> Run<'_, W> {
             if member.role == Role::Voter {
                 return Ok(Probe::Done(()));
             }
-            run.caught_up(ordinal, name, &membership).await?;
-            match run.show_connected(ordinal, member).await? {
+            run.wait_until_caught_up(ordinal, name, &membership).await?;
+            match run.why_not_connected(ordinal, member).await? {
                 Some(reason) => run.say(format!("{name} to connect: {reason}")),
-                None => match run.promote_now(member.id, &membership).await? {
+                None => match run.request_promotion(member.id, &membership).await? {
                     Some(reason) => run.say(format!("etcd to promote {name}: {reason}")),
                     None => return Ok(Probe::Again),
                 },
@@ -81,11 +81,11 @@ impl<W: World> Run<'_, W> {
         if !self.names.data_in_pods {
             return Ok(());
         }
-        let is_empty = async |run: &Self| {
+        let has_lost_data = async |run: &Self| {
             let pod = run.world.pod(ordinal).await;
             pod.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_loss)
         };
-        if !is_empty(self).await {
+        if !has_lost_data(self).await {
             return Ok(());
         }
         let (name, peer_url) = (self.names.member(ordinal), self.names.peer_url(ordinal));
@@ -95,7 +95,7 @@ impl<W: World> Run<'_, W> {
         }
         // The pod's status can still show an earlier crash just after the member has started, so check again.
         self.pause(2 * SECOND).await?;
-        match self.world.status(ordinal).await.is_err() && is_empty(self).await {
+        match self.world.status(ordinal).await.is_err() && has_lost_data(self).await {
             true => Err(Halt::because(format!("{name} has lost its data with its pod while it was joining"))),
             false => Ok(()),
         }
@@ -105,38 +105,45 @@ impl<W: World> Run<'_, W> {
     ///
     /// The request goes to the leader. A follower would forward it without the user name from our certificate, so it
     /// would be rejected when auth is enabled. See <https://github.com/etcd-io/etcd/issues/20757>.
-    async fn promote_now(&mut self, id: Id, membership: &Membership) -> Result<Option<String>, Halt> {
+    async fn request_promotion(&mut self, id: Id, membership: &Membership) -> Result<Option<String>, Halt> {
         let voter = self.via().await?;
         let status = self.answer(voter).await?;
-        let via = self.leader(membership, &status)?;
+        let via = self.leader_ordinal(membership, &status)?;
         Ok(or_later(self.world.change(via, &Change::Promote(id)).await)?.err())
     }
 
-    /// Waits until the learner is at most `LAG` entries behind the leader. The wait continues for as long as the
-    /// learner makes progress, and fails once it has applied nothing for `STALL`.
-    async fn caught_up(&mut self, ordinal: usize, name: &str, membership: &Membership) -> Result<(), Halt> {
-        let mut best = 0;
-        let caught_up = self.until(Deadline::After(STALL), SECOND, async |run| {
+    /// Waits until the learner is at most `MAX_LAG` entries behind the leader. The wait continues for as long as the
+    /// learner makes progress, and fails once it has applied nothing for `STALL_TIMEOUT`.
+    async fn wait_until_caught_up(
+        &mut self,
+        ordinal: usize,
+        name: &str,
+        membership: &Membership,
+    ) -> Result<(), Halt> {
+        let mut highest_applied = 0;
+        let caught_up = self.until(Deadline::After(STALL_TIMEOUT), SECOND, async |run| {
             let learner = run.answer(ordinal).await?;
-            let leader = run.answer(run.leader(membership, &learner)?).await?;
+            let leader = run.answer(run.leader_ordinal(membership, &learner)?).await?;
             let (applied, leader_index) = (learner.raft_applied_index, leader.raft_index);
-            if applied >= leader_index.saturating_sub(LAG) {
+            if applied >= leader_index.saturating_sub(MAX_LAG) {
                 return Ok(Probe::Done(()));
             }
             run.say(format!("{name} to catch up: entry {applied} of {leader_index}"));
-            let has_grown = applied > best;
-            best = best.max(applied);
-            Ok(if has_grown { Probe::Progress(leader_index) } else { Probe::NotYet(leader_index) })
+            let has_advanced = applied > highest_applied;
+            highest_applied = highest_applied.max(applied);
+            Ok(if has_advanced { Probe::Progress(leader_index) } else { Probe::NotYet(leader_index) })
         });
         let Err(leader_index) = caught_up.await? else { return Ok(()) };
-        let reason =
-            format!("{name} has made no progress for {} s: entry {best} of {leader_index}", STALL.as_secs());
+        let reason = format!(
+            "{name} has made no progress for {} s: entry {highest_applied} of {leader_index}",
+            STALL_TIMEOUT.as_secs()
+        );
         Err(self.gave_up(ordinal, reason).await)
     }
 
     /// Returns the ordinal of the leader reported in `status`. If there is no leader, or it is not part of this stack,
     /// falls back to the voter that responded last.
-    fn leader(&self, membership: &Membership, status: &Status) -> Result<usize, Halt> {
+    fn leader_ordinal(&self, membership: &Membership, status: &Status) -> Result<usize, Halt> {
         let leader = membership.members.iter().find(|member| member.id == status.leader);
         let ordinal = leader.and_then(|member| self.names.ordinal(member));
         ordinal
@@ -146,7 +153,7 @@ impl<W: World> Run<'_, W> {
 
     /// Writes a Raft entry and checks that the learner applies it, because the learner's status alone does not prove
     /// that it is connected. Returns `None` on success, or the reason why the check failed.
-    async fn show_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
+    async fn why_not_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
         let via = self.via().await?;
         if let Err(reason) = or_later(self.world.change(via, &Change::WriteEntry).await)? {
             return Ok(Some(reason));
@@ -155,7 +162,7 @@ impl<W: World> Run<'_, W> {
             Ok(status) => status.raft_index,
             Err(failure) => return Ok(Some(failure.to_string())),
         };
-        Ok(match self.applying(ordinal, index).await {
+        Ok(match self.wait_until_applied(ordinal, index).await {
             Ok(status) if status.member_id != member.id => {
                 Some(format!("it reports a different member ID: {}", status.member_id))
             }
@@ -172,7 +179,7 @@ mod tests {
     use crate::engine::execute::fake::{Fake, id};
 
     /// Returns a cluster of two voters and a learner, which has ordinal 2.
-    fn joining() -> Fake {
+    fn cluster_with_learner() -> Fake {
         let fake = Fake::of(3);
         fake.state().membership.as_mut().unwrap().members[2].role = Role::Learner;
         fake.state().statuses.get_mut(&2).unwrap().role = Role::Learner;
@@ -185,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_voter_that_keeps_refusing_a_new_member_is_not_the_only_one_asked() {
+    fn adding_a_learner_tries_the_next_voter_after_a_rejection() {
         let fake = Fake::of(3);
         fake.state().refusing.extend([0, 1]);
         let url = fake.names.peer_url(3);
@@ -194,24 +201,24 @@ mod tests {
     }
 
     #[test]
-    fn a_learner_that_applies_what_is_written_is_promoted() {
-        let fake = joining();
+    fn learner_is_promoted_after_it_applies_a_new_entry() {
+        let fake = cluster_with_learner();
         assert!(promote(&fake).is_ok());
         assert_eq!(fake.state().log, [format!("promote {}", id(2))]);
     }
 
     #[test]
-    fn the_leader_is_asked_for_the_promotion() {
-        let fake = joining();
+    fn promotion_request_is_sent_to_the_leader() {
+        let fake = cluster_with_learner();
         fake.state().statuses.values_mut().for_each(|status| status.leader = id(1));
         fake.state().refusing.insert(0);
         assert!(promote(&fake).is_ok());
     }
 
     #[test]
-    fn a_learner_that_caught_up_and_was_cut_off_since_is_not_promoted() {
-        let fake = joining();
-        fake.state().apart.insert(2);
+    fn partitioned_learner_is_not_promoted_even_if_caught_up() {
+        let fake = cluster_with_learner();
+        fake.state().partitioned.insert(2);
         let Err(Halt::Stopped { reason, .. }) = promote(&fake) else { panic!("it was promoted") };
         assert_eq!(reason, "could not confirm that orders-2 is connected and has caught up");
         assert!(fake.state().log.is_empty());

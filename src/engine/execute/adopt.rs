@@ -24,7 +24,7 @@ impl<W: World> Run<'_, W> {
             let Some(live) = run.expected(object, &expects).await? else {
                 return Err(Halt::because(format!("`{}` is gone", object.key)));
             };
-            as_planned(object, &live, from)?;
+            require_planned_managers(object, &live, from)?;
             Ok(run.world.adopt(object, uid, live.resource_version()).await)
         })
         .await
@@ -32,7 +32,7 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Fails if the adoption would now take fields, or affect field managers, that the approved plan did not show.
-fn as_planned(object: &Object, live: &Object, from: &[Predecessor]) -> Result<(), Halt> {
+fn require_planned_managers(object: &Object, live: &Object, from: &[Predecessor]) -> Result<(), Halt> {
     let live_managers = takeover::predecessors(&live.body, &object.body);
     match live_managers.iter().find(|manager| !from.iter().any(|planned| planned.covers(manager))) {
         None => Ok(()),
@@ -60,18 +60,19 @@ mod tests {
     }
 
     #[test]
-    fn whoever_was_not_in_the_plan_does_not_give_way() {
+    fn adoption_fails_if_it_would_take_fields_not_in_the_plan() {
         let set_by = |manager: &str, fields: Value| json!({ "manager": manager, "operation": "Update", "fieldsV1": { "f:spec": fields } });
         let helm = || set_by("helm", json!({ "f:type": {} }));
         let planned = object(json!([helm()]));
         let from = takeover::predecessors(&planned.body, &planned.body);
-        let holds = |managers: Value| as_planned(&planned, &object(managers), &from).is_ok();
-        assert!(holds(json!([helm()])));
-        assert!(holds(json!([helm(), set_by("ann", json!({ "f:note": {} }))])));
-        assert!(!holds(json!([helm(), set_by("kubectl-edit", json!({ "f:type": {} }))])));
-        assert!(!holds(json!([set_by("helm", json!({ "f:type": {}, "f:ports": {} }))])));
+        let is_accepted =
+            |managers: Value| require_planned_managers(&planned, &object(managers), &from).is_ok();
+        assert!(is_accepted(json!([helm()])));
+        assert!(is_accepted(json!([helm(), set_by("ann", json!({ "f:note": {} }))])));
+        assert!(!is_accepted(json!([helm(), set_by("kubectl-edit", json!({ "f:type": {} }))])));
+        assert!(!is_accepted(json!([set_by("helm", json!({ "f:type": {}, "f:ports": {} }))])));
         // This tool already owns the field.
-        assert!(holds(
+        assert!(is_accepted(
             json!([{ "manager": "etcdctl-stack", "operation": "Apply", "fieldsV1": { "f:spec": { "f:type": {} } } }])
         ));
     }

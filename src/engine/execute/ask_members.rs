@@ -38,7 +38,7 @@ impl<W: World> Run<'_, W> {
     /// is not an error, so the caller must check the applied index.
     ///
     /// This runs for several voters concurrently, so it cannot use `until`, which needs `&mut self`.
-    pub(super) async fn applying(&self, ordinal: usize, entry: u64) -> Result<Status, Failure> {
+    pub(super) async fn wait_until_applied(&self, ordinal: usize, entry: u64) -> Result<Status, Failure> {
         let began = self.world.now();
         loop {
             let status = self.world.status(ordinal).await?;
@@ -60,10 +60,10 @@ impl<W: World> Run<'_, W> {
         self.list_but(None).await
     }
 
-    /// Waits until a voter other than `going` returns the member list. Use this to avoid a member that is about to be
-    /// stopped or removed.
-    pub(super) async fn list_but(&mut self, going: Option<usize>) -> Result<Membership, Halt> {
-        let listed = self.until(Deadline::Step, SECOND, async |run| match run.try_list(going).await? {
+    /// Waits until a voter other than `excluded` returns the member list. Use this to avoid a member that is about to
+    /// be stopped or removed.
+    pub(super) async fn list_but(&mut self, excluded: Option<usize>) -> Result<Membership, Halt> {
+        let listed = self.until(Deadline::Step, SECOND, async |run| match run.try_list(excluded).await? {
             Ok(membership) => Ok(Probe::Done(membership)),
             Err(reason) => {
                 run.say(format!("a voter to answer: {reason}"));
@@ -75,16 +75,16 @@ impl<W: World> Run<'_, W> {
             .map_err(|reason| Halt::because(format!("no voter answers, or there is no quorum: {reason}")))
     }
 
-    /// Tries each member except `going` once, until a voter returns the member list, and remembers that voter for
+    /// Tries each member except `excluded` once, until a voter returns the member list, and remembers that voter for
     /// later requests. If every member fails, the inner `Err` holds the first error message.
     pub(super) async fn try_list(
         &mut self,
-        going: Option<usize>,
+        excluded: Option<usize>,
     ) -> Result<Result<Membership, String>, Halt> {
         let mut reason = None;
-        for ordinal in self.asking_order().into_iter().filter(|ordinal| Some(*ordinal) != going) {
+        for ordinal in self.asking_order().into_iter().filter(|ordinal| Some(*ordinal) != excluded) {
             self.world.hold_lock().await?;
-            match self.list_of(ordinal).await? {
+            match self.member_list_from(ordinal).await? {
                 Ok(membership) => {
                     self.answered = Some(ordinal);
                     return Ok(Ok(membership));
@@ -113,7 +113,7 @@ impl<W: World> Run<'_, W> {
 
     /// Reads the member list from one member. The inner `Err` holds the reason if the request fails, or if the member
     /// is a learner or belongs to a different cluster than the journal records.
-    async fn list_of(&mut self, ordinal: usize) -> Result<Result<Membership, String>, Halt> {
+    async fn member_list_from(&mut self, ordinal: usize) -> Result<Result<Membership, String>, Halt> {
         if self.answered != Some(ordinal) {
             match self.world.status(ordinal).await {
                 Ok(status) if status.role == Role::Voter => {}
@@ -140,9 +140,9 @@ impl<W: World> Run<'_, W> {
     ///
     /// Another voter may accept the change, because each voter checks it against its own peer connections. After a
     /// peer restarts, a voter can go on treating that peer as disconnected indefinitely.
-    pub(super) fn ask_another(&mut self, membership: &Membership, going: Option<usize>, refusals: usize) {
+    pub(super) fn ask_another(&mut self, membership: &Membership, excluded: Option<usize>, refusals: usize) {
         let mut voters = self.voters(membership);
-        voters.retain(|ordinal| Some(*ordinal) != going);
+        voters.retain(|ordinal| Some(*ordinal) != excluded);
         voters.sort_unstable();
         self.answered = voters.into_iter().cycle().nth(refusals);
     }

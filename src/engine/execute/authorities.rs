@@ -11,7 +11,7 @@ use crate::value::{
 
 /// The pause between two rounds of handshakes. It is long because a member logs each handshake as a rejected
 /// connection.
-const SELDOM: Duration = Duration::from_secs(5);
+const HANDSHAKE_INTERVAL: Duration = Duration::from_secs(5);
 
 impl<W: World> Run<'_, W> {
     /// Fails unless every member has loaded this CA, because a member without it would reject the certificates that it
@@ -20,7 +20,7 @@ impl<W: World> Run<'_, W> {
         let has_loaded = |handshake: &Handshake| {
             handshake.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == authority))
         };
-        match self.first_that_lacks(side, has_loaded).await? {
+        match self.first_failing_handshake(side, has_loaded).await? {
             Some(ordinal) => {
                 let name = self.names.member(ordinal);
                 Err(Halt::because(format!("{name} has not loaded the CA {}", backquoted(authority))))
@@ -30,28 +30,34 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns the first member that is unresponsive or presents a certificate signed by a CA other than `authority`.
-    pub(super) async fn not_presented(&mut self, side: Side, authority: &str) -> Result<Missing, Halt> {
-        let presents =
+    pub(super) async fn first_with_other_issuer(
+        &mut self,
+        side: Side,
+        authority: &str,
+    ) -> Result<Missing, Halt> {
+        let has_expected_issuer =
             |handshake: &Handshake| handshake.issuer.as_deref().is_none_or(|issuer| issuer == authority);
-        let Some(ordinal) = self.first_that_lacks(side, presents).await? else { return Ok(None) };
-        self.pause(SELDOM).await?;
+        let Some(ordinal) = self.first_failing_handshake(side, has_expected_issuer).await? else {
+            return Ok(None);
+        };
+        self.pause(HANDSHAKE_INTERVAL).await?;
         let name = self.names.member(ordinal);
         Ok(Some((ordinal, format!("{name} to present a certificate that {} signed", backquoted(authority)))))
     }
 
     /// Returns the ordinal of the first member that is unresponsive, or whose handshake does not satisfy the
     /// predicate. Skips members that do not use TLS on this `side` (client or peer).
-    async fn first_that_lacks(
+    async fn first_failing_handshake(
         &mut self,
         side: Side,
-        holds: impl Fn(&Handshake) -> bool,
+        is_acceptable: impl Fn(&Handshake) -> bool,
     ) -> Result<Option<usize>, Halt> {
         for member in self.list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
             if self.pod(ordinal).await?.is_some_and(|pod| pod.plain.contains(&side)) {
                 continue;
             }
-            if !self.world.handshake(ordinal, side).await.is_some_and(|handshake| holds(&handshake)) {
+            if !self.world.handshake(ordinal, side).await.is_some_and(|handshake| is_acceptable(&handshake)) {
                 return Ok(Some(ordinal));
             }
         }

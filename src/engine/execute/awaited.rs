@@ -23,20 +23,24 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn lacks(&mut self, wait: &Wait) -> Result<Missing, Halt> {
         let (ordinal, missing) = match wait {
             Wait::Founded { ordinal } => (*ordinal, self.why_not_bootstrapped(*ordinal).await?),
-            Wait::Joined { ordinal, peer_url } => (*ordinal, self.not_joined(*ordinal, peer_url).await?),
-            Wait::Voting { ordinal, peer_url } => (*ordinal, self.not_voting(*ordinal, peer_url).await?),
+            Wait::Joined { ordinal, peer_url } => (*ordinal, self.why_not_joined(*ordinal, peer_url).await?),
+            Wait::Voting { ordinal, peer_url } => (*ordinal, self.why_not_voting(*ordinal, peer_url).await?),
             Wait::Gone { ordinal } => (*ordinal, self.pod(*ordinal).await?.map(|pod| leaving(&pod))),
-            Wait::ClaimGone { ordinal, uid } => (*ordinal, self.claim_stays(*ordinal, uid).await?),
+            Wait::ClaimGone { ordinal, uid } => (*ordinal, self.why_pvc_not_gone(*ordinal, uid).await?),
             Wait::Emptied { ordinal, claim_uid } => {
-                (*ordinal, self.why_not_emptied(*ordinal, claim_uid).await?)
+                (*ordinal, self.why_pvc_not_recreated(*ordinal, claim_uid).await?)
             }
             Wait::Restarted { ordinal, peer_url, pod_uid } => {
-                (*ordinal, self.not_restarted(*ordinal, peer_url, pod_uid).await?)
+                (*ordinal, self.why_not_restarted(*ordinal, peer_url, pod_uid).await?)
             }
-            Wait::Back { ordinals } => return self.first_voter_not_back(ordinals).await,
+            Wait::Back { ordinals } => return self.first_unready_voter(ordinals).await,
             Wait::Adopted { replicas } => return self.not_adopted(*replicas).await,
-            Wait::Presents { side, authority } => return self.not_presented(*side, authority).await,
-            Wait::DataOf { minor, settled } => return self.data_not_of(minor, *settled).await,
+            Wait::Presents { side, authority } => {
+                return self.first_with_other_issuer(*side, authority).await;
+            }
+            Wait::DataOf { minor, settled } => {
+                return self.first_with_other_storage_version(minor, *settled).await;
+            }
             Wait::Grown { ordinal, size } => (*ordinal, self.not_grown(*ordinal, *size).await?),
         };
         Ok(missing.map(|missing| (ordinal, missing)))
@@ -53,7 +57,7 @@ impl<W: World> Run<'_, W> {
         let mut status = match self.world.status(ordinal).await {
             Ok(status) => status,
             Err(Failure::Refused(reason)) if reason.contains(NO_USER) => {
-                return self.locked_out(ordinal).await;
+                return self.handle_auth_rejection(ordinal).await;
             }
             Err(_) => return Ok(Some(format!("{name} to answer"))),
         };
@@ -73,13 +77,13 @@ impl<W: World> Run<'_, W> {
         if status.leader != status.member_id || status.leader.0 == 0 || !status.errors.is_empty() {
             return Ok(Some(format!("{name} to become the leader")));
         }
-        self.not_ready(ordinal).await
+        self.why_not_ready(ordinal).await
     }
 
     /// Handles a member that cannot authenticate this tool, because its data has auth enabled but it does not check
     /// client certificates. A newer pod template may fix that, so an outdated pod is deleted and the wait continues.
     /// Fails if the pod already uses the current template.
-    async fn locked_out(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+    async fn handle_auth_rejection(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         match self.pod(ordinal).await?.filter(|pod| !pod.terminating) {
             Some(pod) if self.is_current_or_delete(ordinal, &pod).await? => Err(Halt::because(format!(
@@ -90,14 +94,14 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    async fn not_ready(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+    async fn why_not_ready(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let is_ready = self.pod(ordinal).await?.is_some_and(|pod| pod.ready && !pod.terminating);
         Ok((!is_ready).then(|| format!("{} to be Ready", self.names.member(ordinal))))
     }
 
     /// Checks that a new member has joined. etcd lists a member without a name until it has started.
-    async fn not_joined(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
-        Ok(match self.started(ordinal, peer_url).await? {
+    async fn why_not_joined(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
+        Ok(match self.member_if_responsive(ordinal, peer_url).await? {
             Err(missing) => Some(missing),
             Ok(member) if member.name.is_empty() => {
                 Some(format!("{} to publish its name", self.names.member(ordinal)))
@@ -106,18 +110,22 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    async fn not_voting(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
+    async fn why_not_voting(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
-        Ok(match self.started(ordinal, peer_url).await? {
+        Ok(match self.member_if_responsive(ordinal, peer_url).await? {
             Err(missing) => Some(missing),
             Ok(member) if member.role != Role::Voter => Some(format!("{name} to become a voter")),
-            Ok(_) => self.not_ready(ordinal).await?,
+            Ok(_) => self.why_not_ready(ordinal).await?,
         })
     }
 
     /// Returns a member's entry in the member list, provided that the member responds. Fails if it belongs to another
     /// cluster, or if etcd no longer lists it.
-    async fn started(&mut self, ordinal: usize, peer_url: &str) -> Result<Result<Member, String>, Halt> {
+    async fn member_if_responsive(
+        &mut self,
+        ordinal: usize,
+        peer_url: &str,
+    ) -> Result<Result<Member, String>, Halt> {
         let name = self.names.member(ordinal);
         let Ok(status) = self.world.status(ordinal).await else {
             return Ok(Err(format!("{name} to answer")));
@@ -134,13 +142,17 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Checks that the PVC with this UID is gone. A new PVC with the same name is ignored.
-    async fn claim_stays(&mut self, ordinal: usize, uid: &str) -> Result<Option<String>, Halt> {
+    async fn why_pvc_not_gone(&mut self, ordinal: usize, uid: &str) -> Result<Option<String>, Halt> {
         let claim = self.claim(ordinal).await?.filter(|claim| claim.uid == uid);
         Ok(claim.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
     }
 
     /// Checks that the PVC with this UID has been replaced by a new one, and that the member has a pod again.
-    async fn why_not_emptied(&mut self, ordinal: usize, claim_uid: &str) -> Result<Option<String>, Halt> {
+    async fn why_pvc_not_recreated(
+        &mut self,
+        ordinal: usize,
+        claim_uid: &str,
+    ) -> Result<Option<String>, Halt> {
         let holder = self.names.holder(ordinal);
         Ok(match self.claim(ordinal).await? {
             Some(claim) if claim.uid != claim_uid && !claim.terminating => {
@@ -159,7 +171,7 @@ impl<W: World> Run<'_, W> {
     /// restart turned out to be unnecessary. It must also be healthy, caught up and Ready.
     ///
     /// On success, remembers the new pod's UID, because a later step may restart the member again.
-    async fn not_restarted(
+    async fn why_not_restarted(
         &mut self,
         ordinal: usize,
         peer_url: &str,
@@ -211,7 +223,7 @@ impl<W: World> Run<'_, W> {
         let Some(Ok(voter_status)) = self.status_of_last_voter().await else {
             return Ok(Some("a voter to answer".to_owned()));
         };
-        let Ok(status) = self.applying(ordinal, voter_status.raft_index).await else {
+        let Ok(status) = self.wait_until_applied(ordinal, voter_status.raft_index).await else {
             return Ok(Some(format!("{name} to answer")));
         };
         if status.member_id != member.id {
@@ -235,7 +247,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the first voter in `ordinals` that is unresponsive, disagrees about the leader, or is not Ready. If the
     /// member list cannot be read, all of them are treated as voters.
-    async fn first_voter_not_back(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
+    async fn first_unready_voter(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
         let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
         let mut leader = None;
         // Only wait for voters. A learner is never Ready, and a member that etcd does not list serves no clients.
@@ -277,7 +289,7 @@ mod tests {
 
     /// Deletion is not immediate. A PVC remains while it is in use, and a pod until its kubelet has stopped it.
     #[test]
-    fn what_is_deleted_is_waited_for_by_its_identity() {
+    fn deletion_waits_tell_old_and_new_objects_apart_by_uid() {
         let fake = Fake::of(3);
         let lacks = |wait: &Wait| fake.run(async |run| run.lacks(wait).await).unwrap().is_some();
         let peer_url = fake.names.peer_url(1);
@@ -293,8 +305,8 @@ mod tests {
         assert!([&gone, &claim, &emptied, &restarted].into_iter().all(lacks));
         for (uid, terminating) in [("new", true), ("new", false)] {
             let mut state = fake.state();
-            let has = state.claims.get_mut(&1).unwrap();
-            (has.uid, has.terminating) = (uid.into(), terminating);
+            let pvc = state.claims.get_mut(&1).unwrap();
+            (pvc.uid, pvc.terminating) = (uid.into(), terminating);
             let pod = state.pods.get_mut(&1).unwrap();
             (pod.uid, pod.terminating) = (uid.into(), terminating);
             drop(state);
@@ -307,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_member_is_waited_for_until_clients_can_connect() {
+    fn bootstrap_waits_until_the_first_pod_is_ready() {
         let fake = Fake::of(1);
         let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await).unwrap();
         assert_eq!(lacks(), None);
@@ -316,7 +328,7 @@ mod tests {
     }
 
     #[test]
-    fn an_alarm_that_came_with_a_snapshot_is_not_waited_out() {
+    fn corrupt_alarm_in_restored_data_fails_the_run_immediately() {
         let fake = Fake::of(1);
         fake.raise(2, "CORRUPT");
         let ended = fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
@@ -324,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn the_alarm_of_a_full_database_is_left_behind_by_a_restore() {
+    fn recording_a_restored_cluster_clears_its_nospace_alarm() {
         let fake = Fake::of(1);
         fake.raise(2, "NOSPACE");
         fake.run(async |run| run.record_cluster().await).unwrap();
@@ -332,9 +344,9 @@ mod tests {
     }
 
     #[test]
-    fn auth_that_came_with_a_snapshot_is_named_and_a_newer_template_is_tried() {
+    fn auth_error_after_a_restore_fails_the_run_unless_the_pod_is_outdated() {
         let fake = Fake::of(1);
-        fake.state().wants_a_user = true;
+        fake.state().requires_auth = true;
         let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
         fake.template_seen(2, "new");
         fake.state().pods.get_mut(&0).unwrap().revision = Some("new".into());
@@ -347,7 +359,7 @@ mod tests {
     type Change = dyn Fn(&mut FakeState);
 
     #[test]
-    fn a_member_is_back_when_it_is_new_healthy_level_and_ready() {
+    fn restart_waits_until_the_member_is_updated_healthy_caught_up_and_ready() {
         let lacks = |change: &Change| {
             let fake = Fake::of(3);
             fake.template_seen(2, "new");
@@ -379,7 +391,7 @@ mod tests {
     }
 
     #[test]
-    fn a_learner_and_one_that_is_not_listed_are_not_waited_for() {
+    fn waiting_for_voters_ignores_learners_and_unlisted_members() {
         let fake = Fake::of(4);
         {
             let mut state = fake.state();

@@ -32,24 +32,28 @@ impl<W: World> Run<'_, W> {
             });
         }
         let password = password.or(generated.as_ref());
-        let creates = matches!(change, Change::AddRole { .. } | Change::AddUser { .. } | Change::Enable);
-        if creates {
-            self.record_access(change, password).await?;
+        let is_creation = matches!(change, Change::AddRole { .. } | Change::AddUser { .. } | Change::Enable);
+        if is_creation {
+            self.record_auth_change(change, password).await?;
         }
         self.repeated(SECOND, async |run| {
             let via = run.via().await?;
             Ok(run.world.change_auth(via, change, password).await)
         })
         .await?;
-        if !creates {
-            self.record_access(change, password).await?;
+        if !is_creation {
+            self.record_auth_change(change, password).await?;
         }
         Ok(())
     }
 
     /// Records an auth change in the journal, along with the version of the password's Secret. Permissions and role
     /// assignments are not recorded. Skips the write if the journal is unchanged.
-    async fn record_access(&mut self, change: &Change, password: Option<&SecretVersion>) -> Result<(), Halt> {
+    async fn record_auth_change(
+        &mut self,
+        change: &Change,
+        password: Option<&SecretVersion>,
+    ) -> Result<(), Halt> {
         let before = self.journal.auth.clone();
         let Made { enabled, roles, users, had_password } = &mut self.journal.auth;
         match change {

@@ -33,7 +33,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// The pod must be deleted because Kubernetes keeps a PVC while a pod uses it. Deleting the PVC first ensures that
     /// the new pod cannot mount the old volume.
-    pub(super) async fn empty(&mut self, ordinal: usize, claim_uid: &str) -> Result<(), Halt> {
+    pub(super) async fn delete_pvc_and_pod(&mut self, ordinal: usize, claim_uid: &str) -> Result<(), Halt> {
         let claim = self.claim(ordinal).await?;
         if claim.is_none_or(|claim| claim.uid != claim_uid) {
             return Ok(());

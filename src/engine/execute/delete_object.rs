@@ -17,7 +17,7 @@ impl<W: World> Run<'_, W> {
     /// if the object no longer belongs to this stack, or if it is a StatefulSet whose PVCs would be deleted with it.
     pub(super) async fn delete_if_ours(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
-            let Some(object) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
+            let Some(object) = run.object_with_uid(key, uid).await? else { return Ok(Ok(())) };
             if let Some(why) = stays_because(&object, &run.names.stack) {
                 return Err(Halt::because(format!("`{key}` cannot be deleted, because {why}")));
             }
@@ -33,7 +33,7 @@ impl<W: World> Run<'_, W> {
         // The lock and the journal are deleted with the namespace, so the run must not write them again. The lock
         // was held until now, so that no other run could take it.
         if key.kind == Kind::Namespace {
-            self.world.give_up_records();
+            self.world.mark_lock_and_journal_deleted();
         }
         self.gone(key, uid).await?;
         self.journal.inventory.forget(key);
@@ -43,14 +43,18 @@ impl<W: World> Run<'_, W> {
     /// Waits until a deleted object is gone. Finalizers can delay this.
     pub(super) async fn gone(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.until_nothing_lacks(async |run| {
-            let Some(object) = run.still_there(key, uid).await? else { return Ok(Probe::Done(())) };
-            Ok(Probe::NotYet(format!("`{key}` to be deleted{}", finalizers(&object))))
+            let Some(object) = run.object_with_uid(key, uid).await? else { return Ok(Probe::Done(())) };
+            Ok(Probe::NotYet(format!("`{key}` to be deleted{}", describe_finalizers(&object))))
         })
         .await
     }
 
     /// Reads the object with this UID. Returns `None` if it is gone or has been recreated.
-    pub(super) async fn still_there(&mut self, key: &ObjectKey, uid: &str) -> Result<Option<Object>, Halt> {
+    pub(super) async fn object_with_uid(
+        &mut self,
+        key: &ObjectKey,
+        uid: &str,
+    ) -> Result<Option<Object>, Halt> {
         Ok(self.look(key).await?.filter(|object| object.uid() == Some(uid)))
     }
 
@@ -68,7 +72,7 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Lists the object's finalizers as a suffix for a message. Returns an empty string if there are none.
-fn finalizers(object: &Object) -> String {
+fn describe_finalizers(object: &Object) -> String {
     let list = object.body.pointer("/metadata/finalizers").and_then(|list| list.as_array());
     let names: Vec<&str> = list.into_iter().flatten().filter_map(|name| name.as_str()).collect();
     if names.is_empty() { String::new() } else { format!("; remaining finalizers: {}", names.join(", ")) }

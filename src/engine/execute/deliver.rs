@@ -27,7 +27,7 @@ pub(super) struct WaitingPod {
 }
 
 /// The state of a snapshot's transfer to a pod.
-struct Shipment<'a> {
+struct Delivery<'a> {
     /// The pod that this tool sends the snapshot to.
     pod: Object,
     /// A variant of `pod` that fetches the snapshot from the bucket. `None` if that is impossible or has failed.
@@ -37,9 +37,9 @@ struct Shipment<'a> {
     /// The UID of the live pod, or `None` until the run has seen it.
     uid: Option<String>,
     /// Whether there is nothing left to send to the pod. The pod's status may not show this yet.
-    has_all: bool,
+    nothing_to_send: bool,
     /// The number of bytes that the pod has fetched.
-    fetched: u64,
+    fetched_bytes: u64,
 }
 
 impl<W: World> Run<'_, W> {
@@ -56,31 +56,33 @@ impl<W: World> Run<'_, W> {
         task: Task,
     ) -> Result<String, Halt> {
         let waiting = self.waiting_pod.take();
-        let (mut leftover, mut has_all) = (self.look(&pod.key).await?, false);
+        let (mut leftover, mut nothing_to_send) = (self.look(&pod.key).await?, false);
         if let Some(live_pod) = &leftover {
             match waiting.as_ref().filter(|waiting| live_pod.uid() == Some(&waiting.uid)) {
-                Some(WaitingPod { has_snapshot: true, .. }) => has_all = true,
+                Some(WaitingPod { has_snapshot: true, .. }) => nothing_to_send = true,
                 Some(_) if progress(live_pod) == Progress::Receives => leftover = None,
-                _ => has_all = is_of_use(live_pod, &pod, SNAPSHOT_LABEL),
+                _ => nothing_to_send = is_of_use(live_pod, &pod, SNAPSHOT_LABEL),
             }
         }
-        if !has_all && let Some(leftover) = leftover {
-            self.end_pod(&pod.key, leftover.uid().unwrap_or_default()).await?;
+        if !nothing_to_send && let Some(leftover) = leftover {
+            self.delete_pod_and_wait(&pod.key, leftover.uid().unwrap_or_default()).await?;
         }
         let receives = pod.body["spec"].get("initContainers").is_some();
         let pod = if receives { self.world.with_room(pod, file).await } else { pod };
         let fetching = if receives { self.world.fetching(&pod, file) } else { None };
-        let mut shipment = Shipment { pod, fetching, file, task, uid: None, has_all, fetched: 0 };
+        let mut delivery =
+            Delivery { pod, fetching, file, task, uid: None, nothing_to_send, fetched_bytes: 0 };
         // Only `--move-in` starts a pod in advance. Client writes are blocked meanwhile, so poll more often.
         let pause = if waiting.is_some() { SOON / 3 } else { HALF_A_SECOND };
-        self.until_nothing_lacks_every(pause, async |run| Box::pin(run.advance(&mut shipment)).await).await
+        self.until_nothing_lacks_every(pause, async |run| Box::pin(run.advance_delivery(&mut delivery)).await)
+            .await
     }
 
     /// Starts the receiving pod before the snapshot is taken. Scheduling, the image pull and the volume attachment
     /// then happen before `--move-in` blocks writes.
     pub(super) async fn start_receiver(&mut self, pod: &Object) -> Result<(), Halt> {
         if let Some(leftover) = self.look(&pod.key).await? {
-            self.end_pod(&pod.key, leftover.uid().unwrap_or_default()).await?;
+            self.delete_pod_and_wait(&pod.key, leftover.uid().unwrap_or_default()).await?;
         }
         let started = self.until_nothing_lacks_every(HALF_A_SECOND, async |run| {
             let Some(live_pod) = run.look(&pod.key).await? else {
@@ -100,31 +102,33 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Reads the pod's status and performs the next action of the transfer. `Probe::Done` holds the pod's UID.
-    async fn advance(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
-        let (key, name) = (shipment.pod.key.clone(), shipment.pod.key.name.clone());
-        let Some(live_pod) = self.look(&key).await? else { return self.create_for(shipment).await };
-        let uid = shipment.uid.insert(live_pod.uid().unwrap_or_default().to_owned()).clone();
+    async fn advance_delivery(&mut self, delivery: &mut Delivery<'_>) -> Result<Probe<String, String>, Halt> {
+        let (key, name) = (delivery.pod.key.clone(), delivery.pod.key.name.clone());
+        let Some(live_pod) = self.look(&key).await? else { return self.create_delivery_pod(delivery).await };
+        let uid = delivery.uid.insert(live_pod.uid().unwrap_or_default().to_owned()).clone();
         let number = self.number;
         if let Some(transfer) =
-            finished_transfers(&live_pod).next().filter(|done| done.bytes != shipment.fetched)
+            finished_transfers(&live_pod).next().filter(|done| done.bytes != delivery.fetched_bytes)
         {
-            (shipment.fetched, shipment.has_all) = (transfer.bytes, true);
+            (delivery.fetched_bytes, delivery.nothing_to_send) = (transfer.bytes, true);
             (self.events)(Event::StepTransfer { number, transfer });
         }
-        let working = shipment.task.awaited(&name);
-        Ok(match shipment.task.next(&name, progress(&live_pod), !shipment.has_all) {
+        let waiting_for_task = delivery.task.awaited(&name);
+        Ok(match delivery.task.next(&name, progress(&live_pod), !delivery.nothing_to_send) {
             Next::Finish => Probe::Done(uid),
             Next::MarkStopped => match or_later(self.world.mark_stopped(&key).await)? {
-                Ok(()) => Probe::NotYet(working),
+                Ok(()) => Probe::NotYet(waiting_for_task),
                 Err(reason) => Probe::NotYet(format!("{name} to answer ({reason})")),
             },
             Next::Failed(why) => {
-                return self.give_up(&key, &uid, format!("the snapshot could not be restored: {why}")).await;
+                return self
+                    .delete_pod_and_fail(&key, &uid, format!("the snapshot could not be restored: {why}"))
+                    .await;
             }
-            Next::Evicted(how) => return self.give_up(&key, &uid, format!("{name} {how}")).await,
+            Next::Evicted(how) => return self.delete_pod_and_fail(&key, &uid, format!("{name} {how}")).await,
             Next::DoWithout(why) => {
-                self.end_pod(&key, &uid).await?;
-                self.go_through_this_machine(shipment, &why);
+                self.delete_pod_and_wait(&key, &uid).await?;
+                self.fall_back_to_sending(delivery, &why);
                 Probe::Again
             }
             Next::AwaitStart(why) => Probe::NotYet(format!("{name} to start{why}")),
@@ -133,21 +137,22 @@ impl<W: World> Run<'_, W> {
                 let Some(transfer) = self.world.transfer_in(&key).await else {
                     return Ok(Probe::NotYet(fetching));
                 };
-                let has_moved = std::mem::replace(&mut shipment.fetched, transfer.bytes) != transfer.bytes;
+                let has_advanced =
+                    std::mem::replace(&mut delivery.fetched_bytes, transfer.bytes) != transfer.bytes;
                 self.say(fetching.clone());
                 (self.events)(Event::StepTransfer { number, transfer });
                 self.pause(HALF_A_SECOND).await?;
-                if has_moved { Probe::Progress(fetching) } else { Probe::NotYet(fetching) }
+                if has_advanced { Probe::Progress(fetching) } else { Probe::NotYet(fetching) }
             }
             Next::Send => {
                 self.say(format!("{name} to receive the snapshot"));
-                match self.moving(async |world| world.send_snapshot(&key, shipment.file).await).await? {
+                match self.moving(async |world| world.send_snapshot(&key, delivery.file).await).await? {
                     Ok(()) => {
-                        shipment.has_all = true;
-                        Probe::Progress(working)
+                        delivery.nothing_to_send = true;
+                        Probe::Progress(waiting_for_task)
                     }
                     Err(Failure::Refused(why)) => {
-                        let evicted = self.eviction(&key).await?;
+                        let evicted = self.detect_eviction(&key).await?;
                         let reason =
                             evicted.unwrap_or_else(|| format!("the snapshot could not be sent: {why}"));
                         return Err(Halt::because(reason));
@@ -158,21 +163,24 @@ impl<W: World> Run<'_, W> {
                     Err(failure) => return Err(failure.into()),
                 }
             }
-            Next::Wait => Probe::NotYet(working),
+            Next::Wait => Probe::NotYet(waiting_for_task),
         })
     }
 
     /// Creates the pod, preferring the variant that fetches from the bucket. Fails if the run has seen the pod before,
     /// which means that it has been deleted or evicted.
-    async fn create_for(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
-        let name = shipment.pod.key.name.clone();
-        if shipment.uid.is_some() {
+    async fn create_delivery_pod(
+        &mut self,
+        delivery: &mut Delivery<'_>,
+    ) -> Result<Probe<String, String>, Halt> {
+        let name = delivery.pod.key.name.clone();
+        if delivery.uid.is_some() {
             return Err(Halt::because(format!("{name} was deleted or evicted before it was done")));
         }
-        match self.world.create(shipment.fetching.as_ref().unwrap_or(&shipment.pod)).await {
+        match self.world.create(delivery.fetching.as_ref().unwrap_or(&delivery.pod)).await {
             Ok(()) | Err(Failure::Unknown(_) | Failure::Stale(_)) => {}
-            Err(Failure::Refused(why)) if shipment.fetching.is_some() => {
-                self.go_through_this_machine(shipment, &why)
+            Err(Failure::Refused(why)) if delivery.fetching.is_some() => {
+                self.fall_back_to_sending(delivery, &why)
             }
             Err(failure) => return Err(failure.into()),
         }
@@ -181,8 +189,8 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Falls back to sending the snapshot from this machine, and tells the user why the pod cannot fetch it.
-    fn go_through_this_machine(&mut self, shipment: &mut Shipment<'_>, why: &str) {
-        (shipment.fetching, shipment.uid, shipment.has_all) = (None, None, false);
+    fn fall_back_to_sending(&mut self, delivery: &mut Delivery<'_>, why: &str) {
+        (delivery.fetching, delivery.uid, delivery.nothing_to_send) = (None, None, false);
         self.note(format!(
             "no pod can read the snapshot from the bucket, so it goes through this machine: {why}"
         ));
@@ -190,7 +198,7 @@ impl<W: World> Run<'_, W> {
 
     /// Checks whether a transfer failed because the pod was evicted, and if so returns an error message. Waits a few
     /// seconds, because the connection breaks before the kubelet reports the eviction.
-    async fn eviction(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
+    async fn detect_eviction(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
         let reported = self.until(Deadline::After(REPORTED_WITHIN), HALF_A_SECOND, async |run| {
             Ok(match run.world.object(key).await.found().map(progress) {
                 Some(Progress::Evicted(how)) => Probe::Done(format!("{} {how}", key.name)),
@@ -203,13 +211,18 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    async fn give_up<T>(&mut self, key: &ObjectKey, uid: &str, reason: String) -> Result<T, Halt> {
-        self.end_pod(key, uid).await?;
+    async fn delete_pod_and_fail<T>(
+        &mut self,
+        key: &ObjectKey,
+        uid: &str,
+        reason: String,
+    ) -> Result<T, Halt> {
+        self.delete_pod_and_wait(key, uid).await?;
         Err(Halt::because(reason))
     }
 
     /// Deletes the pod and waits until it is gone, because until then the pod may still use the volume.
-    async fn end_pod(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
+    async fn delete_pod_and_wait(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.delete(key, uid).await?;
         self.gone(key, uid).await
     }

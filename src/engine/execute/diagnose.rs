@@ -30,7 +30,7 @@ impl<W: World> Run<'_, W> {
     /// deletion, the reason why the pod is missing, a NotReady node, the pod's error, or its phase. If the error is an
     /// unbound PVC, an Event about the PVC is preferred.
     async fn summarize_pod(&self, ordinal: usize) -> String {
-        if let Some(hold) = self.holds(ordinal).await.first() {
+        if let Some(hold) = self.blocking_finalizers(ordinal).await.first() {
             return hold.to_string();
         }
         let pod = match self.world.pod(ordinal).await {
@@ -42,11 +42,11 @@ impl<W: World> Run<'_, W> {
             }
             Lookup::Failed(reason) => return format!("the pod cannot be read: {reason}"),
         };
-        if let Some(lost) = self.lost_node(&pod).await {
-            return lost;
+        if let Some(problem) = self.diagnose_node(&pod).await {
+            return problem;
         }
         match &pod.trouble {
-            Some(trouble) if is_unbound(trouble) => {
+            Some(trouble) if has_unbound_pvc(trouble) => {
                 let mut events = self.world.events(ordinal).await.into_iter();
                 let claim_event = events.find(|event| event.claim.is_some());
                 claim_event.map_or_else(|| trouble.describe(), |event| event.to_string())
@@ -57,22 +57,22 @@ impl<W: World> Run<'_, W> {
                 let why = events.into_iter().find(|event| event.adds_to(&pod));
                 why.map_or(pod.phase, |why| format!("Pending: {why}"))
             }
-            None => state(&pod),
+            None => describe_phase(&pod),
         }
     }
 
     /// Returns the finalizers that are blocking the deletion of a member's pod or PVC.
-    async fn holds(&self, ordinal: usize) -> Vec<Hold> {
+    async fn blocking_finalizers(&self, ordinal: usize) -> Vec<Hold> {
         let (pod, claim) = join(self.world.pod(ordinal), self.world.claim(ordinal)).await;
         Hold::on_deletion(pod.found(), claim.found()).collect()
     }
 
     /// Returns a message if the pod's node is NotReady. Skips the check if the pod is Ready and not terminating.
-    async fn lost_node(&self, pod: &Pod) -> Option<String> {
+    async fn diagnose_node(&self, pod: &Pod) -> Option<String> {
         if pod.ready && !pod.terminating {
             return None;
         }
-        self.world.node(pod.node.as_deref()?).await.found().and_then(|node| lost(pod, node))
+        self.world.node(pod.node.as_deref()?).await.found().and_then(|node| describe_unready_node(pod, node))
     }
 
     /// Builds the error for a wait on a member that timed out. Its details cover what the user would look up next: the
@@ -84,8 +84,9 @@ impl<W: World> Run<'_, W> {
         let mut details = Vec::new();
         match &pod {
             Lookup::Found(pod) => {
-                details.extend(described(pod));
-                details.extend(self.lost_node(pod).await.map(|lost| format!("pod {name} is {lost}")));
+                details.extend(pod_details(pod));
+                details
+                    .extend(self.diagnose_node(pod).await.map(|problem| format!("pod {name} is {problem}")));
                 if pod.trouble.is_none()
                     && let Err(failure) = self.world.status(ordinal).await
                 {
@@ -96,9 +97,9 @@ impl<W: World> Run<'_, W> {
             Lookup::Failed(reason) => details.push(format!("pod {name} cannot be read: {reason}")),
         }
         if let Lookup::Found(claim) = self.world.claim(ordinal).await {
-            details.extend(describe_claim(&claim));
+            details.extend(describe_pvc_problem(&claim));
         }
-        let holds = self.holds(ordinal).await;
+        let holds = self.blocking_finalizers(ordinal).await;
         details.extend(
             holds
                 .iter()
@@ -111,7 +112,7 @@ impl<W: World> Run<'_, W> {
         let cure = cause.filter(Cause::is_of_network).map(|cause| cause.cure(&name));
         details.extend(cure.map(|cure| format!("before you resume: {cure}")));
         details.extend(Clue::lines(&evidence.clues(pod.found()), &mut [].into()));
-        details.extend(self.describe_members().await);
+        details.extend(self.describe_quorum().await);
         Halt::Stopped { reason, details }
     }
 
@@ -138,7 +139,7 @@ impl<W: World> Run<'_, W> {
 
     /// Describes how many voters respond and whether they form a quorum. Returns `None` if the member list cannot be
     /// read.
-    async fn describe_members(&mut self) -> Option<String> {
+    async fn describe_quorum(&mut self) -> Option<String> {
         let mut membership = None;
         for ordinal in 0..self.journal.members.len().max(1) {
             if membership.is_none() {
@@ -151,31 +152,31 @@ impl<W: World> Run<'_, W> {
             up += usize::from(self.world.status(*ordinal).await.is_ok());
         }
         let quorum = crate::value::member::quorum(voters.len());
-        let how = match up {
+        let availability = match up {
             up if up < quorum => "unavailable",
             up if up == quorum => "available, but cannot lose another voter",
             _ => "serving",
         };
-        Some(format!("cluster: {up} of {} voters up, quorum {quorum}: {how}", voters.len()))
+        Some(format!("cluster: {up} of {} voters up, quorum {quorum}: {availability}", voters.len()))
     }
 }
 
 /// Describes a NotReady node and its effect on the pod. Returns `None` if the node is Ready.
-fn lost(pod: &Pod, node: &Node) -> Option<String> {
+fn describe_unready_node(pod: &Pod, node: &Node) -> Option<String> {
     let end = if pod.terminating { ": the pod will be deleted once the node is back or removed" } else { "" };
     (!node.ready).then(|| format!("on {}, which is not Ready{end}", node.name))
 }
 
 /// Describes a pod's phase and restart count.
-fn state(pod: &Pod) -> String {
+fn describe_phase(pod: &Pod) -> String {
     let state = if pod.terminating { "Terminating" } else { &pod.phase };
     match pod.restarts {
         0 => state.to_owned(),
-        count => format!("{state}, {}", times(count)),
+        count => format!("{state}, {}", describe_restarts(count)),
     }
 }
 
-fn times(restarts: i32) -> String {
+fn describe_restarts(restarts: i32) -> String {
     match restarts {
         1 => "restarted once".to_owned(),
         count => format!("restarted {count} times"),
@@ -183,16 +184,18 @@ fn times(restarts: i32) -> String {
 }
 
 /// Describes a pod in one line, followed by lines for its last log message and the meaning of its error, if known.
-fn described(pod: &Pod) -> Vec<String> {
+fn pod_details(pod: &Pod) -> Vec<String> {
     let node = pod.node.as_ref().map(|node| format!(" on {node}")).unwrap_or_default();
     let subject = format!("pod {}{node}", pod.name);
     let Some(trouble) = &pod.trouble else {
         let ready = if pod.ready { "Ready" } else { "not Ready" };
-        return vec![format!("{subject}: {}, {ready}", state(pod))];
+        return vec![format!("{subject}: {}, {ready}", describe_phase(pod))];
     };
     let mut lines = Vec::new();
     lines.push(match trouble.exit_code {
-        Some(code) => format!("{subject}: {}, exit code {code}, {}", trouble.reason, times(pod.restarts)),
+        Some(code) => {
+            format!("{subject}: {}, exit code {code}, {}", trouble.reason, describe_restarts(pod.restarts))
+        }
         None => format!("{subject}: {}: {}", trouble.reason, inert(trouble.essence())),
     });
     lines.extend(trouble.said().map(|said| format!("last log message: {said}")));
@@ -202,7 +205,7 @@ fn described(pod: &Pod) -> Vec<String> {
 
 /// Returns a message if the PVC is being deleted or has lost its volume. A Pending PVC needs no message, because its
 /// Events explain the problem.
-fn describe_claim(claim: &Claim) -> Option<String> {
+fn describe_pvc_problem(claim: &Claim) -> Option<String> {
     if claim.terminating {
         return Some(format!("PVC {} is being deleted", claim.name));
     }
@@ -210,7 +213,7 @@ fn describe_claim(claim: &Claim) -> Option<String> {
 }
 
 /// Returns true if the pod is unschedulable because its PVC is not bound yet.
-fn is_unbound(trouble: &Trouble) -> bool {
+fn has_unbound_pvc(trouble: &Trouble) -> bool {
     trouble.reason == "Unschedulable" && trouble.message.contains("unbound")
 }
 
@@ -226,17 +229,17 @@ mod tests {
         Pod { node: Some("node-1".to_owned()), ready: false, restarts: 3, ..healthy }
     }
 
-    fn died(reason: &str, exit_code: Option<i64>, last_words: Option<&str>) -> Pod {
+    fn crashed_pod(reason: &str, exit_code: Option<i64>, last_words: Option<&str>) -> Pod {
         let (reason, message) = (reason.to_owned(), "back-off 40s restarting failed container".to_owned());
         let last_words = last_words.map(str::to_owned);
         Pod { trouble: Some(Trouble { reason, message, last_words, exit_code }), ..pod() }
     }
 
     #[test]
-    fn a_process_that_died_is_told_by_its_code_its_words_and_their_meaning() {
-        let words = "invalid value \"many\" for flag -max-txn-ops: parse error\nUsage:\n\n  etcd [flags]";
+    fn crashed_pod_shows_exit_code_last_log_message_and_explanation() {
+        let log = "invalid value \"many\" for flag -max-txn-ops: parse error\nUsage:\n\n  etcd [flags]";
         assert_eq!(
-            described(&died("CrashLoopBackOff", Some(2), Some(words))),
+            pod_details(&crashed_pod("CrashLoopBackOff", Some(2), Some(log))),
             [
                 "pod orders-0 on node-1: CrashLoopBackOff, exit code 2, restarted 3 times",
                 "last log message: invalid value \"many\" for flag -max-txn-ops: parse error",
@@ -244,7 +247,7 @@ mod tests {
             ]
         );
         assert_eq!(
-            described(&died("OOMKilled", Some(137), None)),
+            pod_details(&crashed_pod("OOMKilled", Some(137), None)),
             [
                 "pod orders-0 on node-1: OOMKilled, exit code 137, restarted 3 times",
                 "meaning: it needs more memory than `resources.limits` allows",
@@ -253,42 +256,45 @@ mod tests {
     }
 
     #[test]
-    fn only_kills_for_memory_during_the_run_are_reported() {
+    fn only_oom_kills_during_the_run_are_reported() {
         let fake = Fake::of(3);
         let began = fake.now();
         for (ordinal, seconds) in [(0, -60), (1, 5)] {
             fake.state().pods.get_mut(&ordinal).unwrap().killed_for_memory =
                 Some(began + SignedDuration::from_secs(seconds));
         }
-        let told = fake.run(async |run| run.killed_for_memory(began).await);
-        assert_eq!(told, [format!("orders-1 was killed for memory at 08:00:05 UTC: {}", memory::RAISE)]);
+        let messages = fake.run(async |run| run.killed_for_memory(began).await);
+        assert_eq!(messages, [format!("orders-1 was killed for memory at 08:00:05 UTC: {}", memory::RAISE)]);
         assert_eq!(fake.now(), began);
         // If a member is unresponsive but its pod is Ready, the run waits for the kubelet to report an OOM kill.
         fake.state().statuses.remove(&2);
-        assert_eq!(fake.run(async |run| run.killed_for_memory(began).await), told);
+        assert_eq!(fake.run(async |run| run.killed_for_memory(began).await), messages);
         assert_eq!(fake.now(), began + memory::REPORTED_WITHIN);
     }
 
     #[test]
-    fn a_pod_without_trouble_is_described_too() {
-        assert_eq!(described(&pod()), ["pod orders-0 on node-1: Running, restarted 3 times, not Ready"]);
-        let going = Pod { terminating: true, restarts: 0, ..pod() };
-        assert_eq!(state(&going), "Terminating");
+    fn pod_without_errors_shows_its_phase_and_restart_count() {
+        assert_eq!(pod_details(&pod()), ["pod orders-0 on node-1: Running, restarted 3 times, not Ready"]);
+        let terminating_pod = Pod { terminating: true, restarts: 0, ..pod() };
+        assert_eq!(describe_phase(&terminating_pod), "Terminating");
     }
 
     #[test]
-    fn a_pod_on_a_node_that_is_not_ready_says_when_it_goes() {
+    fn unready_node_is_reported_and_explains_a_stuck_pod_deletion() {
         let node = |ready| Node { name: "node-2".to_owned(), ready, schedulable: ready, ..Node::default() };
-        let going = Pod { terminating: true, ..pod() };
+        let terminating_pod = Pod { terminating: true, ..pod() };
         let end = "on node-2, which is not Ready: the pod will be deleted once the node is back or removed";
-        assert_eq!(lost(&going, &node(false)).as_deref(), Some(end));
-        assert_eq!(lost(&pod(), &node(false)).as_deref(), Some("on node-2, which is not Ready"));
-        assert_eq!(lost(&going, &node(true)), None);
+        assert_eq!(describe_unready_node(&terminating_pod, &node(false)).as_deref(), Some(end));
+        assert_eq!(
+            describe_unready_node(&pod(), &node(false)).as_deref(),
+            Some("on node-2, which is not Ready")
+        );
+        assert_eq!(describe_unready_node(&terminating_pod, &node(true)), None);
     }
 
     #[test]
     fn an_event_that_repeats_the_pods_state_is_left_out() {
-        let crashed = died("CrashLoopBackOff", Some(2), None);
+        let crashed = crashed_pod("CrashLoopBackOff", Some(2), None);
         for (reason, message, pod, wanted) in [
             ("BackOff", "Back-off restarting failed container etcd", &crashed, false),
             ("Unhealthy", "Startup probe failed: connection refused", &crashed, false),
@@ -303,17 +309,17 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_is_told_of_when_its_volume_is_gone_or_it_goes_itself() {
+    fn pvc_is_reported_only_if_lost_or_terminating() {
         let bound = Fake::of(1).state().claims[&0].clone();
         let claim =
             |phase: &str, terminating| Claim { phase: phase.to_owned(), terminating, ..bound.clone() };
-        assert_eq!(describe_claim(&claim("Bound", false)), None);
+        assert_eq!(describe_pvc_problem(&claim("Bound", false)), None);
         assert_eq!(
-            describe_claim(&claim("Lost", false)).as_deref(),
+            describe_pvc_problem(&claim("Lost", false)).as_deref(),
             Some("PVC data-orders-0 is Lost: its volume is gone")
         );
         assert_eq!(
-            describe_claim(&claim("Bound", true)).as_deref(),
+            describe_pvc_problem(&claim("Bound", true)).as_deref(),
             Some("PVC data-orders-0 is being deleted")
         );
     }

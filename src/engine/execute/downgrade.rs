@@ -20,7 +20,7 @@ impl<W: World> Run<'_, W> {
     /// etcd is in that state already.
     pub(super) async fn downgrade(&mut self, to: Option<&str>) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
-            let via = run.via_newer().await?;
+            let via = run.member_with_downgrade_status().await?;
             let status = match run.world.status(via).await {
                 Ok(status) => status,
                 Err(failure) => return Ok(Err(failure)),
@@ -43,7 +43,7 @@ impl<W: World> Run<'_, W> {
 
     /// Cancels a downgrade that may be active although no voter reports it (see [`hides_downgrade`]). It would keep a
     /// new member from starting. We cannot check first, so etcd's "no inflight downgrade" error counts as success.
-    pub(super) async fn end_downgrade_to_oldest(&mut self, membership: &Membership) -> Result<(), Halt> {
+    pub(super) async fn cancel_hidden_downgrade(&mut self, membership: &Membership) -> Result<(), Halt> {
         for ordinal in self.voters(membership) {
             if !hides_downgrade(&self.answer(ordinal).await?) {
                 return Ok(());
@@ -60,7 +60,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the ordinal of a member that reports its downgrade status, which needs etcd 3.6 or later. Falls back to
     /// any responsive voter.
-    async fn via_newer(&mut self) -> Result<usize, Halt> {
+    async fn member_with_downgrade_status(&mut self) -> Result<usize, Halt> {
         let via = self.via().await?;
         for ordinal in [via].into_iter().chain(0..ORDINALS) {
             if self.world.status(ordinal).await.is_ok_and(|status| !status.storage_version.is_empty()) {
@@ -84,14 +84,18 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the first member that is unresponsive or whose storage version is not `minor`. If `settled` is true, a
     /// member that still reports a downgrade also counts.
-    pub(super) async fn data_not_of(&mut self, minor: &str, settled: bool) -> Result<Missing, Halt> {
+    pub(super) async fn first_with_other_storage_version(
+        &mut self,
+        minor: &str,
+        settled: bool,
+    ) -> Result<Missing, Halt> {
         for member in self.list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
             let name = self.names.member(ordinal);
             let Ok(status) = self.world.status(ordinal).await else {
                 return Ok(Some((ordinal, format!("{name} to answer"))));
             };
-            if minor_of(format_of(&status)) != minor {
+            if minor_of(storage_version(&status)) != minor {
                 return Ok(Some((ordinal, format!("{name} to change the format of its data to {minor}"))));
             }
             if settled && status.downgrade.is_some() {
@@ -103,6 +107,6 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Returns a member's storage version. etcd 3.5 does not report one, but always uses its own version's format.
-fn format_of(status: &Status) -> &str {
+fn storage_version(status: &Status) -> &str {
     if status.storage_version.is_empty() { &status.version } else { &status.storage_version }
 }

@@ -7,7 +7,7 @@ use crate::{desired::STACK_LABEL, value::object::ObjectKey};
 impl<W: World> Run<'_, W> {
     /// Deletes pods that were left behind when their StatefulSet was deleted. Fails if a StatefulSet with that name
     /// exists again.
-    pub(super) async fn end_pods(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+    pub(super) async fn delete_orphaned_pods(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         if self.look(&self.names.stateful_set()).await?.is_some() {
             return Err(Halt::because(format!("`{}` exists again", self.names.stateful_set())));
         }
@@ -23,7 +23,7 @@ impl<W: World> Run<'_, W> {
     /// been recreated since the plan was made is not modified.
     pub(super) async fn release(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
-            let Some(object) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
+            let Some(object) = run.object_with_uid(key, uid).await? else { return Ok(Ok(())) };
             Ok(run.world.release(&object).await)
         })
         .await?;
@@ -35,7 +35,7 @@ impl<W: World> Run<'_, W> {
     /// neither of them again, and has no lock to release.
     pub(super) async fn delete_records(&mut self) -> Result<(), Halt> {
         self.world.hold_lock().await?;
-        self.world.give_up_records();
+        self.world.mark_lock_and_journal_deleted();
         for key in [self.names.journal(), self.names.lease()] {
             self.repeated(SECOND, async |run| {
                 let object = run.look(&key).await?;
@@ -55,7 +55,7 @@ impl<W: World> Run<'_, W> {
         let key = self.names.namespace_key();
         let what = format!("the contents of `{key}`");
         let neighbours =
-            self.patiently(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
+            self.read_with_retries(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
         let unread = neighbours
             .describe_unread()
             .map(|kinds| format!("it is unclear what else is in it: {kinds} cannot be listed"));

@@ -48,13 +48,13 @@ pub struct FakeState {
     /// For each ordinal, the member IDs that its database marks as removed.
     pub marks: BTreeMap<usize, Vec<Id>>,
     /// Members that respond to this tool but are partitioned from their peers.
-    pub apart: BTreeSet<usize>,
+    pub partitioned: BTreeSet<usize>,
     /// Whether status requests fail because auth is enabled and the client is not authenticated.
-    pub wants_a_user: bool,
+    pub requires_auth: bool,
     /// Members that reject membership changes.
     pub refusing: BTreeSet<usize>,
     /// For each lagging member, the number of entries that it applies every 100 ms.
-    pub pace: BTreeMap<usize, u64>,
+    pub apply_rates: BTreeMap<usize, u64>,
     pub journal: Journal,
     /// The result of a TLS handshake with each member's client or peer port.
     pub handshakes: BTreeMap<(usize, Side), Handshake>,
@@ -108,9 +108,10 @@ impl Fake {
             stack: String::new(),
             step_timeout: Duration::from_secs(120),
         };
-        let (stop, mut quiet) = (Stop::default(), |_| {});
+        let (stop, mut ignore_events) = (Stop::default(), |_| {});
         let journal = self.state().journal.clone();
-        let mut run = Run { journal, number: 1, ..Run::new(self, &self.names, &options, &stop, &mut quiet) };
+        let mut run =
+            Run { journal, number: 1, ..Run::new(self, &self.names, &options, &stop, &mut ignore_events) };
         work(&mut run).now_or_never().expect("nothing here waits")
     }
 
@@ -125,11 +126,11 @@ impl Fake {
         let mut state = self.state();
         state.alarms = vec![Alarm { member_id: id(ordinal), name: name.to_owned() }];
         // In status errors, etcd prints the member ID in decimal.
-        let echo = format!("memberID:{} alarm:{name} ", id(ordinal).0);
-        state.statuses.values_mut().for_each(|status| status.errors = vec![echo.clone()]);
+        let status_error = format!("memberID:{} alarm:{name} ", id(ordinal).0);
+        state.statuses.values_mut().for_each(|status| status.errors = vec![status_error.clone()]);
     }
 
-    fn serves(&self, via: usize) -> Result<RefMut<'_, FakeState>, Failure> {
+    fn state_if_serving(&self, via: usize) -> Result<RefMut<'_, FakeState>, Failure> {
         let state = self.state();
         let serves = state.membership.is_some() && state.statuses.contains_key(&via);
         if serves { Ok(state) } else { Err(Failure::NotNow("no leader".into())) }
@@ -211,11 +212,11 @@ fn status(ordinal: usize) -> Status {
     }
 }
 
-fn found<T: Clone>(value: Option<&T>) -> Lookup<T> {
+fn to_lookup<T: Clone>(value: Option<&T>) -> Lookup<T> {
     value.cloned().map_or(Lookup::Absent, Lookup::Found)
 }
 
-fn refused<T>() -> Result<T, Failure> {
+fn unsupported<T>() -> Result<T, Failure> {
     Err(Failure::Refused("no test needs this".into()))
 }
 
@@ -226,10 +227,10 @@ impl World for Fake {
 
     async fn sleep(&self, time: Duration) {
         let now = self.now() + SignedDuration::try_from(time).expect("short");
-        let FakeState { now: clock, statuses, pace, .. } = &mut *self.state();
+        let FakeState { now: clock, statuses, apply_rates, .. } = &mut *self.state();
         *clock = now;
         let tenths = u64::try_from(time.as_millis() / 100).expect("short");
-        for (ordinal, entries) in pace {
+        for (ordinal, entries) in apply_rates {
             let Some(status) = statuses.get_mut(ordinal) else { continue };
             let applied = status.raft_applied_index + *entries * tenths;
             status.raft_applied_index = applied.min(status.raft_index);
@@ -243,19 +244,19 @@ impl World for Fake {
     async fn object(&self, key: &ObjectKey) -> Lookup<Object> {
         let body = self.state().set.clone();
         let set = (key.kind == Kind::StatefulSet).then(|| Object { key: key.clone(), body });
-        found(set.as_ref())
+        to_lookup(set.as_ref())
     }
 
     async fn pod(&self, ordinal: usize) -> Lookup<Pod> {
-        found(self.state().pods.get(&ordinal))
+        to_lookup(self.state().pods.get(&ordinal))
     }
 
     async fn claim(&self, ordinal: usize) -> Lookup<Claim> {
-        found(self.state().claims.get(&ordinal))
+        to_lookup(self.state().claims.get(&ordinal))
     }
 
     async fn node(&self, name: &str) -> Lookup<Node> {
-        found(self.state().nodes.get(name))
+        to_lookup(self.state().nodes.get(name))
     }
 
     async fn events(&self, _ordinal: usize) -> Vec<observed::Event> {
@@ -263,7 +264,7 @@ impl World for Fake {
     }
 
     async fn create(&self, _object: &Object) -> Result<(), Failure> {
-        refused()
+        unsupported()
     }
 
     async fn apply(
@@ -273,15 +274,15 @@ impl World for Fake {
         _version: Option<&str>,
         _take: &[Conflict],
     ) -> Result<(), Failure> {
-        refused()
+        unsupported()
     }
 
     async fn adopt(&self, _: &Object, _: &str, _: Option<&str>) -> Result<(), Failure> {
-        refused()
+        unsupported()
     }
 
     async fn remove_at(&self, _: &ObjectKey, _: &str, _: &str, _: &str) -> Result<(), Failure> {
-        refused()
+        unsupported()
     }
 
     async fn delete(&self, key: &ObjectKey, _uid: &str) -> Result<(), Failure> {
@@ -305,11 +306,11 @@ impl World for Fake {
     }
 
     async fn delete_as_read(&self, _object: &Object) -> Result<(), Failure> {
-        refused()
+        unsupported()
     }
 
     async fn release(&self, _object: &Object) -> Result<(), Failure> {
-        refused()
+        unsupported()
     }
 
     async fn neighbours(&self) -> Lookup<Neighbours> {
@@ -335,7 +336,7 @@ impl World for Fake {
         _writes: Writes,
         _take: &[Conflict],
     ) -> Result<(), Failure> {
-        refused()
+        unsupported()
     }
 
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {
@@ -343,7 +344,7 @@ impl World for Fake {
     }
 
     async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
-        if self.state().wants_a_user {
+        if self.state().requires_auth {
             return Err(crate::clients::etcd::Error::Refused(crate::clients::etcd::NO_USER.to_owned()).into());
         }
         let status = self.state().statuses.get(&ordinal).cloned();
@@ -351,19 +352,20 @@ impl World for Fake {
     }
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
-        Ok(self.serves(via)?.membership.clone().expect("it serves"))
+        Ok(self.state_if_serving(via)?.membership.clone().expect("it serves"))
     }
 
     async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure> {
-        Ok(self.serves(via)?.alarms.clone())
+        Ok(self.state_if_serving(via)?.alarms.clone())
     }
 
     async fn hash(&self, via: usize, _revision: i64) -> Result<DataHash, Failure> {
-        Ok(self.serves(via)?.hashes.get(&via).copied().unwrap_or_default())
+        Ok(self.state_if_serving(via)?.hashes.get(&via).copied().unwrap_or_default())
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
-        let FakeState { log, alarms, membership, statuses, apart, refusing, .. } = &mut *self.serves(via)?;
+        let FakeState { log, alarms, membership, statuses, partitioned, refusing, .. } =
+            &mut *self.state_if_serving(via)?;
         let members = &mut membership.as_mut().expect("it serves").members;
         match change {
             Change::AddLearner(_) | Change::Promote(_) | Change::Remove(_) if refusing.contains(&via) => {
@@ -383,7 +385,7 @@ impl World for Fake {
                 promoted.for_each(|member| member.role = Role::Voter);
             }
             Change::WriteEntry => {
-                for (_, status) in statuses.iter_mut().filter(|(ordinal, _)| !apart.contains(ordinal)) {
+                for (_, status) in statuses.iter_mut().filter(|(ordinal, _)| !partitioned.contains(ordinal)) {
                     status.raft_index += 1;
                     status.raft_applied_index += 1;
                 }
@@ -396,7 +398,7 @@ impl World for Fake {
             | Change::MoveLeader(_)
             | Change::Compact
             | Change::Defragment
-            | Change::Downgrade(_) => return refused(),
+            | Change::Downgrade(_) => return unsupported(),
         }
         Ok(())
     }
@@ -407,7 +409,7 @@ impl World for Fake {
         change: &access::Change,
         _: Option<&SecretVersion>,
     ) -> Result<(), Failure> {
-        self.serves(via)?.log.push(change.to_string());
+        self.state_if_serving(via)?.log.push(change.to_string());
         Ok(())
     }
 
@@ -423,7 +425,7 @@ impl World for Fake {
     }
 
     async fn send_snapshot(&self, _pod: &ObjectKey, _file: &SnapshotFile) -> Result<(), Failure> {
-        refused()
+        unsupported()
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {

@@ -32,7 +32,7 @@ pub(super) const SETTLE: Duration = Duration::from_secs(30);
 /// Why a precondition does not hold, and what is wrong with each voter.
 struct Objection {
     /// A phrase that completes "waiting for ..." in the progress message.
-    wanted: String,
+    waiting_for: String,
     reason: String,
     details: Vec<String>,
 }
@@ -41,10 +41,12 @@ impl<W: World> Run<'_, W> {
     /// Waits until the voters are healthy enough for the precondition. Fails with the latest problem after `SETTLE`.
     pub(super) async fn healthy_enough(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         let healthy = self.until(Deadline::After(SETTLE), HALF_A_SECOND, async |run| {
-            let Some(Objection { wanted, reason, details }) = run.objection(precondition).await? else {
+            let Some(Objection { waiting_for, reason, details }) =
+                run.check_health_precondition(precondition).await?
+            else {
                 return Ok(Probe::Done(()));
             };
-            run.say(wanted);
+            run.say(waiting_for);
             Ok(Probe::NotYet(Halt::Stopped { reason, details }))
         });
         healthy.await?
@@ -52,80 +54,93 @@ impl<W: World> Run<'_, W> {
 
     /// Checks whether the voters are healthy enough for the precondition, without waiting for them to recover.
     pub(super) async fn holds_now(&mut self, precondition: &Precondition) -> Result<bool, Halt> {
-        Ok(self.objection(precondition).await?.is_none())
+        Ok(self.check_health_precondition(precondition).await?.is_none())
     }
 
     /// Returns the reason why the precondition does not hold, or `None` if it does. Waits for the member list first,
     /// except for a restart, which can be checked without it.
-    async fn objection(&mut self, precondition: &Precondition) -> Result<Option<Objection>, Halt> {
+    async fn check_health_precondition(
+        &mut self,
+        precondition: &Precondition,
+    ) -> Result<Option<Objection>, Halt> {
         if let Precondition::MayRestart { ordinal, .. } = precondition {
-            return self.objection_to_restart(precondition, *ordinal).await;
+            return self.check_restart(precondition, *ordinal).await;
         }
         let membership = self.list().await?;
-        Ok(self.objection_from_voters(precondition, &membership).await)
+        Ok(self.check_voters_and_alarms(precondition, &membership).await)
     }
 
     /// Queries every voter, and returns an objection if too few are healthy or an alarm forbids the change.
     ///
     /// If the precondition targets a specific voter or needs all voters to be healthy, the alarms must also be
     /// readable.
-    async fn objection_from_voters(
+    async fn check_voters_and_alarms(
         &mut self,
         precondition: &Precondition,
         membership: &Membership,
     ) -> Option<Objection> {
         let alarms = self.raised().await;
-        let unread = alarms.as_ref().err().map(|reason| format!("alarms cannot be read: {reason}"));
-        let health = self.health(membership, alarms.unwrap_or_default()).await;
+        let alarms_error = alarms.as_ref().err().map(|reason| format!("alarms cannot be read: {reason}"));
+        let health = self.assess_voters(membership, alarms.unwrap_or_default()).await;
         let target = health.target(precondition);
         let needs_alarms = target.is_some() || *precondition == Precondition::VotersHealthy;
         let alarm = health.forbidding(precondition).first().map(|alarm| alarm.describe());
-        let alarm = if needs_alarms { alarm.or(unread) } else { alarm };
+        let alarm = if needs_alarms { alarm.or(alarms_error) } else { alarm };
         let too_few = health.too_few(precondition);
         let reason = too_few.as_ref().map(ToString::to_string).or_else(|| alarm.clone())?;
-        let whom = match too_few {
+        let required_voters = match too_few {
             Some(TooFew { needs, voters, .. }) if needs < voters => format!("{needs} of {voters} voters"),
             _ => "every voter".to_owned(),
         };
         let mut others = health.voters.iter().filter(|voter| Some(*voter) != target);
         let other_complaint = others.find_map(Voter::complains).or_else(|| alarm.clone());
-        let wanted = format!("{whom} to be healthy: {}", other_complaint.unwrap_or_else(|| reason.clone()));
+        let waiting_for =
+            format!("{required_voters} to be healthy: {}", other_complaint.unwrap_or_else(|| reason.clone()));
         let details = health.complaints().into_iter().chain(alarm.filter(|alarm| *alarm != reason)).collect();
-        Some(Objection { wanted, reason, details })
+        Some(Objection { waiting_for, reason, details })
     }
 
     /// Returns the reason why this member must not restart now, if any. A member without a pod can always restart.
     /// This does not wait for the member list, because the restart may be needed to restore the quorum.
-    async fn objection_to_restart(
+    async fn check_restart(
         &mut self,
         precondition: &Precondition,
         ordinal: usize,
     ) -> Result<Option<Objection>, Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(None) };
         match self.try_list(None).await? {
-            Ok(membership) => Ok(self.objection_from_voters(precondition, &membership).await),
-            Err(unlisted) => {
-                let answers = self.world.status(ordinal).await.is_ok();
-                Ok(self.objection_without_list(&pod, answers, unlisted).await)
+            Ok(membership) => Ok(self.check_voters_and_alarms(precondition, &membership).await),
+            Err(list_error) => {
+                let is_responsive = self.world.status(ordinal).await.is_ok();
+                Ok(self.check_restart_without_member_list(&pod, is_responsive, list_error).await)
             }
         }
     }
 
     /// Checks whether a pod can be restarted when no voter returns the member list, which may mean that the quorum is
     /// lost. Returns `None` if the restart is safe.
-    async fn objection_without_list(&self, pod: &Pod, answers: bool, unlisted: String) -> Option<Objection> {
+    async fn check_restart_without_member_list(
+        &self,
+        pod: &Pod,
+        is_responsive: bool,
+        list_error: String,
+    ) -> Option<Objection> {
         let node = match &pod.node {
             Some(node) => Some(self.world.node(node).await),
             None => None,
         };
-        let objection = objection_without_list(pod, answers, node.as_ref())?;
-        let reason = format!("{objection}, and no voter returned the member list: {unlisted}");
-        Some(Objection { wanted: format!("a voter to answer: {unlisted}"), reason, details: Vec::new() })
+        let objection = restart_risk_without_quorum(pod, is_responsive, node.as_ref())?;
+        let reason = format!("{objection}, and no voter returned the member list: {list_error}");
+        Some(Objection {
+            waiting_for: format!("a voter to answer: {list_error}"),
+            reason,
+            details: Vec::new(),
+        })
     }
 
     /// Queries all voters concurrently. For each one, determines what is wrong with it, if anything, and whether the
     /// cluster already works without it.
-    async fn health(&mut self, membership: &Membership, alarms: Vec<Alarm>) -> Health {
+    async fn assess_voters(&mut self, membership: &Membership, alarms: Vec<Alarm>) -> Health {
         let reading = self.reading(membership, alarms).await;
         let mut voters = Vec::new();
         for member in membership.members.iter().filter(|member| member.role == Role::Voter) {
@@ -140,7 +155,7 @@ impl<W: World> Run<'_, W> {
                 complaint: ailment.as_ref().map(Ailment::to_string),
                 ailment,
                 is_done_without: match ordinal {
-                    Some(ordinal) => self.is_done_without(&reading, ordinal).await,
+                    Some(ordinal) => self.cluster_works_without(&reading, ordinal).await,
                     None => false,
                 },
                 name: name.unwrap_or_else(|| format!("member {}", member.id)),
@@ -154,7 +169,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// The member might only be unreachable from this tool, so `rules::health` also checks that its vote is not
     /// needed.
-    async fn is_done_without(&self, reading: &EtcdReading, ordinal: usize) -> bool {
+    async fn cluster_works_without(&self, reading: &EtcdReading, ordinal: usize) -> bool {
         match reading.statuses.get(&self.names.member(ordinal)) {
             Some(Ok(status)) if reading.membership.lags(status, reading.due) => true,
             Some(Ok(status)) if status.leader.0 != 0 => false,
@@ -181,7 +196,9 @@ impl<W: World> Run<'_, W> {
         let first_answers = join_all(self.voters(membership).into_iter().map(ask)).await;
         let due = committed(first_answers.iter().filter_map(|(_, status)| status.as_ref().ok()));
         let final_answers = first_answers.into_iter().map(async |(ordinal, status)| match status {
-            Ok(status) if status.raft_applied_index < due => (ordinal, self.applying(ordinal, due).await),
+            Ok(status) if status.raft_applied_index < due => {
+                (ordinal, self.wait_until_applied(ordinal, due).await)
+            }
             answer => (ordinal, answer),
         });
         let named = |(ordinal, status): (usize, Result<Status, Failure>)| {
@@ -214,9 +231,13 @@ impl<W: World> Run<'_, W> {
 ///   could no longer be saved. (etcd's `server/embed/serve.go` waits for `ReadyNotify`.)
 /// - A member whose node is NotReady or cannot be read is kept, because its peers may still be able to reach it.
 /// - An unscheduled pod is not running, so it can be deleted.
-fn objection_without_list(pod: &Pod, answers: bool, node: Option<&Lookup<Node>>) -> Option<String> {
+fn restart_risk_without_quorum(
+    pod: &Pod,
+    is_responsive: bool,
+    node: Option<&Lookup<Node>>,
+) -> Option<String> {
     let name = &pod.name;
-    if pod.ready || answers {
+    if pod.ready || is_responsive {
         return Some(format!(
             "`{name}` answers now, but without a quorum it would not answer after a restart"
         ));
@@ -251,13 +272,13 @@ mod tests {
 
     type Change = fn(&mut FakeState);
 
-    fn silence(state: &mut FakeState, ordinal: usize) {
+    fn make_unresponsive(state: &mut FakeState, ordinal: usize) {
         state.statuses.remove(&ordinal);
         state.pods.get_mut(&ordinal).unwrap().ready = false;
     }
 
     #[test]
-    fn without_a_list_only_what_surely_serves_nobody_is_restarted() {
+    fn without_a_member_list_only_members_known_to_be_down_may_restart() {
         let changes: [(bool, Change); 7] = [
             (true, |_| {}),
             (true, |state| state.pods.get_mut(&1).unwrap().node = None),
@@ -270,17 +291,17 @@ mod tests {
             }),
             (false, |state| drop(state.statuses.insert(1, state.statuses[&0].clone()))),
         ];
-        for (number, (may, change)) in changes.into_iter().enumerate() {
+        for (number, (is_allowed, change)) in changes.into_iter().enumerate() {
             let fake = Fake::of(3);
             fake.state().membership = None;
-            silence(&mut fake.state(), 1);
+            make_unresponsive(&mut fake.state(), 1);
             change(&mut fake.state());
-            assert_eq!(precondition(&fake, &may_restart(1, false)).is_ok(), may, "{number}");
+            assert_eq!(precondition(&fake, &may_restart(1, false)).is_ok(), is_allowed, "{number}");
         }
     }
 
     #[test]
-    fn a_corrupt_member_may_go_and_nobody_else_may() {
+    fn corrupt_alarm_only_allows_removing_the_corrupt_member() {
         let removable = |fake: &Fake, ordinal| {
             precondition(fake, &Precondition::Removable { peer_url: fake.names.peer_url(ordinal) }).is_ok()
         };
@@ -289,12 +310,12 @@ mod tests {
         assert!(removable(&fake, 2) && !removable(&fake, 1));
         assert!(precondition(&fake, &Precondition::VotersHealthy).is_err());
         assert!(precondition(&fake, &may_restart(1, false)).is_err());
-        silence(&mut fake.state(), 1);
+        make_unresponsive(&mut fake.state(), 1);
         assert!(!removable(&fake, 2), "one of two would be left");
     }
 
     #[test]
-    fn a_full_database_stands_in_the_way_of_all_but_removals_and_restarts_that_give_it_room() {
+    fn nospace_alarm_only_allows_removals_and_restarts_that_add_space() {
         let fake = Fake::of(3);
         fake.raise(2, "NOSPACE");
         assert!(precondition(&fake, &may_restart(1, true)).is_ok());
@@ -307,41 +328,41 @@ mod tests {
     }
 
     /// Returns a cluster of three in which orders-1 is 1000 entries behind, and applies `pace` entries every 100 ms.
-    fn behind(pace: u64) -> Fake {
+    fn cluster_with_lagging_voter(pace: u64) -> Fake {
         let fake = Fake::of(3);
         fake.state().statuses.values_mut().for_each(|status| status.raft_index = 1007);
         for ordinal in [0, 2] {
             fake.state().statuses.get_mut(&ordinal).unwrap().raft_applied_index = 1007;
         }
-        fake.state().pace.insert(1, pace);
+        fake.state().apply_rates.insert(1, pace);
         fake
     }
 
     #[test]
-    fn while_a_voter_cannot_keep_up_no_other_one_is_touched() {
+    fn lagging_voter_blocks_changes_to_other_voters() {
         let preconditions = |fake: &Fake| {
             let removable = Precondition::Removable { peer_url: fake.names.peer_url(2) };
             [removable, may_restart(2, false), Precondition::VotersHealthy]
         };
         for index in 0..3 {
-            let fake = behind(1);
+            let fake = cluster_with_lagging_voter(1);
             let Err(Halt::Stopped { details, .. }) = precondition(&fake, &preconditions(&fake)[index]) else {
                 panic!("precondition {index} holds")
             };
             let [detail] = &details[..] else { panic!("{details:?}") };
             assert!(detail.starts_with("orders-1 is not keeping up with the leader: it is "), "{detail}");
-            let fake = behind(100);
+            let fake = cluster_with_lagging_voter(100);
             assert!(precondition(&fake, &preconditions(&fake)[index]).is_ok(), "precondition {index}");
         }
-        let fake = behind(0);
+        let fake = cluster_with_lagging_voter(0);
         assert!(precondition(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(1) }).is_ok());
     }
 
     #[test]
-    fn a_removal_says_for_whom_it_waits() {
+    fn blocked_removal_names_the_unhealthy_voter() {
         let fake = Fake::of(5);
         for ordinal in 2..5 {
-            silence(&mut fake.state(), ordinal);
+            make_unresponsive(&mut fake.state(), ordinal);
         }
         let url = fake.names.peer_url(2);
         let said = fake.run(async |run| {

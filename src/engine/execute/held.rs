@@ -60,7 +60,7 @@ impl<'a, W: World> Held<'a, W> {
     }
 
     /// Marks the lock and the journal as deleted, so that the run does not write them again.
-    pub(super) fn give_up_records(&self) {
+    pub(super) fn mark_lock_and_journal_deleted(&self) {
         self.is_deleted.set(true);
     }
 

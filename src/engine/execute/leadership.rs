@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// How long a voter may take to recognize a new leader. A new leader sends its first heartbeat immediately.
-const FOLLOWS_WITHIN: Duration = Duration::from_secs(10);
+const FOLLOW_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The member that is about to stop.
 pub(super) struct Stopping<'a> {
@@ -30,26 +30,26 @@ pub(super) struct Stopping<'a> {
 }
 
 impl<W: World> Run<'_, W> {
-    /// Moves leadership away from `going`, and waits until its followers follow the new leader. `to` lists the
-    /// ordinals of the candidates in order of preference. Does nothing if another member is already the leader.
+    /// Moves leadership away from `stopping`, and waits until its followers follow the new leader. `candidates` lists
+    /// the ordinals of the candidates in order of preference. Does nothing if another member is already the leader.
     pub(super) async fn transfer_leadership(
         &mut self,
-        going: &Stopping<'_>,
-        to: &[usize],
+        stopping: &Stopping<'_>,
+        candidates: &[usize],
     ) -> Result<(), Halt> {
         let mut followers = None;
         let moved = self.until(Deadline::Refusals, SOON, async |run| {
-            let membership = run.list_but(going.ordinal).await?;
+            let membership = run.list_but(stopping.ordinal).await?;
             let leader = match run.answered {
                 Some(voter) => run.world.status(voter).await.map(|status| status.leader),
                 None => Err(Failure::NotNow("no voter answers".to_owned())),
             };
             let reason = match leader {
-                Ok(leader) if leader == going.id => {
+                Ok(leader) if leader == stopping.id => {
                     if followers.is_none() {
-                        followers = Some(run.followers(going, &membership).await);
+                        followers = Some(run.followers_of(stopping, &membership).await);
                     }
-                    let reason = run.request_transfer(going, &membership, to).await?;
+                    let reason = run.request_transfer(stopping, &membership, candidates).await?;
                     if run.has_new_leader(followers.as_deref().unwrap_or_default()).await {
                         return Ok(Probe::Done(()));
                     }
@@ -59,23 +59,23 @@ impl<W: World> Run<'_, W> {
                 Ok(_) => return Ok(Probe::Done(())),
                 Err(failure) => failure.to_string(),
             };
-            let wanted = format!("a member other than {} to become the leader: {reason}", going.name);
-            run.say(wanted.clone());
-            Ok(Probe::NotYet(wanted))
+            let waiting_for = format!("a member other than {} to become the leader: {reason}", stopping.name);
+            run.say(waiting_for.clone());
+            Ok(Probe::NotYet(waiting_for))
         });
-        moved.await?.map_err(|wanted| waited(self.patience(), &wanted))?;
-        self.until_all_follow(going, &followers.unwrap_or_default()).await
+        moved.await?.map_err(|waiting_for| waited(self.patience(), &waiting_for))?;
+        self.wait_for_followers(stopping, &followers.unwrap_or_default()).await
     }
 
-    /// Returns the ordinals of the other voters that report `going` as their leader.
-    async fn followers(&self, going: &Stopping<'_>, membership: &Membership) -> Vec<usize> {
-        let others = self.voters(membership).into_iter().filter(|ordinal| Some(*ordinal) != going.ordinal);
-        let statuses = self.statuses(&others.collect::<Vec<_>>()).await.into_iter();
-        statuses.filter(|(_, status)| status.leader == going.id).map(|(ordinal, _)| ordinal).collect()
+    /// Returns the ordinals of the other voters that report `stopping` as their leader.
+    async fn followers_of(&self, stopping: &Stopping<'_>, membership: &Membership) -> Vec<usize> {
+        let others = self.voters(membership).into_iter().filter(|ordinal| Some(*ordinal) != stopping.ordinal);
+        let statuses = self.read_statuses(&others.collect::<Vec<_>>()).await.into_iter();
+        statuses.filter(|(_, status)| status.leader == stopping.id).map(|(ordinal, _)| ordinal).collect()
     }
 
     /// Queries these members concurrently, and returns the ordinal and status of each one that responds.
-    async fn statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
+    async fn read_statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
         let asked =
             ordinals.iter().map(async |ordinal| Some((*ordinal, self.world.status(*ordinal).await.ok()?)));
         join_all(asked).await.into_iter().flatten().collect()
@@ -84,14 +84,14 @@ impl<W: World> Run<'_, W> {
     /// Returns true if one of the former followers reports itself as the leader. We query all of them, because any
     /// single voter might be cut off from the new leader.
     async fn has_new_leader(&self, followers: &[usize]) -> bool {
-        self.statuses(followers).await.iter().any(|(_, status)| status.leader == status.member_id)
+        self.read_statuses(followers).await.iter().any(|(_, status)| status.leader == status.member_id)
     }
 
-    /// Waits until every former follower of `going` follows the new leader, which proves that they can reach it. On a
-    /// timeout, tries to return leadership to `going` and then fails.
-    async fn until_all_follow(&mut self, going: &Stopping<'_>, followers: &[usize]) -> Result<(), Halt> {
-        let followed = self.until(Deadline::After(FOLLOWS_WITHIN), SOON, async |run| {
-            let statuses = run.statuses(followers).await;
+    /// Waits until every former follower of `stopping` follows the new leader, which proves that they can reach it. On
+    /// a timeout, tries to return leadership to `stopping` and then fails.
+    async fn wait_for_followers(&mut self, stopping: &Stopping<'_>, followers: &[usize]) -> Result<(), Halt> {
+        let followed = self.until(Deadline::After(FOLLOW_TIMEOUT), SOON, async |run| {
+            let statuses = run.read_statuses(followers).await;
             let leader = statuses.iter().find(|(_, status)| status.leader == status.member_id);
             let follows = |ordinal: &usize| {
                 let follower = statuses.iter().find(|(answering, _)| answering == ordinal);
@@ -99,47 +99,50 @@ impl<W: World> Run<'_, W> {
                     .zip(leader)
                     .is_some_and(|((_, follower), (_, leader))| follower.leader == leader.member_id)
             };
-            let Some(lost) = followers.iter().find(|ordinal| !follows(ordinal)) else {
+            let Some(straggler) = followers.iter().find(|ordinal| !follows(ordinal)) else {
                 return Ok(Probe::Done(()));
             };
-            run.say(format!("{} to follow the new leader", run.names.member(*lost)));
-            Ok(Probe::NotYet((*lost, leader.map(|(ordinal, _)| *ordinal))))
+            run.say(format!("{} to follow the new leader", run.names.member(*straggler)));
+            Ok(Probe::NotYet((*straggler, leader.map(|(ordinal, _)| *ordinal))))
         });
-        let Err((lost, leader)) = followed.await? else { return Ok(()) };
-        let (name, lost) = (going.name, self.names.member(lost));
+        let Err((straggler, leader)) = followed.await? else { return Ok(()) };
+        let (name, straggler) = (stopping.name, self.names.member(straggler));
         let mut details = vec![format!("{name} was not stopped")];
         if let Some(leader) = leader {
-            let is_back = or_later(self.world.change(leader, &Change::MoveLeader(going.id)).await)?.is_ok();
-            details.extend(is_back.then(|| format!("{name} is the leader again")));
+            let is_leader_again =
+                or_later(self.world.change(leader, &Change::MoveLeader(stopping.id)).await)?.is_ok();
+            details.extend(is_leader_again.then(|| format!("{name} is the leader again")));
             details.push(format!(
-                "help: check {lost}, and the network between it and {}",
+                "help: check {straggler}, and the network between it and {}",
                 self.names.member(leader)
             ));
         }
         let reason = format!(
-            "the other members may not carry on without {name}: {lost} did not follow the new leader within {} s",
-            FOLLOWS_WITHIN.as_secs()
+            "the other members may not carry on without {name}: {straggler} did not follow the new leader within {} s",
+            FOLLOW_TIMEOUT.as_secs()
         );
         Err(Halt::Stopped { reason, details })
     }
 
-    /// Asks the leader, `going`, to transfer leadership to the first eligible member in `to`. Returns a progress
-    /// message, which says that the transfer has started or why it has not. Fails if the leader does not belong to
-    /// this stack.
+    /// Asks the leader, `stopping`, to transfer leadership to the first eligible member in `candidates`. Returns a
+    /// progress message, which says that the transfer has started or why it has not. Fails if the leader does not
+    /// belong to this stack.
     async fn request_transfer(
         &mut self,
-        going: &Stopping<'_>,
+        stopping: &Stopping<'_>,
         membership: &Membership,
-        to: &[usize],
+        candidates: &[usize],
     ) -> Result<String, Halt> {
-        let Some(leader) = going.ordinal else {
+        let Some(leader) = stopping.ordinal else {
             return Err(Halt::because(format!(
                 "{} is the leader and does not belong to this stack: transfer leadership with `etcdctl \
                  move-leader` first",
-                going.name
+                stopping.name
             )));
         };
-        let Some((successor, id)) = self.successor(leader, going.id, membership, to).await else {
+        let Some((successor, id)) =
+            self.choose_next_leader(leader, stopping.id, membership, candidates).await
+        else {
             return Ok("no other voter is healthy and has caught up".to_owned());
         };
         let refused = or_later(self.world.change(leader, &Change::MoveLeader(id)).await)?.err();
@@ -149,28 +152,28 @@ impl<W: World> Run<'_, W> {
         }))
     }
 
-    /// Returns the ordinal and ID of the first member in `to` that is ready to lead. It must be a healthy voter that
-    /// has caught up and has no alarm except NOSPACE. Returns `None` if there is no such member, or if the leader's
-    /// status or the alarms cannot be read.
-    async fn successor(
+    /// Returns the ordinal and ID of the first member in `candidates` that is ready to lead. It must be a healthy
+    /// voter that has caught up and has no alarm except NOSPACE. Returns `None` if there is no such member, or if the
+    /// leader's status or the alarms cannot be read.
+    async fn choose_next_leader(
         &mut self,
         leader: usize,
         leader_id: Id,
         membership: &Membership,
-        to: &[usize],
+        candidates: &[usize],
     ) -> Option<(usize, Id)> {
-        let due = self.world.status(leader).await.ok()?.raft_index;
+        let commit_index = self.world.status(leader).await.ok()?.raft_index;
         let alarms = self.world.alarms(self.answered?).await.ok()?;
         let has_alarm = |id: Id| alarms.iter().any(|alarm| alarm.member_id == id && !alarm.is_of_space());
-        for ordinal in to {
+        for ordinal in candidates {
             let can_lead = |member: &&Member| {
                 member.role == Role::Voter && member.id != leader_id && !has_alarm(member.id)
             };
             let Some(member) = membership.at(&self.names.peer_url(*ordinal)).filter(can_lead) else {
                 continue;
             };
-            let Ok(status) = self.applying(*ordinal, due).await else { continue };
-            if complaint(&status, membership, member.id, leader_id, due).is_none() {
+            let Ok(status) = self.wait_until_applied(*ordinal, commit_index).await else { continue };
+            if complaint(&status, membership, member.id, leader_id, commit_index).is_none() {
                 return Some((*ordinal, member.id));
             }
         }
