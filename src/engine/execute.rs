@@ -214,7 +214,8 @@ pub(crate) async fn execute_after<W: World>(
 ) -> Report {
     let mut run = Run::new(world, names, options, stop, events);
     run.number = steps_before;
-    let (began, mut done) = (world.now(), 0);
+    let began = world.now();
+    let mut done = 0;
     let result = run.run_all_steps(plan, &mut done).await;
     if result.is_err() {
         run.report_outage(plan, done).await;
@@ -243,7 +244,8 @@ pub(crate) async fn act_alone<W: World>(
     world: &W,
     options: &Options,
 ) -> bool {
-    let (stop, mut ignore_events) = (Stop::default(), |_| {});
+    let stop = Stop::default();
+    let mut ignore_events = |_| {};
     let mut run = Run::new(world, names, options, &stop, &mut ignore_events);
     let Ok(journal) = world.journal().await else { return false };
     run.journal = journal;
@@ -305,7 +307,8 @@ impl<'a, W: World> Run<'a, W> {
             if chosen_after(plan, self.names) == Some(index + 1) {
                 self.record_choice().await?;
             }
-            (*done, self.has_begun) = (index + 1, false);
+            *done = index + 1;
+            self.has_begun = false;
             let milliseconds = self.world.now().duration_since(began).as_millis();
             (self.events)(Event::StepComplete {
                 number: self.number,
@@ -342,8 +345,10 @@ impl<'a, W: World> Run<'a, W> {
             self.acted.push(index);
         }
         self.record_created_objects(step).await?;
-        for (_, wait) in step.after.iter().enumerate().filter(|(index, _)| !awaited.contains(index)) {
-            self.wait(wait).await?;
+        for (index, wait) in step.after.iter().enumerate() {
+            if !awaited.contains(&index) {
+                self.wait(wait).await?;
+            }
         }
         self.record_return(step).await?;
         self.step_done().await
@@ -401,7 +406,7 @@ impl<'a, W: World> Run<'a, W> {
             title: step.map(|step| step.title.clone()).unwrap_or_default(),
             acted: describe_actions(true),
             not_acted: describe_actions(false),
-            waiting_for: Some(self.said.clone()).filter(|said| !said.is_empty()),
+            waiting_for: if self.said.is_empty() { None } else { Some(self.said.clone()) },
         }
     }
 }

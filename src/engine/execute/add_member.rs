@@ -88,17 +88,18 @@ impl<W: World> Run<'_, W> {
         if !has_lost_data(self).await {
             return Ok(());
         }
-        let (name, peer_url) = (self.names.member(ordinal), self.names.peer_url(ordinal));
+        let name = self.names.member(ordinal);
+        let peer_url = self.names.peer_url(ordinal);
         let listed = self.try_list(Some(ordinal)).await?;
         if !listed.is_ok_and(|list| list.at(&peer_url).is_some_and(|member| !member.name.is_empty())) {
             return Ok(());
         }
         // The pod's status can still show an earlier crash just after the member has started, so check again.
         self.pause(2 * SECOND).await?;
-        match self.world.status(ordinal).await.is_err() && has_lost_data(self).await {
-            true => Err(Halt::because(format!("{name} has lost its data with its pod while it was joining"))),
-            false => Ok(()),
+        if self.world.status(ordinal).await.is_err() && has_lost_data(self).await {
+            return Err(Halt::because(format!("{name} has lost its data with its pod while it was joining")));
         }
+        Ok(())
     }
 
     /// Asks etcd to promote a learner. Returns `None` on success, or the error message if a retry may help.
@@ -124,7 +125,8 @@ impl<W: World> Run<'_, W> {
         let caught_up = self.until(Deadline::After(STALL_TIMEOUT), SECOND, async |run| {
             let learner = run.answer(ordinal).await?;
             let leader = run.answer(run.leader_ordinal(membership, &learner)?).await?;
-            let (applied, leader_index) = (learner.raft_applied_index, leader.raft_index);
+            let applied = learner.raft_applied_index;
+            let leader_index = leader.raft_index;
             if applied >= leader_index.saturating_sub(MAX_LAG) {
                 return Ok(Probe::Done(()));
             }
@@ -187,7 +189,8 @@ mod tests {
     }
 
     fn promote(fake: &Fake) -> Result<(), Halt> {
-        let (name, url) = (fake.names.member(2), fake.names.peer_url(2));
+        let name = fake.names.member(2);
+        let url = fake.names.peer_url(2);
         fake.run(async |run| run.promote(2, &name, &url).await)
     }
 

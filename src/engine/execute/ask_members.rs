@@ -17,7 +17,8 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Waits until a member responds, and returns its status. If the step times out, fails with diagnostics.
     pub(super) async fn answer(&mut self, ordinal: usize) -> Result<Status, Halt> {
-        let (name, mut since) = (self.names.member(ordinal), self.world.now());
+        let name = self.names.member(ordinal);
+        let mut since = self.world.now();
         let answer = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
             let reason = match or_later(run.world.status(ordinal).await)? {
                 Ok(status) => return Ok(Probe::Done(status)),

@@ -101,43 +101,41 @@ impl<W: World> Run<'_, W> {
 
     /// Checks that a new member has joined. etcd lists a member without a name until it has started.
     async fn why_not_joined(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
+        let name = self.names.member(ordinal);
         Ok(match self.member_if_responsive(ordinal, peer_url).await? {
-            Err(missing) => Some(missing),
-            Ok(member) if member.name.is_empty() => {
-                Some(format!("{} to publish its name", self.names.member(ordinal)))
-            }
-            Ok(_) => None,
+            None => Some(format!("{name} to answer")),
+            Some(member) if member.name.is_empty() => Some(format!("{name} to publish its name")),
+            Some(_) => None,
         })
     }
 
     async fn why_not_voting(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         Ok(match self.member_if_responsive(ordinal, peer_url).await? {
-            Err(missing) => Some(missing),
-            Ok(member) if member.role != Role::Voter => Some(format!("{name} to become a voter")),
-            Ok(_) => self.why_not_ready(ordinal).await?,
+            None => Some(format!("{name} to answer")),
+            Some(member) if member.role != Role::Voter => Some(format!("{name} to become a voter")),
+            Some(_) => self.why_not_ready(ordinal).await?,
         })
     }
 
-    /// Returns a member's entry in the member list, provided that the member responds. Fails if it belongs to another
+    /// Returns a member's entry in the member list, or `None` if it is unresponsive. Fails if it belongs to another
     /// cluster, or if etcd no longer lists it.
-    async fn member_if_responsive(
-        &mut self,
-        ordinal: usize,
-        peer_url: &str,
-    ) -> Result<Result<Member, String>, Halt> {
+    async fn member_if_responsive(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<Member>, Halt> {
         let name = self.names.member(ordinal);
         let Ok(status) = self.world.status(ordinal).await else {
-            return Ok(Err(format!("{name} to answer")));
+            return Ok(None);
         };
-        match self.journal.cluster_id.filter(|id| *id != status.cluster_id) {
-            Some(id) => {
-                Err(Halt::because(format!("{name} belongs to cluster {}, not to {id}", status.cluster_id)))
-            }
-            None => match self.list().await?.at(peer_url) {
-                Some(member) => Ok(Ok(member.clone())),
-                None => Err(Halt::because(format!("etcd no longer lists {name}"))),
-            },
+        if let Some(id) = self.journal.cluster_id
+            && id != status.cluster_id
+        {
+            return Err(Halt::because(format!(
+                "{name} belongs to cluster {}, not to {id}",
+                status.cluster_id
+            )));
+        }
+        match self.list().await?.at(peer_url) {
+            Some(member) => Ok(Some(member.clone())),
+            None => Err(Halt::because(format!("etcd no longer lists {name}"))),
         }
     }
 
@@ -200,12 +198,14 @@ impl<W: World> Run<'_, W> {
             Ok(membership) => membership,
             Err(reason) => return Ok(Some(format!("a voter to answer: {reason}"))),
         };
-        let missing = self.why_not_caught_up(ordinal, peer_url, &membership).await?;
-        let missing = missing.or_else(|| (!pod.ready).then(|| format!("{name} to be Ready")));
-        if missing.is_none() {
-            self.replaced.insert(pod_uid.to_owned(), pod.uid);
+        if let Some(missing) = self.why_not_caught_up(ordinal, peer_url, &membership).await? {
+            return Ok(Some(missing));
         }
-        Ok(missing)
+        if !pod.ready {
+            return Ok(Some(format!("{name} to be Ready")));
+        }
+        self.replaced.insert(pod_uid.to_owned(), pod.uid);
+        Ok(None)
     }
 
     /// Checks that a restarted member is healthy and has caught up with the voter that returned the member list. Fails
@@ -232,7 +232,8 @@ impl<W: World> Run<'_, W> {
                 status.member_id, member.id
             )));
         }
-        let (applied, due) = (status.raft_applied_index, voter_status.raft_index);
+        let applied = status.raft_applied_index;
+        let due = voter_status.raft_index;
         if membership.lags(&status, due) {
             return Ok(Some(format!("{name} to catch up: entry {applied} of {due}")));
         }
@@ -306,9 +307,11 @@ mod tests {
         for (uid, terminating) in [("new", true), ("new", false)] {
             let mut state = fake.state();
             let pvc = state.claims.get_mut(&1).unwrap();
-            (pvc.uid, pvc.terminating) = (uid.into(), terminating);
+            pvc.uid = uid.into();
+            pvc.terminating = terminating;
             let pod = state.pods.get_mut(&1).unwrap();
-            (pod.uid, pod.terminating) = (uid.into(), terminating);
+            pod.uid = uid.into();
+            pod.terminating = terminating;
             drop(state);
             assert_eq!([lacks(&gone), lacks(&claim)], [true, false]);
             assert_eq!([lacks(&emptied), lacks(&restarted)], [terminating; 2]);

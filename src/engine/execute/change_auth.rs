@@ -63,7 +63,9 @@ impl<W: World> Run<'_, W> {
                 users.insert(user.clone(), password.cloned());
             }
             Change::DeleteUser { user } => {
-                had_password.extend(users.remove(user).flatten().map(|_| user.clone()))
+                if users.remove(user).flatten().is_some() {
+                    had_password.insert(user.clone());
+                }
             }
             Change::Enable => *enabled = true,
             Change::Disable => *enabled = false,

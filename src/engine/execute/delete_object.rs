@@ -23,8 +23,7 @@ impl<W: World> Run<'_, W> {
             }
             if key.kind == Kind::StatefulSet && takes_claims_along(&object) {
                 return Err(Halt::because(format!(
-                    "deleting `{key}` would now delete its PVCs and their \
-                                                  data"
+                    "deleting `{key}` would now delete its PVCs and their data"
                 )));
             }
             Ok(run.world.delete_as_read(&object).await)

@@ -56,7 +56,8 @@ impl<W: World> Run<'_, W> {
         task: Task,
     ) -> Result<String, Halt> {
         let waiting = self.waiting_pod.take();
-        let (mut leftover, mut nothing_to_send) = (self.look(&pod.key).await?, false);
+        let mut leftover = self.look(&pod.key).await?;
+        let mut nothing_to_send = false;
         if let Some(live_pod) = &leftover {
             match waiting.as_ref().filter(|waiting| live_pod.uid() == Some(&waiting.uid)) {
                 Some(WaitingPod { has_snapshot: true, .. }) => nothing_to_send = true,
@@ -103,14 +104,17 @@ impl<W: World> Run<'_, W> {
 
     /// Reads the pod's status and performs the next action of the transfer. `Probe::Done` holds the pod's UID.
     async fn advance_delivery(&mut self, delivery: &mut Delivery<'_>) -> Result<Probe<String, String>, Halt> {
-        let (key, name) = (delivery.pod.key.clone(), delivery.pod.key.name.clone());
+        let key = delivery.pod.key.clone();
+        let name = key.name.clone();
         let Some(live_pod) = self.look(&key).await? else { return self.create_delivery_pod(delivery).await };
-        let uid = delivery.uid.insert(live_pod.uid().unwrap_or_default().to_owned()).clone();
+        let uid = live_pod.uid().unwrap_or_default().to_owned();
+        delivery.uid = Some(uid.clone());
         let number = self.number;
         if let Some(transfer) =
             finished_transfers(&live_pod).next().filter(|done| done.bytes != delivery.fetched_bytes)
         {
-            (delivery.fetched_bytes, delivery.nothing_to_send) = (transfer.bytes, true);
+            delivery.fetched_bytes = transfer.bytes;
+            delivery.nothing_to_send = true;
             (self.events)(Event::StepTransfer { number, transfer });
         }
         let waiting_for_task = delivery.task.awaited(&name);
@@ -137,8 +141,8 @@ impl<W: World> Run<'_, W> {
                 let Some(transfer) = self.world.transfer_in(&key).await else {
                     return Ok(Probe::NotYet(fetching));
                 };
-                let has_advanced =
-                    std::mem::replace(&mut delivery.fetched_bytes, transfer.bytes) != transfer.bytes;
+                let has_advanced = delivery.fetched_bytes != transfer.bytes;
+                delivery.fetched_bytes = transfer.bytes;
                 self.say(fetching.clone());
                 (self.events)(Event::StepTransfer { number, transfer });
                 self.pause(HALF_A_SECOND).await?;
@@ -190,7 +194,9 @@ impl<W: World> Run<'_, W> {
 
     /// Falls back to sending the snapshot from this machine, and tells the user why the pod cannot fetch it.
     fn fall_back_to_sending(&mut self, delivery: &mut Delivery<'_>, why: &str) {
-        (delivery.fetching, delivery.uid, delivery.nothing_to_send) = (None, None, false);
+        delivery.fetching = None;
+        delivery.uid = None;
+        delivery.nothing_to_send = false;
         self.note(format!(
             "no pod can read the snapshot from the bucket, so it goes through this machine: {why}"
         ));

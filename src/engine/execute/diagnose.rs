@@ -230,7 +230,8 @@ mod tests {
     }
 
     fn crashed_pod(reason: &str, exit_code: Option<i64>, last_words: Option<&str>) -> Pod {
-        let (reason, message) = (reason.to_owned(), "back-off 40s restarting failed container".to_owned());
+        let reason = reason.to_owned();
+        let message = "back-off 40s restarting failed container".to_owned();
         let last_words = last_words.map(str::to_owned);
         Pod { trouble: Some(Trouble { reason, message, last_words, exit_code }), ..pod() }
     }

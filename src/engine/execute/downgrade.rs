@@ -33,10 +33,11 @@ impl<W: World> Run<'_, W> {
             let next = if current_target.is_some() { None } else { to.map(str::to_owned) };
             let is_last = next.as_deref() == to;
             let changed = run.world.change(via, &Change::Downgrade(next)).await;
-            Ok(changed.and_then(|()| {
-                let more = || Failure::NotNow("the earlier downgrade to end".to_owned());
-                if is_last { Ok(()) } else { Err(more()) }
-            }))
+            if changed.is_ok() && !is_last {
+                // Only the old downgrade has been cancelled so far. The retry enables the new one.
+                return Ok(Err(Failure::NotNow("the earlier downgrade to end".to_owned())));
+            }
+            Ok(changed)
         })
         .await
     }

@@ -75,12 +75,16 @@ impl Fake {
         let names = Names::of_a_test();
         let mut state = FakeState { now: Timestamp::constant(1_800_000_000, 0), ..FakeState::default() };
         state.journal.cluster_id = Some(CLUSTER);
-        let (digest, who, tool_version) = ("a".into(), "you".into(), "1".into());
-        state.journal.run =
-            Some(journal::Run { digest, who, tool_version, ..journal::Run::started(state.now) });
+        state.journal.run = Some(journal::Run {
+            digest: "a".into(),
+            who: "you".into(),
+            tool_version: "1".into(),
+            ..journal::Run::started(state.now)
+        });
         let mut list = Vec::new();
         for ordinal in 0..members {
-            let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
+            let name = names.member(ordinal);
+            let peer_url = names.peer_url(ordinal);
             state.pods.insert(ordinal, pod(&name, ordinal));
             state.nodes.insert(format!("node-{ordinal}"), node(ordinal));
             state.claims.insert(ordinal, claim(&names.claim(ordinal).name, ordinal));
@@ -108,7 +112,8 @@ impl Fake {
             stack: String::new(),
             step_timeout: Duration::from_secs(120),
         };
-        let (stop, mut ignore_events) = (Stop::default(), |_| {});
+        let stop = Stop::default();
+        let mut ignore_events = |_| {};
         let journal = self.state().journal.clone();
         let mut run =
             Run { journal, number: 1, ..Run::new(self, &self.names, &options, &stop, &mut ignore_events) };
@@ -144,8 +149,13 @@ pub fn id(ordinal: usize) -> Id {
 
 /// Returns the member list entry of a learner that has not started yet.
 fn learner(ordinal: usize, peer_url: String) -> Member {
-    let (name, peer_urls, client_urls) = (String::new(), vec![peer_url], Vec::new());
-    Member { id: id(ordinal), name, peer_urls, client_urls, role: Role::Learner }
+    Member {
+        id: id(ordinal),
+        name: String::new(),
+        peer_urls: vec![peer_url],
+        client_urls: Vec::new(),
+        role: Role::Learner,
+    }
 }
 
 /// Returns a pod error that has only a reason, such as `CrashLoopBackOff`.
@@ -188,8 +198,13 @@ fn node(ordinal: usize) -> Node {
 }
 
 fn claim(name: &str, ordinal: usize) -> Claim {
-    let (uid, version, class) = (format!("claim-{ordinal}"), "1".into(), Some("local".into()));
-    Claim { uid, version, class, cluster_id: Some(CLUSTER), ..Claim::of_pod(&pod(name, ordinal)) }
+    Claim {
+        uid: format!("claim-{ordinal}"),
+        version: "1".into(),
+        class: Some("local".into()),
+        cluster_id: Some(CLUSTER),
+        ..Claim::of_pod(&pod(name, ordinal))
+    }
 }
 
 fn status(ordinal: usize) -> Status {

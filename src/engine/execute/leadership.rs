@@ -106,12 +106,15 @@ impl<W: World> Run<'_, W> {
             Ok(Probe::NotYet((*straggler, leader.map(|(ordinal, _)| *ordinal))))
         });
         let Err((straggler, leader)) = followed.await? else { return Ok(()) };
-        let (name, straggler) = (stopping.name, self.names.member(straggler));
+        let name = stopping.name;
+        let straggler = self.names.member(straggler);
         let mut details = vec![format!("{name} was not stopped")];
         if let Some(leader) = leader {
             let is_leader_again =
                 or_later(self.world.change(leader, &Change::MoveLeader(stopping.id)).await)?.is_ok();
-            details.extend(is_leader_again.then(|| format!("{name} is the leader again")));
+            if is_leader_again {
+                details.push(format!("{name} is the leader again"));
+            }
             details.push(format!(
                 "help: check {straggler}, and the network between it and {}",
                 self.names.member(leader)
