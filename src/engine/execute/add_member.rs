@@ -97,7 +97,7 @@ impl<W: World> Run<'_, W> {
         // The pod's status can still show an earlier crash just after the member has started, so check again.
         self.pause(2 * SECOND).await?;
         if self.world.status(ordinal).await.is_err() && has_lost_data(self).await {
-            return Err(Halt::because(format!("{name} has lost its data with its pod while it was joining")));
+            return Err(Halt::because(format!("{name} lost its pod, and therefore its data, while joining")));
         }
         Ok(())
     }

@@ -69,7 +69,8 @@ impl<W: World> Run<'_, W> {
         status.forget_alarms_of_space();
         if status.repeats_alarms() {
             return Err(Halt::because(format!(
-                "the data of {name} came with an alarm ({}): if you trust that data, and no other copy of it serves, run \
+                "the data on {name} contains an alarm ({}): if you trust this data, and no other cluster is \
+                 serving a copy of it, run \
                  `etcdctl-stack connect FILE --member {name} -- etcdctl alarm disarm` and apply again",
                 status.errors.join(", ").trim_end()
             )));
@@ -87,7 +88,7 @@ impl<W: World> Run<'_, W> {
         let name = self.names.member(ordinal);
         match self.pod(ordinal).await?.filter(|pod| !pod.terminating) {
             Some(pod) if self.is_current_or_delete(ordinal, &pod).await? => Err(Halt::because(format!(
-                "the data of {name} came with auth enabled, so members must check certificates: under \
+                "the data on {name} has auth enabled, so members must check client certificates: under \
                  `[tls.client]`, set `mode = \"mutual\"`, and apply again"
             ))),
             _ => Ok(Some(format!("{name} to start from the new template"))),
@@ -353,7 +354,7 @@ mod tests {
         let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
         fake.template_seen(2, "new");
         fake.state().pods.get_mut(&0).unwrap().revision = Some("new".into());
-        assert!(format!("{:?}", lacks()).contains("came with auth enabled"));
+        assert!(format!("{:?}", lacks()).contains("has auth enabled"));
         fake.state().pods.get_mut(&0).unwrap().revision = Some("old".into());
         assert!(lacks().is_ok());
         assert_eq!(fake.state().log, ["delete orders-0"]);

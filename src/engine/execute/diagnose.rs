@@ -100,11 +100,9 @@ impl<W: World> Run<'_, W> {
             details.extend(describe_pvc_problem(&claim));
         }
         let holds = self.blocking_finalizers(ordinal).await;
-        details.extend(
-            holds
-                .iter()
-                .map(|hold| format!("{hold}; to remove that: {}", hold.command(&self.names.namespace))),
-        );
+        details.extend(holds.iter().map(|hold| {
+            format!("{hold}; to unblock the deletion, run: {}", hold.command(&self.names.namespace))
+        }));
         let pods = join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
         let pods: Vec<&Pod> = pods.iter().filter_map(Lookup::found).collect();
         let cause = causes::shown(&name, &evidence, &pods, &self.names.peer_url(ordinal));

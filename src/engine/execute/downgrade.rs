@@ -35,7 +35,7 @@ impl<W: World> Run<'_, W> {
             let changed = run.world.change(via, &Change::Downgrade(next)).await;
             if changed.is_ok() && !is_last {
                 // Only the old downgrade has been cancelled so far. The retry enables the new one.
-                return Ok(Err(Failure::NotNow("the earlier downgrade to end".to_owned())));
+                return Ok(Err(Failure::NotNow("an earlier downgrade is still being cancelled".to_owned())));
             }
             Ok(changed)
         })

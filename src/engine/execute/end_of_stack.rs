@@ -58,8 +58,8 @@ impl<W: World> Run<'_, W> {
             self.read_with_retries(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
         let unread = neighbours
             .describe_unread()
-            .map(|kinds| format!("it is unclear what else is in it: {kinds} cannot be listed"));
-        match neighbours.describe().map(|others| format!("it holds {others}")).or(unread) {
+            .map(|kinds| format!("it may contain other objects: {kinds} cannot be listed"));
+        match neighbours.describe().map(|others| format!("it contains {others}")).or(unread) {
             None => Ok(()),
             Some(why) => Err(Halt::because(format!("`{key}` cannot be deleted, because {why}"))),
         }
