@@ -346,6 +346,41 @@ const IMPURE: &[&str] = &[
 const HOLD_KEYS: &[&str] =
     &["certificate", "pki", "etcd", "kubernetes", "tunnel", "execute", "backup", "cli"];
 
+/// The methods of `World` that only read, and so need no lock. The writes are listed in `held.rs`.
+const WORLD_READS: &[&str] = &[
+    "alarms",
+    "changed_keys",
+    "claim",
+    "events",
+    "evidence",
+    "fetching",
+    "free_bytes",
+    "handshake",
+    "hash",
+    "journal",
+    "keys_to_write",
+    "marked_removed",
+    "members",
+    "members_applied",
+    "neighbours",
+    "node",
+    "now",
+    "object",
+    "pod",
+    "read_source",
+    "secret",
+    "sleep",
+    "source_position",
+    "source_running",
+    "status",
+    "successor",
+    "token",
+    "transfer_in",
+    "unreached",
+    "vitals",
+    "with_room",
+];
+
 #[test]
 fn groups_use_only_those_above_them() {
     let row = |group: &str| GROUPS.iter().position(|row| row.0 == group);
@@ -423,12 +458,28 @@ fn a_circle_is_found_through_the_files_below_a_module() {
 #[test]
 fn a_run_checks_its_lock_before_every_write() {
     let text = |file: &str| fs::read_to_string(src().join("engine/execute").join(file)).expect("readable");
-    let (world, held) = (text("world.rs"), text("held.rs"));
-    let writes = world.split("async fn ").filter(|method| method.contains(") -> Result<(), Failure>"));
-    let names: Vec<&str> = writes.filter_map(|method| method.split('(').next()).collect();
-    assert!(names.contains(&"write_journal"), "{names:?}");
-    let unchecked = names.into_iter().filter(|name| !held.contains(&format!("fn {name}(")));
-    none(unchecked.map(|name| format!("`World::{name}` is missing in src/engine/execute/held.rs")));
+    let world = text("world.rs");
+    let held = text("held.rs");
+    let mut methods = method_names(&world, "pub trait World {");
+    // This method is the lock check itself.
+    assert!(methods.remove("hold_lock"), "{methods:?}");
+    let writes = method_names(&held, "under_the_lock! {");
+    let reads: BTreeSet<&str> = WORLD_READS.iter().copied().collect();
+
+    none(reads.difference(&methods).map(|name| format!("`World::{name}` does not exist")));
+    none(reads.intersection(&writes).map(|name| format!("`World::{name}` is both a read and a write")));
+    methods.retain(|name| !reads.contains(name) && !writes.contains(name));
+    assert!(methods.is_empty(), "add to src/engine/execute/held.rs or to WORLD_READS: {methods:?}");
+}
+
+/// Returns the names of the methods declared between `opening` and the end of its top-level item.
+fn method_names<'a>(source: &'a str, opening: &str) -> BTreeSet<&'a str> {
+    let (_, rest) = source.split_once(opening).expect("the block exists");
+    rest.lines()
+        .take_while(|line| *line != "}")
+        .filter_map(|line| line.trim_start().trim_start_matches("async ").strip_prefix("fn "))
+        .filter_map(|signature| signature.split(['(', '<']).next())
+        .collect()
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::{
     ops::Deref,
 };
 
-use super::{Failure, World};
+use super::{Failure, OnVolume, World};
 use crate::{
     backup::snapshot::Confirmed,
     clients::etcd::{Change, KeyWrite},
@@ -15,6 +15,7 @@ use crate::{
         access::{self, SecretVersion},
         binding::{Binding, Binds},
         certificate::{Request, Writes},
+        member::{DataHash, Id},
         object::{Object, ObjectKey},
         quantity::Quantity,
         source::{Fence, Position, Question},
@@ -98,6 +99,10 @@ impl<'a, W: World> Held<'a, W> {
         fn snapshot(via: usize, confirmed: Confirmed) -> Snapshot;
         fn read_back(file: &SnapshotFile) -> ();
         fn record_choice(via: usize, source: Option<String>) -> ();
+        fn read_volume(pod: &Object, cluster: Id, above: i64) -> OnVolume;
+        fn try_source(cluster_id: Id, pod: &Object) -> Object;
+        fn save_source(cluster_id: Id) -> (SnapshotFile, DataHash);
+        fn save_and_send_source(cluster_id: Id, pod: &ObjectKey) -> ((SnapshotFile, DataHash), bool);
         fn fence_source(fence: Fence, is_raised: bool) -> ();
         fn ask_person(question: Question, fence: Fence) -> Vec<Position>;
         fn write_journal(journal: &Journal) -> ();
