@@ -27,7 +27,7 @@ pub(crate) use facts::authority as read_authority;
 pub use facts::{authorities, facts, handshake};
 pub(crate) use identity::identity;
 pub use renew::renew;
-use renew::trusted;
+use renew::trust_bundle;
 
 /// An error from issuing or reading a certificate. The caller must say which certificate it concerns.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -101,35 +101,37 @@ pub enum Signer {
 pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Option<Credentials>, Error> {
     let issued = match signer {
         Signer::Itself(copied) => {
-            let (new, above) = created(request, copied, now)?;
-            bundled(new, None, above, now)
+            let (new, parents) = create_or_import_ca(request, copied, now)?;
+            ca_credentials(new, None, parents, now)
         }
         Signer::Again(old, copied) => {
-            let (renewed, above) = match copied {
-                Some(_) => created(request, copied, now)?,
-                None => (renew(&own(&old), request, now)?, String::new()),
+            let (renewed, parents) = match copied {
+                Some(_) => create_or_import_ca(request, copied, now)?,
+                None => (renew(&pair_of(&old), request, now)?, String::new()),
             };
-            if renewed == own(&old) && old.ca_pem.contains(&above) {
+            if renewed == pair_of(&old) && old.ca_pem.contains(&parents) {
                 return Ok(None);
             }
             let next =
-                old.next.filter(|_| renew::have_one_key(&renewed.certificate_pem, &old.certificate_pem));
-            bundled(renewed, next, [above, old.certificate_pem, old.ca_pem].join("\n"), now)
+                old.next.filter(|_| renew::have_same_key(&renewed.certificate_pem, &old.certificate_pem));
+            ca_credentials(renewed, next, [parents, old.certificate_pem, old.ca_pem].join("\n"), now)
         }
         Signer::Next(Credentials { next: Some(_), .. }, _)
         | Signer::TakesOver(Credentials { next: None, .. }) => {
             return Ok(None);
         }
         Signer::Next(present, copied) => {
-            let (next, above) = created(request, copied, now)?;
-            bundled(own(&present), Some(next), above + &present.ca_pem, now)
+            let (next, parents) = create_or_import_ca(request, copied, now)?;
+            ca_credentials(pair_of(&present), Some(next), parents + &present.ca_pem, now)
         }
-        Signer::TakesOver(Credentials { next: Some(next), ca_pem, .. }) => bundled(next, None, ca_pem, now),
-        Signer::Authority(authority) => signed(request, &own(&authority), &authority, now),
+        Signer::TakesOver(Credentials { next: Some(next), ca_pem, .. }) => {
+            ca_credentials(next, None, ca_pem, now)
+        }
+        Signer::Authority(authority) => leaf_credentials(request, &pair_of(&authority), &authority, now),
         Signer::ByNext(authority) => {
             // If there is no successor, the rotation has finished and the current CA is the new CA.
-            let next = authority.next.clone().unwrap_or_else(|| own(&authority));
-            signed(request, &next, &authority, now)
+            let next = authority.next.clone().unwrap_or_else(|| pair_of(&authority));
+            leaf_credentials(request, &next, &authority, now)
         }
     };
     issued.map(Some)
@@ -137,46 +139,55 @@ pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Opti
 
 /// Builds the contents of a CA's Secret. Its bundle keeps only the `known` certificates that the CA or its
 /// successor still needs.
-fn bundled(pair: Pair, next: Option<Pair>, known: String, now: Timestamp) -> Result<Credentials, Error> {
+fn ca_credentials(
+    pair: Pair,
+    next: Option<Pair>,
+    known: String,
+    now: Timestamp,
+) -> Result<Credentials, Error> {
     let Pair { certificate_pem, key_pem } = pair;
     let all = Credentials { ca_pem: known, certificate_pem, key_pem, next };
-    Ok(Credentials { ca_pem: trusted(&all, now)? + &renew::related_authorities(&all)?, ..all })
+    Ok(Credentials { ca_pem: trust_bundle(&all, now)? + &renew::parent_cas(&all)?, ..all })
 }
 
 /// Generates a CA, or imports `copied`. Returns the CA and the PEM certificates of its parent CAs.
-fn created(request: &Request, copied: Option<Credentials>, now: Timestamp) -> Result<(Pair, String), Error> {
+fn create_or_import_ca(
+    request: &Request,
+    copied: Option<Credentials>,
+    now: Timestamp,
+) -> Result<(Pair, String), Error> {
     let Some(copied) = copied else { return Ok((authority(request, now)?, String::new())) };
-    let Pair { certificate_pem, key_pem } = own(&copied);
-    let one = Pair { certificate_pem: renew::first(&certificate_pem)?, key_pem };
+    let Pair { certificate_pem, key_pem } = pair_of(&copied);
+    let pair = Pair { certificate_pem: renew::first_certificate_pem(&certificate_pem)?, key_pem };
     // Check that the imported CA can sign certificates.
-    issuer(&one)?;
-    Ok((one, renew::related_authorities(&copied)?))
+    issuer(&pair)?;
+    Ok((pair, renew::parent_cas(&copied)?))
 }
 
 /// Issues a leaf certificate together with its CA bundle.
 ///
 /// Members trust only the issuing CA. Clients also get its parent CAs, because OpenSSL requires a chain that
 /// ends at a root.
-fn signed(
+fn leaf_credentials(
     request: &Request,
     signer: &Pair,
     authority: &Credentials,
     now: Timestamp,
 ) -> Result<Credentials, Error> {
-    let mut trusted = trusted(authority, now)?;
+    let mut trust_bundle = trust_bundle(authority, now)?;
     if request.usage == Usage::Client {
-        trusted.push_str(&renew::related_authorities(authority)?);
+        trust_bundle.push_str(&renew::parent_cas(authority)?);
     }
     let mut leaf = leaf(request, signer, now)?;
     // Append the intermediate CA for clients that trust only the root.
     if !renew::is_self_signed(&signer.certificate_pem)? {
-        leaf.certificate_pem.push_str(&renew::first(&signer.certificate_pem)?);
+        leaf.certificate_pem.push_str(&renew::first_certificate_pem(&signer.certificate_pem)?);
     }
     let Pair { certificate_pem, key_pem } = leaf;
-    Ok(Credentials { ca_pem: trusted, certificate_pem, key_pem, next: None })
+    Ok(Credentials { ca_pem: trust_bundle, certificate_pem, key_pem, next: None })
 }
 
-fn own(credentials: &Credentials) -> Pair {
+fn pair_of(credentials: &Credentials) -> Pair {
     let Credentials { certificate_pem, key_pem, .. } = credentials.clone();
     Pair { certificate_pem, key_pem }
 }
@@ -187,31 +198,31 @@ pub fn authority(request: &Request, now: Timestamp) -> Result<Pair, Error> {
         return Err(Error::WrongUsage(request.usage));
     }
     let key = new_key()?;
-    let mut params = params(request, &key, now, ends(request, now)?)?;
+    let mut params = params(request, &key, now, requested_expiry(request, now)?)?;
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-    let certificate = params.self_signed(&key).map_err(issue)?;
+    let certificate = params.self_signed(&key).map_err(issue_error)?;
     Ok(Pair { certificate_pem: certificate.pem(), key_pem: key.serialize_pem() })
 }
 
 /// Issues a leaf certificate with a new P-256 key. It expires no later than its CA, because a chain is valid
 /// only while all of its certificates are.
 pub fn leaf(request: &Request, authority: &Pair, now: Timestamp) -> Result<Pair, Error> {
-    let purposes = purposes(request.usage)?;
+    let purposes = extended_key_usages(request.usage)?;
     let (issuer, authority_ends) = issuer(authority)?;
     if authority_ends <= now {
         return Err(Error::AuthorityEnded(authority_ends));
     }
     let key = new_key()?;
-    let mut params = params(request, &key, now, ends(request, now)?.min(authority_ends))?;
+    let mut params = params(request, &key, now, requested_expiry(request, now)?.min(authority_ends))?;
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = purposes;
-    let certificate = params.signed_by(&key, &issuer).map_err(issue)?;
+    let certificate = params.signed_by(&key, &issuer).map_err(issue_error)?;
     Ok(Pair { certificate_pem: certificate.pem(), key_pem: key.serialize_pem() })
 }
 
-fn purposes(usage: Usage) -> Result<Vec<ExtendedKeyUsagePurpose>, Error> {
+fn extended_key_usages(usage: Usage) -> Result<Vec<ExtendedKeyUsagePurpose>, Error> {
     match usage {
         Usage::Authority => Err(Error::WrongUsage(usage)),
         Usage::ServerAndClient => {
@@ -227,9 +238,9 @@ fn purposes(usage: Usage) -> Result<Vec<ExtendedKeyUsagePurpose>, Error> {
 fn issuer(authority: &Pair) -> Result<(Issuer<'static, KeyPair>, Timestamp), Error> {
     let der = facts::first_certificate(authority.certificate_pem.as_bytes())?;
     let certificate = facts::parse(&der)?;
-    let key = renew::own_key(authority, &certificate)?;
+    let key = renew::ca_signing_key(authority, &certificate)?;
     let ends = facts::timestamp(certificate.validity().not_after)?;
-    Ok((Issuer::from_ca_cert_der(&der, key).map_err(issue)?, ends))
+    Ok((Issuer::from_ca_cert_der(&der, key).map_err(issue_error)?, ends))
 }
 
 fn params(
@@ -246,12 +257,12 @@ fn params(
         name => params.distinguished_name.push(DnType::CommonName, name),
     }
     for name in &request.dns_names {
-        let name = name.as_str().try_into().map_err(issue)?;
+        let name = name.as_str().try_into().map_err(issue_error)?;
         params.subject_alt_names.push(SanType::DnsName(name));
     }
     params.subject_alt_names.extend(request.ip_addresses.iter().copied().map(SanType::IpAddress));
-    params.not_before = offset(now - BACKDATED)?;
-    params.not_after = offset(not_after)?;
+    params.not_before = to_offset_date_time(now - BACKDATED)?;
+    params.not_after = to_offset_date_time(not_after)?;
     params.serial_number = Some(serial(key, now));
     params.use_authority_key_identifier_extension = true;
     Ok(params)
@@ -261,27 +272,27 @@ fn params(
 /// renewed CA keeps its key. The top bit is cleared because serial numbers must be positive (RFC 5280,
 /// 4.1.2.2).
 fn serial(key: &KeyPair, now: Timestamp) -> SerialNumber {
-    let of = [key.public_key_raw(), &now.as_second().to_be_bytes()].concat();
-    let mut bytes = Sha256::digest(of)[..16].to_vec();
+    let seed = [key.public_key_raw(), &now.as_second().to_be_bytes()].concat();
+    let mut bytes = Sha256::digest(seed)[..16].to_vec();
     bytes[0] &= 0x7f;
     SerialNumber::from(bytes)
 }
 
 fn new_key() -> Result<KeyPair, Error> {
-    KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(issue)
+    KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(issue_error)
 }
 
-fn ends(request: &Request, now: Timestamp) -> Result<Timestamp, Error> {
+fn requested_expiry(request: &Request, now: Timestamp) -> Result<Timestamp, Error> {
     let hours = i64::from(request.days) * 24;
     now.checked_add(SignedDuration::from_hours(hours)).map_err(|_| Error::TooLong(request.days))
 }
 
 /// Converts a timestamp for `rcgen`, truncating it to the whole seconds that certificates store.
-fn offset(moment: Timestamp) -> Result<OffsetDateTime, Error> {
-    OffsetDateTime::from_unix_timestamp(moment.as_second()).map_err(issue)
+fn to_offset_date_time(moment: Timestamp) -> Result<OffsetDateTime, Error> {
+    OffsetDateTime::from_unix_timestamp(moment.as_second()).map_err(issue_error)
 }
 
-fn issue(error: impl fmt::Display) -> Error {
+fn issue_error(error: impl fmt::Display) -> Error {
     Error::Issue(error.to_string())
 }
 

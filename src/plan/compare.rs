@@ -84,38 +84,37 @@ pub struct Comparison {
 pub fn compare(given: Given<'_>) -> Comparison {
     let Given { desired, observed, .. } = given;
     let mut result = Comparison::default();
-    result.namespace(given);
+    result.compare_namespace(given);
     if namespace_goes(desired, &observed.live) {
         // A terminating namespace would reject every object, so report the problem only once.
         return result;
     }
     for object in desired.objects().into_iter().filter(|object| object.key != desired.namespace.key) {
-        result.object(given, object);
+        result.compare_object(given, object);
     }
     // Bad certificates only cut off members that are running with them. New pods start after the certificates
     // are issued, and members that await adoption do not use our certificates.
     let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
     let runs = observed.members != Members::NotRunning && theirs.is_none();
     result.cut_off = runs
-        && result
-            .issues
-            .iter()
-            .any(|(key, reason)| cuts_off(desired, key, reason) || lacks_a_member(given, key));
+        && result.issues.iter().any(|(key, reason)| {
+            breaks_connections(desired, key, reason) || lacks_member_hostname(given, key)
+        });
     result.unread.extend(unread(observed));
-    result.unread.extend(missing_dry_runs(given));
-    result.left_over(given);
-    result.no_object(desired);
-    result.version(given);
-    result.clients(given);
-    result.unlisted_clients(given);
-    result.existing(given);
-    result.peer_address(given);
-    result.user(given);
-    result.mesh(given);
-    result.disk_limit(given);
-    result.memory_limit(given);
-    result.token(given);
-    result.data_folder(given);
+    result.unread.extend(failed_dry_runs(given));
+    result.prune_leftovers(given);
+    result.check_ownership_entries(desired);
+    result.check_version(given);
+    result.check_client_access(given);
+    result.warn_of_unlisted_clients(given);
+    result.check_existing_certificates(given);
+    result.check_peer_address(given);
+    result.check_run_as_user(given);
+    result.check_service_mesh(given);
+    result.check_disk_limit(given);
+    result.check_memory_limit(given);
+    result.check_cluster_token(given);
+    result.check_data_directories(given);
     result
 }
 
@@ -123,14 +122,14 @@ pub fn compare(given: Given<'_>) -> Comparison {
 pub fn only(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
     let mut result = Comparison::default();
     for object in given.desired.objects().into_iter().filter(|object| keys.contains(&object.key)) {
-        result.object(given, object);
+        result.compare_object(given, object);
     }
     result.unread.extend(unread(given.observed));
     result
 }
 
 /// Returns true if the members are unreachable, or have no quorum, until this certificate is issued.
-fn cuts_off(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
+fn breaks_connections(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
     let names = &desired.names;
     let used = [
         names.client_authority(),
@@ -152,12 +151,12 @@ fn cuts_off(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
 
 /// Returns true if `key` holds the server or peer certificate, and that certificate lacks the host name of a
 /// member with a pod. Connections to that member fail TLS verification.
-fn lacks_a_member(Given { desired, observed, roster, .. }: Given<'_>, key: &ObjectKey) -> bool {
+fn lacks_member_hostname(Given { desired, observed, roster, .. }: Given<'_>, key: &ObjectKey) -> bool {
     let names = &desired.names;
     let side = Side::BOTH.into_iter().find(|side| names.mounted(*side) == *key);
     side.zip(facts::certificate_in(&observed.live, key)).is_some_and(|(side, certificate)| {
-        let mut with_pods = roster.members().filter(|known| known.pod.is_some());
-        with_pods.any(|known| !certificate.is_for(&names.host_for(side, known.ordinal)))
+        let mut with_pods = roster.members().filter(|member| member.pod.is_some());
+        with_pods.any(|member| !certificate.is_for(&names.host_for(side, member.ordinal)))
     })
 }
 
@@ -178,7 +177,7 @@ pub fn silent_members(observed: &Observed, should_answer: bool) -> Option<Unread
 }
 
 /// Returns an error for each dry run of the next pod or PVC that could not be performed.
-fn missing_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
+fn failed_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
     let Given { desired, observed, .. } = given;
     let next = next_pod(desired, &observed.live).into_iter().chain(next_claim(desired, &observed.live));
     next.map(|object| object.key).filter_map(|key| match observed.proposals.get(&key)? {
@@ -188,7 +187,7 @@ fn missing_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
 }
 
 impl Comparison {
-    fn namespace(&mut self, given: Given<'_>) {
+    fn compare_namespace(&mut self, given: Given<'_>) {
         let Given { desired, observed, .. } = given;
         let key = &desired.namespace.key;
         match observed.live.objects.get(key) {
@@ -206,12 +205,12 @@ impl Comparison {
             ),
             Some(Lookup::Absent) | None => {
                 let (body, none) = (&desired.namespace.body, Defaults::of(None));
-                self.changes.push(create(&desired.namespace, Confidence::Predicted, body, none));
+                self.changes.push(creation_change(&desired.namespace, Confidence::Predicted, body, none));
             }
         }
     }
 
-    fn object(&mut self, given: Given<'_>, object: &Object) {
+    fn compare_object(&mut self, given: Given<'_>, object: &Object) {
         let Given { desired, observed, .. } = given;
         let found = match observed.live.objects.get(&object.key) {
             Some(Lookup::Failed(reason)) => {
@@ -229,18 +228,24 @@ impl Comparison {
         {
             return self.blocked.push(adopt::foreign_object_reason(given, object, found, &whose));
         }
-        self.ours(given, object, found, adopted);
+        self.compare_owned_object(given, object, found, adopted);
     }
 
     /// Compares an object that the stack owns, or is about to create or adopt.
-    fn ours(&mut self, given: Given<'_>, object: &Object, found: Option<&Object>, adopted: Option<&Object>) {
+    fn compare_owned_object(
+        &mut self,
+        given: Given<'_>,
+        object: &Object,
+        found: Option<&Object>,
+        adopted: Option<&Object>,
+    ) {
         let Given { desired, observed, .. } = given;
         let secret = desired.secrets.iter().find(|secret| secret.object.key == object.key);
         let mut unchangeable = found.map(|found| immutable::unchangeable(object, found)).unwrap_or_default();
         if let Some(blocked) = immutable::refused(&object.key, &unchangeable) {
             return self.blocked.push(blocked);
         }
-        let issue = match secret.map(|secret| self.certificate(given, secret, found, &unchangeable)) {
+        let issue = match secret.map(|secret| self.judge_certificate(given, secret, found, &unchangeable)) {
             None | Some(Verdict::Good) => None,
             Some(Verdict::Issue(reason)) => Some(reason),
             Some(Verdict::Stop(blocked)) => return self.blocked.push(blocked),
@@ -259,55 +264,61 @@ impl Comparison {
         if !refused.is_empty() {
             return self.blocked.extend(refused);
         }
-        let Some((confidence, after)) = self.proposal(given, object) else { return };
+        let Some((confidence, after)) = self.dry_run_result(given, object) else { return };
         let defaults = Defaults::of(observed.live.kubernetes.as_deref());
-        let mut one = match found {
+        let mut change = match found {
             None if confidence == Confidence::Verified => {
                 let sent = settled(desired, &observed.live, object);
-                Change { wanted: object.body.clone(), ..create(&sent, confidence, &after, defaults) }
+                Change { wanted: object.body.clone(), ..creation_change(&sent, confidence, &after, defaults) }
             }
-            None => create(object, confidence, &after, defaults),
+            None => creation_change(object, confidence, &after, defaults),
             Some(found) if !unchangeable.is_empty() => {
-                let (one, how) = recreate::change(object, found, &after, &unchangeable, defaults);
+                let (change, how) = recreate::change(object, found, &after, &unchangeable, defaults);
                 self.recreated.insert(object.key.clone(), how);
-                one
+                change
             }
-            Some(found) => update(object, found, confidence, &after, defaults),
+            Some(found) => update_change(object, found, confidence, &after, defaults),
         };
-        let goes = given.removals.iter().filter(|removal| removal.key == object.key);
-        one.fields.extend(goes.map(Removal::change));
+        let removals = given.removals.iter().filter(|removal| removal.key == object.key);
+        change.fields.extend(removals.map(Removal::change));
         if let (Some(secret), Some(reason)) = (secret, &issue) {
-            one.notes = vec![certificates::note(secret, reason)];
+            change.notes = vec![certificates::note(secret, reason)];
         }
         if let Some(found) = adopted {
-            one.verb = Verb::Adopt;
-            one.adopting = adopt::predecessors(desired, &observed.live, object, found);
+            change.verb = Verb::Adopt;
+            change.adopting = adopt::predecessors(desired, &observed.live, object, found);
         }
-        if one.verb == Verb::Update && one.fields.is_empty() && issue.is_none() {
+        if change.verb == Verb::Update && change.fields.is_empty() && issue.is_none() {
             return self.unchanged.push(object.key.clone());
         }
         if object.key == desired.names.stateful_set() {
-            self.stateful_set(given, &mut one, found, after);
+            self.note_template_change(given, &mut change, found, after);
         }
-        self.changes.push(one);
+        self.changes.push(change);
     }
 
     /// Works out how a change to the StatefulSet affects its pod template.
-    fn stateful_set(&mut self, given: Given<'_>, one: &mut Change, found: Option<&Object>, after: Value) {
+    fn note_template_change(
+        &mut self,
+        given: Given<'_>,
+        change: &mut Change,
+        found: Option<&Object>,
+        after: Value,
+    ) {
         match found {
             Some(found) if immutable::is_replaced(&given.desired.stateful_set, found) => {
                 self.template = Template::Changes
             }
-            Some(found) => self.template = Template::after(one, found, after, given.removals),
+            Some(found) => self.template = Template::after(change, found, after, given.removals),
             None if given.bootstrapped => {
-                one.notes =
+                change.notes =
                     vec!["for the recorded members; their data and any running pods are kept".to_owned()];
             }
             None => {}
         }
     }
 
-    fn certificate(
+    fn judge_certificate(
         &mut self,
         given: Given<'_>,
         secret: &SecretRequest,
@@ -319,13 +330,18 @@ impl Comparison {
         let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
         // Members that await adoption do not use our CAs.
         let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
-        let held =
+        let is_ca_in_use =
             given.has_run() && theirs.is_none() && !adopt_cluster::was_deleted_early(desired, &observed.live)
                 || founding.is_some_and(|founding| founding.claim_uid.is_some());
-        let held = held && !lost_authority::is_given_up(given, secret);
+        let is_ca_in_use = is_ca_in_use && !lost_authority::may_reissue_from_new_ca(given, secret);
         let frozen = found.and_then(immutable::frozen);
-        let judge =
-            Judge { desired, live: &observed.live, rotate: &given.intended.rotate, bootstrapped: held, now };
+        let judge = Judge {
+            desired,
+            live: &observed.live,
+            rotate: &given.intended.rotate,
+            bootstrapped: is_ca_in_use,
+            now,
+        };
         let verdict = match judge.judge(secret) {
             Verdict::Good if !unchangeable.is_empty() => recreate::certificate(secret, unchangeable),
             // Recreating an immutable CA Secret would lose the only copy of its private key.
@@ -335,7 +351,7 @@ impl Comparison {
             verdict => verdict,
         };
         match &verdict {
-            Verdict::Good => self.warn_of_the_end(given, secret),
+            Verdict::Good => self.warn_of_ca_expiry(given, secret),
             Verdict::Issue(reason) => drop(self.issues.insert(secret.object.key.clone(), reason.clone())),
             Verdict::Stop(_) => {}
         }
@@ -343,7 +359,7 @@ impl Comparison {
     }
 
     /// Warns about an expiring CA that this tool cannot renew, such as an intermediate CA.
-    fn warn_of_the_end(&mut self, given: Given<'_>, secret: &SecretRequest) {
+    fn warn_of_ca_expiry(&mut self, given: Given<'_>, secret: &SecretRequest) {
         let Given { desired, observed, now, .. } = given;
         let before = desired.stack.tls.renew_before_days;
         let key = &secret.object.key;
@@ -355,7 +371,7 @@ impl Comparison {
     }
 
     /// Plans the deletion of objects that earlier runs created but that are no longer in the stack file.
-    fn left_over(&mut self, given: Given<'_>) {
+    fn prune_leftovers(&mut self, given: Given<'_>) {
         for LeftOver { object, goes } in left_over(given.desired, &given.observed.live) {
             match goes {
                 Ok(uid) => {
@@ -371,19 +387,19 @@ impl Comparison {
     }
 
     /// Warns about entries in `[ownership]` that refer to objects outside this stack.
-    fn no_object(&mut self, desired: &Desired) {
+    fn check_ownership_entries(&mut self, desired: &Desired) {
         let ownership = &desired.stack.ownership;
         let objects = desired.objects();
-        let is_known = |one: &&Owned| objects.iter().any(|object| one.is_of(&object.key));
-        for one in ownership.take.iter().chain(&ownership.tolerate).filter(|one| !is_known(one)) {
-            let Owned { kind, name, .. } = one;
+        let is_known = |entry: &&Owned| objects.iter().any(|object| entry.is_of(&object.key));
+        for entry in ownership.take.iter().chain(&ownership.tolerate).filter(|entry| !is_known(entry)) {
+            let Owned { kind, name, .. } = entry;
             self.warnings
                 .push(format!("`[ownership]` names `{kind}/{name}`, which is not part of this stack"));
         }
     }
 
     /// Blocks a change to the peer port or the headless Service, because both are part of every member's peer URL.
-    fn peer_address(&mut self, given: Given<'_>) {
+    fn check_peer_address(&mut self, given: Given<'_>) {
         let (names, live) = (&given.desired.names, &given.observed.live);
         // If the StatefulSet exists, a change to its `serviceName` is already reported as an immutable field.
         let is_gone = live.object(&names.stateful_set()).is_none();
@@ -408,7 +424,7 @@ impl Comparison {
     }
 
     /// Blocks a change to the data or WAL directory, because restarted members would not find their data.
-    fn data_folder(&mut self, given: Given<'_>) {
+    fn check_data_directories(&mut self, given: Given<'_>) {
         let Given { desired, observed, bootstrapped, .. } = given;
         let live = observed.live.object(&desired.names.bootstrap()).and_then(data_folder);
         let wanted = facts::data_folder(desired, &observed.live);
@@ -436,7 +452,7 @@ impl Comparison {
     }
 
     /// Warns that changing `cluster.token` has no effect after bootstrap.
-    fn token(&mut self, given: Given<'_>) {
+    fn check_cluster_token(&mut self, given: Given<'_>) {
         let Given { desired, observed, bootstrapped, .. } = given;
         let live = observed.live.object(&desired.names.bootstrap()).and_then(token);
         if let (Some(wanted), Some(live)) = (&desired.stack.token, live)
@@ -457,7 +473,7 @@ impl Comparison {
 }
 
 /// Builds the change that creates an object. It lists only the fields that admission adds.
-fn create(object: &Object, confidence: Confidence, after: &Value, defaults: Defaults) -> Change {
+fn creation_change(object: &Object, confidence: Confidence, after: &Value, defaults: Defaults) -> Change {
     let sent = &object.body;
     let mut fields =
         source::differences(&Sides { kind: object.key.kind, before: sent, after, sent, defaults });
@@ -466,7 +482,7 @@ fn create(object: &Object, confidence: Confidence, after: &Value, defaults: Defa
     Change { confidence, after, wanted, fields, ..Change::new(&object.key, Verb::Create) }
 }
 
-fn update(
+fn update_change(
     object: &Object,
     found: &Object,
     confidence: Confidence,

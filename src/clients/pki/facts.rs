@@ -37,10 +37,10 @@ pub fn facts(
         CertificateDer::pem_slice_iter(certificate_pem).filter_map(Result::ok).skip(1).collect();
     let certificate = parse(der)?;
     let key_matches = match key_pem {
-        Some(pem) => key::belongs(&key::read(pem, &certificate)?, &certificate),
+        Some(pem) => key::matches_certificate(&key::read(pem, &certificate)?, &certificate),
         None => false,
     };
-    let (dns_names, ip_addresses) = names(&certificate)?;
+    let (dns_names, ip_addresses) = subject_alt_names(&certificate)?;
     Ok(Facts {
         subject: common_name(certificate.subject()),
         issuer: common_name(certificate.issuer()),
@@ -52,7 +52,7 @@ pub fn facts(
         sha256: sha256(der),
         key_sha256: sha256(certificate.public_key().raw),
         key_matches,
-        signed_by: signed(&certificate, &chain, authority_pem)?,
+        signed_by: find_trusted_signer(&certificate, &chain, authority_pem)?,
     })
 }
 
@@ -101,7 +101,7 @@ fn sha256(bytes: &[u8]) -> String {
 
 /// Returns the first `CERTIFICATE` block, skipping PEM blocks of other types.
 pub(super) fn first_certificate(pem: &[u8]) -> Result<CertificateDer<'static>, Error> {
-    CertificateDer::from_pem_slice(pem).map_err(no_certificate)
+    CertificateDer::from_pem_slice(pem).map_err(certificate_pem_error)
 }
 
 pub(super) fn parse<'a>(der: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, Error> {
@@ -126,7 +126,9 @@ fn full_name(name: &X509Name<'_>) -> String {
 }
 
 /// Returns the DNS and IP SANs. etcd ignores other kinds, such as email addresses and URIs.
-fn names(certificate: &X509Certificate<'_>) -> Result<(BTreeSet<String>, BTreeSet<IpAddr>), Error> {
+fn subject_alt_names(
+    certificate: &X509Certificate<'_>,
+) -> Result<(BTreeSet<String>, BTreeSet<IpAddr>), Error> {
     let (mut dns, mut addresses) = (BTreeSet::new(), BTreeSet::new());
     let Some(extension) = certificate.subject_alternative_name().map_err(not_certificate)? else {
         return Ok((dns, addresses));
@@ -137,7 +139,7 @@ fn names(certificate: &X509Certificate<'_>) -> Result<(BTreeSet<String>, BTreeSe
                 dns.insert((*name).to_owned());
             }
             GeneralName::IPAddress(bytes) => {
-                addresses.insert(address(bytes)?);
+                addresses.insert(parse_ip_address(bytes)?);
             }
             _ => {}
         }
@@ -145,7 +147,7 @@ fn names(certificate: &X509Certificate<'_>) -> Result<(BTreeSet<String>, BTreeSe
     Ok((dns, addresses))
 }
 
-fn address(bytes: &[u8]) -> Result<IpAddr, Error> {
+fn parse_ip_address(bytes: &[u8]) -> Result<IpAddr, Error> {
     let v4 = <[u8; 4]>::try_from(bytes).map(IpAddr::from);
     let address = v4.or_else(|_| <[u8; 16]>::try_from(bytes).map(IpAddr::from));
     address.map_err(|_| Error::NotCertificate(format!("it contains an address of {} bytes", bytes.len())))
@@ -169,42 +171,45 @@ fn usage(certificate: &X509Certificate<'_>) -> Result<Usage, Error> {
 }
 
 /// Returns the public key hash of the trusted CA that signed the certificate, directly or through `chain`.
-fn signed(
+fn find_trusted_signer(
     certificate: &X509Certificate<'_>,
     chain: &[CertificateDer<'_>],
     authority_pem: Option<&[u8]>,
 ) -> Result<Option<String>, Error> {
     let Some(pem) = authority_pem else {
-        return Ok(signed_by(certificate, certificate));
+        return Ok(key_hash_if_signed_by(certificate, certificate));
     };
     let bundle: Vec<CertificateDer<'_>> =
-        CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>().map_err(no_certificate)?;
+        CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>().map_err(certificate_pem_error)?;
     if bundle.is_empty() {
         return Err(Error::NoCertificate);
     }
     for der in &bundle {
-        if let Some(key) = signed_by(certificate, &parse(der)?) {
+        if let Some(key) = key_hash_if_signed_by(certificate, &parse(der)?) {
             return Ok(Some(key));
         }
     }
     // No trusted CA signed the certificate directly, so try the intermediate CAs.
     for (index, der) in chain.iter().enumerate() {
-        let above = parse(der)?;
-        if signed_by(certificate, &above).is_some() {
-            return signed(&above, &chain[index + 1..], authority_pem);
+        let intermediate = parse(der)?;
+        if key_hash_if_signed_by(certificate, &intermediate).is_some() {
+            return find_trusted_signer(&intermediate, &chain[index + 1..], authority_pem);
         }
     }
     Ok(None)
 }
 
-fn signed_by(certificate: &X509Certificate<'_>, authority: &X509Certificate<'_>) -> Option<String> {
+fn key_hash_if_signed_by(
+    certificate: &X509Certificate<'_>,
+    authority: &X509Certificate<'_>,
+) -> Option<String> {
     let signed = authority.is_ca()
         && certificate.issuer() == authority.subject()
         && certificate.verify_signature(Some(authority.public_key())).is_ok();
     signed.then(|| sha256(authority.public_key().raw))
 }
 
-fn no_certificate(error: pem::Error) -> Error {
+fn certificate_pem_error(error: pem::Error) -> Error {
     match error {
         pem::Error::NoItemsFound => Error::NoCertificate,
         other => not_certificate(other),

@@ -29,15 +29,17 @@ pub(super) fn read(pem: &[u8], certificate: &X509Certificate<'_>) -> Result<KeyP
     })?;
     let key = match key {
         PrivateKeyDer::Pkcs8(key) => key,
-        PrivateKeyDer::Pkcs1(key) => wrap(RSA, &[0x05, 0x00], key.secret_pkcs1_der()),
-        PrivateKeyDer::Sec1(key) => wrap(EC, &element(0x06, curve(certificate)?), key.secret_sec1_der()),
+        PrivateKeyDer::Pkcs1(key) => wrap_in_pkcs8(RSA, &[0x05, 0x00], key.secret_pkcs1_der()),
+        PrivateKeyDer::Sec1(key) => {
+            wrap_in_pkcs8(EC, &der_element(0x06, curve_oid(certificate)?), key.secret_sec1_der())
+        }
         _ => return Err(Error::NotKey("unknown type".to_owned())),
     };
     KeyPair::try_from(&key).map_err(|error| Error::NotKey(error.to_string()))
 }
 
 /// Returns true if the key pair and the certificate have the same public key.
-pub(super) fn belongs(key: &KeyPair, certificate: &X509Certificate<'_>) -> bool {
+pub(super) fn matches_certificate(key: &KeyPair, certificate: &X509Certificate<'_>) -> bool {
     key.public_key_raw() == certificate.public_key().subject_public_key.data.as_ref()
 }
 
@@ -47,7 +49,7 @@ fn is_encrypted(pem: &[u8]) -> bool {
     text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED")
 }
 
-fn curve(certificate: &X509Certificate<'_>) -> Result<&'static [u8], Error> {
+fn curve_oid(certificate: &X509Certificate<'_>) -> Result<&'static [u8], Error> {
     match certificate.public_key().parsed() {
         Ok(PublicKey::EC(point)) if point.key_size() == 256 => Ok(P256),
         Ok(PublicKey::EC(point)) if point.key_size() == 384 => Ok(P384),
@@ -59,14 +61,14 @@ fn curve(certificate: &X509Certificate<'_>) -> Result<&'static [u8], Error> {
 }
 
 /// Builds a `PrivateKeyInfo` (RFC 5208), which consists of version 0, the algorithm and the key.
-fn wrap(algorithm: &[u8], parameter: &[u8], key: &[u8]) -> PrivatePkcs8KeyDer<'static> {
-    let algorithm = element(0x30, &[&element(0x06, algorithm), parameter].concat());
-    let body = [element(0x02, &[0]), algorithm, element(0x04, key)].concat();
-    PrivatePkcs8KeyDer::from(element(0x30, &body))
+fn wrap_in_pkcs8(algorithm: &[u8], parameter: &[u8], key: &[u8]) -> PrivatePkcs8KeyDer<'static> {
+    let algorithm = der_element(0x30, &[&der_element(0x06, algorithm), parameter].concat());
+    let body = [der_element(0x02, &[0]), algorithm, der_element(0x04, key)].concat();
+    PrivatePkcs8KeyDer::from(der_element(0x30, &body))
 }
 
 /// Encodes a DER element. `body` must be shorter than 64 KiB, which is enough for any RSA key.
-pub(super) fn element(tag: u8, body: &[u8]) -> Vec<u8> {
+pub(super) fn der_element(tag: u8, body: &[u8]) -> Vec<u8> {
     let [.., high, low] = body.len().to_be_bytes();
     let mut bytes = vec![tag];
     match body.len() {

@@ -9,14 +9,14 @@ use rustls_pki_types::{CertificateDer, pem::PemObject};
 use x509_parser::{asn1_rs::Any, certificate::X509Certificate, prelude::FromDer};
 
 use super::{
-    Credentials, Error, Pair, Request, ends, facts, issue,
-    key::{self, element},
-    params,
+    Credentials, Error, Pair, Request, facts, issue_error,
+    key::{self, der_element},
+    params, requested_expiry,
 };
 
 /// A renewal is skipped if it would extend the CA's validity by less than this. That happens when a successful
 /// renewal is retried because its response was lost.
-const DONE: SignedDuration = SignedDuration::from_hours(12);
+const MIN_EXTENSION: SignedDuration = SignedDuration::from_hours(12);
 
 /// Issues a new certificate for a CA's existing key, valid for `request.days`. Returns the CA unchanged if it
 /// was just renewed.
@@ -30,35 +30,35 @@ pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair
     if !is_self_signed(&authority.certificate_pem)? {
         return Err(Error::OfAnother);
     }
-    let key = own_key(authority, &certificate)?;
-    let ends = ends(request, now)?;
-    let [begins, ended] =
+    let key = ca_signing_key(authority, &certificate)?;
+    let requested_expiry = requested_expiry(request, now)?;
+    let [not_before, not_after] =
         [certificate.validity().not_before, certificate.validity().not_after].map(facts::timestamp);
-    if begins? <= now && ended? > ends - DONE {
+    if not_before? <= now && not_after? > requested_expiry - MIN_EXTENSION {
         return Ok(authority.clone());
     }
-    let fresh = params(request, &key, now, ends)?.self_signed(&key).map_err(issue)?;
-    let (old, fresh) = (body(&old)?, body(fresh.der())?);
+    let fresh = params(request, &key, now, requested_expiry)?.self_signed(&key).map_err(issue_error)?;
+    let (old, fresh) = (tbs_fields(&old)?, tbs_fields(fresh.der())?);
     let ([version, _, _, name, _, rest @ ..], [_, serial, algorithm, _, validity, ..]) =
         (old.as_slice(), fresh.as_slice())
     else {
         return Err(Error::NotCertificate("parts are missing".to_owned()));
     };
     let parts = [&[*version, *serial, *algorithm, *name, *validity], rest].concat();
-    let body = element(0x30, &parts.concat());
-    let signature = key.sign(&body).map_err(issue)?;
-    let signature = element(0x03, &[&[0], signature.as_slice()].concat());
-    let der = element(0x30, &[&body, *algorithm, &signature].concat());
-    Ok(Pair { certificate_pem: text(&der), key_pem: authority.key_pem.clone() })
+    let body = der_element(0x30, &parts.concat());
+    let signature = key.sign(&body).map_err(issue_error)?;
+    let signature = der_element(0x03, &[&[0], signature.as_slice()].concat());
+    let der = der_element(0x30, &[&body, *algorithm, &signature].concat());
+    Ok(Pair { certificate_pem: to_pem(&der), key_pem: authority.key_pem.clone() })
 }
 
 /// Returns a CA's private key. Fails if `certificate` is not a CA certificate or the key does not match it.
-pub(super) fn own_key(authority: &Pair, certificate: &X509Certificate<'_>) -> Result<KeyPair, Error> {
+pub(super) fn ca_signing_key(authority: &Pair, certificate: &X509Certificate<'_>) -> Result<KeyPair, Error> {
     if !certificate.is_ca() {
         return Err(Error::NotAuthority);
     }
     let key = key::read(authority.key_pem.as_bytes(), certificate)?;
-    if !key::belongs(&key, certificate) {
+    if !key::matches_certificate(&key, certificate) {
         return Err(Error::KeyMismatch);
     }
     Ok(key)
@@ -68,39 +68,40 @@ pub(super) fn own_key(authority: &Pair, certificate: &X509Certificate<'_>) -> Re
 /// key and are still valid. During a rotation, the new CA's certificates follow.
 ///
 /// Parent CAs are left out. If members trusted the root, they would accept every client certificate under it.
-pub(super) fn trusted(authority: &Credentials, now: Timestamp) -> Result<String, Error> {
-    let of_one = |certificate_pem: &str| of_its_key(certificate_pem, &authority.ca_pem, now);
-    let mut all = of_one(&authority.certificate_pem)?;
+pub(super) fn trust_bundle(authority: &Credentials, now: Timestamp) -> Result<String, Error> {
+    let bundle_for =
+        |certificate_pem: &str| certificates_with_same_key(certificate_pem, &authority.ca_pem, now);
+    let mut all = bundle_for(&authority.certificate_pem)?;
     if let Some(next) = &authority.next {
-        all.push_str(&of_one(&next.certificate_pem)?);
+        all.push_str(&bundle_for(&next.certificate_pem)?);
     }
     Ok(all)
 }
 
 pub(super) fn is_self_signed(certificate_pem: &str) -> Result<bool, Error> {
     let der = facts::first_certificate(certificate_pem.as_bytes())?;
-    Ok(issuer(&facts::parse(&der)?).is_none())
+    Ok(parent_name(&facts::parse(&der)?).is_none())
 }
 
 /// Returns true if both certificates have the same public key.
-pub(super) fn have_one_key(one: &str, other: &str) -> bool {
+pub(super) fn have_same_key(certificate: &str, other: &str) -> bool {
     let key = |pem: &str| facts::authorities(pem.as_bytes()).into_iter().next().map(|first| first.key_sha256);
-    key(one) == key(other)
+    key(certificate) == key(other)
 }
 
-pub(super) fn first(pem: &str) -> Result<String, Error> {
-    facts::first_certificate(pem.as_bytes()).map(|der| text(&der))
+pub(super) fn first_certificate_pem(pem: &str) -> Result<String, Error> {
+    facts::first_certificate(pem.as_bytes()).map(|der| to_pem(&der))
 }
 
 /// Returns the parent CAs of a CA and of its successor, as PEM. Only certificates stored in `authority` are searched.
-pub(super) fn related_authorities(authority: &Credentials) -> Result<String, Error> {
+pub(super) fn parent_cas(authority: &Credentials) -> Result<String, Error> {
     let next = authority.next.iter().map(|next| &next.certificate_pem);
     let (mut keys, mut issuers) = (Vec::new(), Vec::new());
     for pem in next.chain([&authority.certificate_pem]) {
         let der = facts::first_certificate(pem.as_bytes())?;
         let certificate = facts::parse(&der)?;
         keys.push(certificate.public_key().raw.to_vec());
-        issuers.extend(issuer(&certificate));
+        issuers.extend(parent_name(&certificate));
     }
     let stored = [authority.certificate_pem.as_str(), &authority.ca_pem].join("\n");
     let mut all = String::new();
@@ -109,9 +110,9 @@ pub(super) fn related_authorities(authority: &Credentials) -> Result<String, Err
             let certificate = facts::parse(&der)?;
             let key = certificate.public_key().raw.to_vec();
             if certificate.is_ca() && certificate.subject().as_raw() == name && !keys.contains(&key) {
-                all.push_str(&text(&der));
+                all.push_str(&to_pem(&der));
                 keys.push(key);
-                issuers.extend(issuer(&certificate));
+                issuers.extend(parent_name(&certificate));
             }
         }
     }
@@ -119,45 +120,53 @@ pub(super) fn related_authorities(authority: &Credentials) -> Result<String, Err
 }
 
 /// Returns the DER-encoded name of the certificate's issuer, or `None` for a root CA.
-fn issuer(certificate: &X509Certificate<'_>) -> Option<Vec<u8>> {
+fn parent_name(certificate: &X509Certificate<'_>) -> Option<Vec<u8>> {
     let name = certificate.issuer().as_raw();
     (name != certificate.subject().as_raw()).then(|| name.to_vec())
 }
 
-fn of_its_key(certificate_pem: &str, bundle_pem: &str, now: Timestamp) -> Result<String, Error> {
+fn certificates_with_same_key(
+    certificate_pem: &str,
+    bundle_pem: &str,
+    now: Timestamp,
+) -> Result<String, Error> {
     let newest = facts::first_certificate(certificate_pem.as_bytes())?;
     let key = facts::parse(&newest)?.public_key().raw.to_vec();
-    let mut all = text(&newest);
+    let mut all = to_pem(&newest);
     for der in CertificateDer::pem_slice_iter(bundle_pem.as_bytes()).filter_map(Result::ok) {
         let certificate = facts::parse(&der)?;
-        let [begins, ends] =
+        let [not_before, not_after] =
             [certificate.validity().not_before, certificate.validity().not_after].map(facts::timestamp);
-        let one = text(&der);
-        if !all.contains(&one) && certificate.public_key().raw == key && begins? <= now && now < ends? {
-            all.push_str(&one);
+        let encoded = to_pem(&der);
+        if !all.contains(&encoded)
+            && certificate.public_key().raw == key
+            && not_before? <= now
+            && now < not_after?
+        {
+            all.push_str(&encoded);
         }
     }
     Ok(all)
 }
 
-fn text(der: &[u8]) -> String {
+fn to_pem(der: &[u8]) -> String {
     let config = EncodeConfig::new().set_line_ending(LineEnding::LF);
     pem::encode_config(&Pem::new("CERTIFICATE", der), config)
 }
 
 /// Returns the fields of `tbsCertificate`, the signed part of a certificate (RFC 5280, 4.1).
-fn body(certificate: &[u8]) -> Result<Vec<&[u8]>, Error> {
-    content(content(certificate)?.first().copied().unwrap_or_default())
+fn tbs_fields(certificate: &[u8]) -> Result<Vec<&[u8]>, Error> {
+    der_children(der_children(certificate)?.first().copied().unwrap_or_default())
 }
 
 /// Splits a DER element into its children, each including its tag and length.
-fn content(outer: &[u8]) -> Result<Vec<&[u8]>, Error> {
+fn der_children(outer: &[u8]) -> Result<Vec<&[u8]>, Error> {
     let read = |bytes| Any::from_der(bytes).map_err(facts::not_certificate);
     let mut rest = read(outer)?.1.data;
     let mut all = Vec::new();
     while !rest.is_empty() {
-        let (one, after) = rest.split_at(rest.len() - read(rest)?.0.len());
-        all.push(one);
+        let (child, after) = rest.split_at(rest.len() - read(rest)?.0.len());
+        all.push(child);
         rest = after;
     }
     Ok(all)

@@ -19,9 +19,9 @@ fn new_authority(subject: &str) -> Pair {
 }
 
 /// Creates an intermediate CA signed by `root`.
-fn below(root: &Pair, request: &Request) -> Pair {
+fn intermediate_ca(root: &Pair, request: &Request) -> Pair {
     let (key, (issuer, _)) = (new_key().unwrap(), issuer(root).unwrap());
-    let mut params = params(request, &key, NOW, ends(request, NOW).unwrap()).unwrap();
+    let mut params = params(request, &key, NOW, requested_expiry(request, NOW).unwrap()).unwrap();
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     Pair { certificate_pem: params.signed_by(&key, &issuer).unwrap().pem(), key_pem: key.serialize_pem() }
 }
@@ -48,7 +48,7 @@ fn serial_of(pair: &Pair) -> Vec<u8> {
 }
 
 #[test]
-fn the_facts_of_a_leaf_are_what_was_requested() {
+fn an_issued_leaf_matches_its_request() {
     let authority = new_authority("orders-client-ca");
     let request = server();
     let got = facts_of(&leaf(&request, &authority, NOW).unwrap(), Some(&authority)).unwrap();
@@ -71,7 +71,7 @@ fn the_facts_of_a_leaf_are_what_was_requested() {
 }
 
 #[test]
-fn an_authority_vouches_for_itself_and_may_only_sign_leaves() {
+fn a_new_ca_is_self_signed_and_can_only_sign_leaves() {
     let pair = new_authority("orders-peer-ca");
     let got = facts_of(&pair, None).unwrap();
     assert_eq!((got.usage, got.signed_by, got.key_matches), (Usage::Authority, Some(got.key_sha256), true));
@@ -92,7 +92,7 @@ fn a_client_leaf_is_for_clients_only() {
 }
 
 #[test]
-fn leaf_and_authority_name_each_others_keys() {
+fn authority_key_identifiers_point_to_the_ca_key() {
     let authority = new_authority("ca");
     let leaf = leaf(&server(), &authority, NOW).unwrap();
     let identifiers = |pair: &Pair| {
@@ -117,7 +117,7 @@ fn leaf_and_authority_name_each_others_keys() {
 }
 
 #[test]
-fn a_leaf_does_not_verify_against_another_authority_of_the_same_name() {
+fn a_leaf_does_not_verify_against_another_ca_with_the_same_name() {
     let (ours, theirs) = (new_authority("ca"), new_authority("ca"));
     let leaf = leaf(&server(), &ours, NOW).unwrap();
     assert!(facts_of(&leaf, Some(&ours)).unwrap().signed_by.is_some());
@@ -126,7 +126,7 @@ fn a_leaf_does_not_verify_against_another_authority_of_the_same_name() {
 }
 
 #[test]
-fn one_authority_of_a_bundle_is_enough() {
+fn a_leaf_verifies_if_any_ca_in_the_bundle_signed_it() {
     let (old, new) = (new_authority("old"), new_authority("new"));
     let leaf = leaf(&server(), &new, NOW).unwrap();
     let bundle = Pair { certificate_pem: old.certificate_pem + &new.certificate_pem, ..new };
@@ -142,7 +142,7 @@ fn a_leaf_cannot_sign_another() {
 }
 
 #[test]
-fn the_key_of_another_certificate_is_detected() {
+fn a_mismatched_private_key_is_detected() {
     let authority = new_authority("ca");
     let other = new_authority("other");
     let mixed = Pair { key_pem: other.key_pem, ..authority };
@@ -161,7 +161,7 @@ fn the_serial_changes_on_renewal_and_is_positive() {
 }
 
 #[test]
-fn a_leaf_never_outlives_its_authority() {
+fn a_leaf_never_outlives_its_ca() {
     let short = authority(&request("ca", Usage::Authority, 10), NOW).unwrap();
     let leaf_of = |now| leaf(&server(), &short, now);
     let ends = facts_of(&short, None).unwrap().not_after;
@@ -170,13 +170,13 @@ fn a_leaf_never_outlives_its_authority() {
 }
 
 #[test]
-fn a_certificate_that_cannot_end_in_time_is_refused() {
+fn an_expiry_after_the_year_9999_is_rejected() {
     let request = request("ca", Usage::Authority, u32::MAX);
     assert_eq!(authority(&request, NOW), Err(Error::TooLong(u32::MAX)));
 }
 
 #[test]
-fn each_kind_is_issued_by_its_own_function() {
+fn issuing_a_ca_or_leaf_with_the_wrong_usage_fails() {
     let pair = new_authority("ca");
     assert_eq!(authority(&server(), NOW), Err(Error::WrongUsage(Usage::ServerAndClient)));
     let wanted = Err(Error::WrongUsage(Usage::Authority));
@@ -184,7 +184,7 @@ fn each_kind_is_issued_by_its_own_function() {
 }
 
 #[test]
-fn imported_authorities_sign_with_the_keys_that_users_keep() {
+fn imported_cas_can_sign_with_rsa_ecdsa_and_ed25519_keys() {
     for (name, certificate_pem, key_pem) in [
         ("imported RSA", include_str!("fixtures/rsa.crt"), include_str!("fixtures/rsa-pkcs1.key")),
         ("imported P-256", include_str!("fixtures/p256.crt"), include_str!("fixtures/p256-sec1.key")),
@@ -230,7 +230,7 @@ fn identity_of(pair: &Pair) -> [Vec<u8>; 3] {
 }
 
 #[test]
-fn an_authority_keeps_its_key_name_and_permissions_when_it_is_renewed() {
+fn a_renewed_ca_keeps_its_key_subject_and_usage() {
     let imported = |certificate: &str, key: &str| Pair {
         certificate_pem: certificate.to_owned(),
         key_pem: key.to_owned(),
@@ -268,7 +268,7 @@ fn an_authority_keeps_its_key_name_and_permissions_when_it_is_renewed() {
 }
 
 #[test]
-fn an_authority_that_is_expired_or_not_valid_yet_is_renewed_too() {
+fn an_expired_or_not_yet_valid_ca_can_be_renewed() {
     let days = request("ca", Usage::Authority, 3650);
     let old = new_authority("ca");
     for now in [NOW - SignedDuration::from_hours(24 * 30), NOW + SignedDuration::from_hours(24 * 4000)] {
@@ -278,9 +278,12 @@ fn an_authority_that_is_expired_or_not_valid_yet_is_renewed_too() {
 }
 
 #[test]
-fn an_authority_that_another_one_signed_is_not_renewed_here() {
+fn renewing_an_intermediate_ca_fails() {
     let request = request("below", Usage::Authority, 30);
-    assert_eq!(renew(&below(&new_authority("root"), &request), &request, NOW), Err(Error::OfAnother));
+    assert_eq!(
+        renew(&intermediate_ca(&new_authority("root"), &request), &request, NOW),
+        Err(Error::OfAnother)
+    );
 }
 
 fn credentials(pair: &Pair, ca_pem: String) -> Credentials {
@@ -289,18 +292,18 @@ fn credentials(pair: &Pair, ca_pem: String) -> Credentials {
 }
 
 #[test]
-fn only_an_authoritys_own_valid_certificates_are_trusted() {
+fn trust_bundle_excludes_other_cas_and_expired_certificates() {
     let (old, root) = (new_authority("ca"), new_authority("root"));
     let day = SignedDuration::from_hours(24);
     let new = renew(&old, &request("ca", Usage::Authority, 3650), NOW + day * 3300).unwrap();
     let bundle = [&root, &new, &old].map(|pair| pair.certificate_pem.as_str()).concat();
-    let trusted = |now| trusted(&credentials(&new, bundle.clone()), now).unwrap();
-    assert_eq!(trusted(NOW + day * 3301), [new.certificate_pem.as_str(), &old.certificate_pem].concat());
-    assert_eq!(trusted(NOW + day * 3651), new.certificate_pem);
+    let trust_bundle = |now| trust_bundle(&credentials(&new, bundle.clone()), now).unwrap();
+    assert_eq!(trust_bundle(NOW + day * 3301), [new.certificate_pem.as_str(), &old.certificate_pem].concat());
+    assert_eq!(trust_bundle(NOW + day * 3651), new.certificate_pem);
 }
 
 #[test]
-fn the_signer_decides_which_authorities_are_trusted() {
+fn bundles_hold_the_old_and_new_ca_certificates_after_renewal() {
     let ca = request("ca", Usage::Authority, 3650);
     let later = NOW + SignedDuration::from_hours(24 * 3300);
     let issue = |request: &Request, signer| certify(request, signer, later).unwrap();
@@ -323,7 +326,7 @@ fn the_signer_decides_which_authorities_are_trusted() {
 }
 
 #[test]
-fn everybody_trusts_both_authorities_until_the_next_one_takes_over() {
+fn both_cas_are_trusted_until_the_rotation_finishes() {
     let (ca, next) = (request("ca", Usage::Authority, 3650), request("ca 2", Usage::Authority, 3650));
     let issue = |request: &Request, signer| certify(request, signer, NOW).unwrap();
     let signer = |leaf: &Credentials| {
@@ -352,9 +355,9 @@ fn everybody_trusts_both_authorities_until_the_next_one_takes_over() {
 
 /// Uses a typical corporate chain: a root CA, an issuing CA and a leaf.
 #[test]
-fn an_imported_authority_signs_and_only_clients_trust_those_above_it() {
+fn only_clients_trust_the_root_of_an_imported_ca() {
     let root = new_authority("root");
-    let issuing = below(&root, &request("issuing", Usage::Authority, 300));
+    let issuing = intermediate_ca(&root, &request("issuing", Usage::Authority, 300));
     let copied = credentials(&issuing, root.certificate_pem.clone());
     let ca = request("ca", Usage::Authority, 3650);
     let issue = |request: &Request, signer| certify(request, signer, NOW).unwrap();

@@ -17,17 +17,21 @@ use crate::{
 impl Comparison {
     /// Returns the object as the API server would store it, and whether a dry run verified that. If the dry run
     /// did not succeed, adds any problem to the comparison and returns `None`.
-    pub(super) fn proposal(&mut self, given: Given<'_>, object: &Object) -> Option<(Confidence, Value)> {
+    pub(super) fn dry_run_result(
+        &mut self,
+        given: Given<'_>,
+        object: &Object,
+    ) -> Option<(Confidence, Value)> {
         let Given { observed, intended, .. } = given;
         let key = &object.key;
-        let is_open = |one: &&Conflict| !field_owner::is_taken(&intended.take, key, one);
-        let mut answer = observed.proposals.get(key);
-        while let Some(Proposal::Conflict { conflicts, forced }) = answer
-            && !conflicts.iter().any(|one| is_open(&one))
+        let is_unresolved = |conflict: &&Conflict| !field_owner::is_taken(&intended.take, key, conflict);
+        let mut response = observed.proposals.get(key);
+        while let Some(Proposal::Conflict { conflicts, forced }) = response
+            && !conflicts.iter().any(|conflict| is_unresolved(&conflict))
         {
-            answer = Some(forced);
+            response = Some(forced);
         }
-        match answer {
+        match response {
             Some(Proposal::Accepted { object, warnings }) => {
                 self.warnings.extend(warnings.iter().map(|warning| format!("`{key}`: {warning}")));
                 return Some((Confidence::Verified, object.body.clone()));
@@ -36,17 +40,20 @@ impl Comparison {
                 return Some((Confidence::Predicted, object.body.clone()));
             }
             Some(Proposal::Conflict { conflicts, .. }) => {
-                let (open, live) = (conflicts.iter().filter(is_open), observed.live.object(key));
-                self.blocked.extend(open.map(|one| field_owner::conflict_reason(object, live, one)));
+                let (unresolved, live) = (conflicts.iter().filter(is_unresolved), observed.live.object(key));
+                self.blocked
+                    .extend(unresolved.map(|conflict| field_owner::conflict_reason(object, live, conflict)));
             }
             Some(Proposal::Exists) => {}
-            Some(Proposal::Rejected { message, fields }) => self.rejected(object, message, fields),
+            Some(Proposal::Rejected { message, fields }) => {
+                self.block_rejected_object(object, message, fields)
+            }
             Some(Proposal::Failed(reason)) => self.unread.push(Unread::check(format!("`{key}`"), reason)),
         }
         None
     }
 
-    fn rejected(&mut self, object: &Object, message: &str, fields: &[String]) {
+    fn block_rejected_object(&mut self, object: &Object, message: &str, fields: &[String]) {
         let key = &object.key;
         let named: Vec<String> =
             fields.iter().flat_map(|field| keys(key.kind, field)).map(|key| format!("`{key}`")).collect();

@@ -26,7 +26,7 @@ use crate::{
 };
 
 impl Comparison {
-    pub(super) fn clients(&mut self, given: Given<'_>) {
+    pub(super) fn check_client_access(&mut self, given: Given<'_>) {
         let wanted = &given.desired.stateful_set;
         let running = given.observed.live.object(&wanted.key).map(|set| given.observed.live.as_started(set));
         let mut before = running.as_deref().and_then(accepted_clients).unwrap_or_default();
@@ -37,9 +37,9 @@ impl Comparison {
         if let Some(loaded) = theirs.and(given.observed.client_authorities()) {
             before.remove(&Shows::Tls);
             before.insert(Shows::Certificate);
-            self.blocked.extend(loses_authorities(given, loaded));
+            self.blocked.extend(dropped_ca_reason(given, loaded));
         }
-        self.blocked.extend(locks_us_out(given));
+        self.blocked.extend(tool_lockout_reason(given));
         if before == BTreeSet::from([Shows::Certificate]) && after.len() > 1 {
             self.warnings.push(
                 "clients will need no certificate: anyone who can reach the members can connect".to_owned(),
@@ -76,7 +76,7 @@ impl Comparison {
     }
 
     /// Warns that a new or changed NetworkPolicy blocks clients that are missing from `network.allow_clients`.
-    pub(super) fn unlisted_clients(&mut self, given: Given<'_>) {
+    pub(super) fn warn_of_unlisted_clients(&mut self, given: Given<'_>) {
         let Given { desired, observed: Observed { live, .. }, .. } = given;
         let network = desired.stack.network.as_ref().and_then(|network| network.clients.as_ref());
         let (Some(policy), Some(_)) = (&desired.network_policy, network) else { return };
@@ -92,9 +92,9 @@ impl Comparison {
 }
 
 /// Blocks an adoption if the members would stop trusting a client CA after restarting with our pod template.
-fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[String]) -> Option<Blocked> {
+fn dropped_ca_reason(Given { desired, observed, .. }: Given<'_>, loaded: &[String]) -> Option<Blocked> {
     let trusts = &observed.live.secrets.get(&desired.names.mounted(Side::Client))?.trusts;
-    let lost = loaded.iter().find(|name| trusts.iter().all(|one| one.name != **name))?;
+    let lost = loaded.iter().find(|name| trusts.iter().all(|ca| ca.name != **name))?;
     desired.checks_certificates().then(|| {
         Blocked::because(
             Code::ClientsCutOff,
@@ -110,7 +110,7 @@ fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
 }
 
 /// Blocks the plan if auth stays enabled but the new TLS mode would prevent this tool from logging in.
-fn locks_us_out(given: Given<'_>) -> Option<Blocked> {
+fn tool_lockout_reason(given: Given<'_>) -> Option<Blocked> {
     let is_ours = given.observed.live.journal.found().is_some_and(|journal| journal.auth.enabled);
     let (stays_on, help) = match given.roster.reading.and_then(|reading| reading.auth.found()) {
         Some(auth) => (auth.enabled && !is_ours, "and give clients certificates with `[[tls.users]]`"),

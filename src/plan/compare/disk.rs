@@ -20,57 +20,62 @@ use crate::{
 impl Comparison {
     /// Blocks a plan that would roll out a disk limit low enough to cause evictions. If the cluster exists and
     /// its pod template is unchanged, only warns, so that repairs can proceed.
-    pub(super) fn disk_limit(&mut self, Given { desired, observed, bootstrapped, .. }: Given<'_>) {
+    pub(super) fn check_disk_limit(&mut self, Given { desired, observed, bootstrapped, .. }: Given<'_>) {
         if !desired.stack.storage.is_on_node() {
             return;
         }
         let is_member = |name: &str| desired.names.ordinal_named(name).is_some();
-        let mut answers =
+        let mut responses =
             observed.proposals.iter().filter(|(key, _)| key.kind == Kind::Pod && is_member(&key.name));
-        let (of_file, added) =
-            (in_stack_file(desired), answers.find_map(|(_, answer)| by_admission(desired, answer)));
+        let (configured, added) = (
+            low_limit_in_stack_file(desired),
+            responses.find_map(|(_, response)| low_limit_from_admission(desired, response)),
+        );
         if !bootstrapped || self.template != Template::Stays {
-            self.blocked.extend(of_file.or(added));
-        } else if of_file.is_none() {
+            self.blocked.extend(configured.or(added));
+        } else if configured.is_none() {
             // Every plan already warns about a limit that is set in the stack file.
             self.warnings.extend(added.map(Blocked::into_warning));
         }
     }
 }
 
-fn in_stack_file(desired: &Desired) -> Option<Blocked> {
+fn low_limit_in_stack_file(desired: &Desired) -> Option<Blocked> {
     let (key, limit) = (format!("resources.limits.{DISK}"), desired.stack.evicting_disk_limit()?);
     let help = format!("remove it, or raise it to {}", desired.stack.lowest_disk_limit());
-    let reason = evicts(&format!("`{key}` limits the disk of each member to {limit}"), help);
+    let reason = eviction_reason(&format!("`{key}` limits the disk of each member to {limit}"), help);
     Some(reason.about(&key))
 }
 
 /// Checks a pod's dry run for a low disk limit added by a LimitRange, an admission policy or the platform.
-fn by_admission(desired: &Desired, answer: &Proposal) -> Option<Blocked> {
+fn low_limit_from_admission(desired: &Desired, response: &Proposal) -> Option<Blocked> {
     let (stack, lowest) = (&desired.stack, desired.stack.lowest_disk_limit());
     // Some platforms replace the limit with the request.
     let table = if stack.resources.limits.contains_key(DISK) { "requests" } else { "limits" };
     let help =
         format!("set `{table}.{DISK} = \"{lowest}\"` under `[resources]`, or keep the data on volumes");
-    let spec = match answer {
+    let spec = match response {
         Proposal::Accepted { object, .. } => &object.body["spec"],
         Proposal::Rejected { message, .. } if message.contains(&format!("equal to {DISK} limit")) => {
-            return Some(evicts("admission limits the disk of each member to less than it requests", help));
+            return Some(eviction_reason(
+                "admission limits the disk of each member to less than it requests",
+                help,
+            ));
         }
         _ => return None,
     };
     if let Some(limit) = pod_limit(spec).filter(|limit| *limit < lowest) {
-        return Some(evicts(&format!("admission limits the disk of each member to {limit}"), help));
+        return Some(eviction_reason(&format!("admission limits the disk of each member to {limit}"), help));
     }
     let is_added = data_folder_limit(stack, &desired.pod.body["spec"]).is_none();
     let limit = data_folder_limit(stack, spec).filter(|limit| is_added && *limit < lowest)?;
-    Some(evicts(
+    Some(eviction_reason(
         &format!("admission gives the members' data a `sizeLimit` of {limit}"),
         "exempt their pods from the policy that adds it, or keep the data on volumes".to_owned(),
     ))
 }
 
-fn evicts(cause: &str, help: String) -> Blocked {
+fn eviction_reason(cause: &str, help: String) -> Blocked {
     let reason = format!("{cause}: large writes can get all members evicted at once, which deletes all data");
     Blocked::because(Code::PodRefused, reason, help)
 }
@@ -79,8 +84,9 @@ fn evicts(cause: &str, help: String) -> Blocked {
 /// limit of an init container if that is larger.
 fn pod_limit(spec: &Value) -> Option<Quantity> {
     let limit = |container: &Value| container["resources"]["limits"][DISK].as_str()?.parse::<Quantity>().ok();
-    let (sidecars, before): (Vec<&Value>, Vec<&Value>) =
-        items(&spec["initContainers"]).partition(|one| one["restartPolicy"] == "Always");
-    let together = items(&spec["containers"]).chain(sidecars).filter_map(limit).reduce(|all, one| all + one);
-    before.into_iter().filter_map(limit).chain(together).max()
+    let (sidecars, init_containers): (Vec<&Value>, Vec<&Value>) =
+        items(&spec["initContainers"]).partition(|container| container["restartPolicy"] == "Always");
+    let together =
+        items(&spec["containers"]).chain(sidecars).filter_map(limit).reduce(|sum, limit| sum + limit);
+    init_containers.into_iter().filter_map(limit).chain(together).max()
 }

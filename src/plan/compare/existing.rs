@@ -20,18 +20,19 @@ use crate::{
 };
 
 /// A certificate's renewal is overdue when less than this many days, and less than a quarter of its lifetime, remain.
-const FORGOTTEN: i64 = 14;
+const RENEWAL_OVERDUE_DAYS: i64 = 14;
 
 impl Comparison {
-    pub(super) fn existing(&mut self, given: Given<'_>) {
+    pub(super) fn check_existing_certificates(&mut self, given: Given<'_>) {
         let names = &given.desired.names;
         self.warnings.extend(open_peer_port(given.desired));
-        self.warnings.extend(clients_pass_for_members(given));
+        self.warnings.extend(shared_ca_warning(given));
         for (key, provided) in names.provided() {
-            let is = |mounted: ObjectKey| mounted == key;
-            let sides: Vec<Side> = Side::BOTH.into_iter().filter(|side| is(names.mounted(*side))).collect();
+            let is_this_secret = |mounted: ObjectKey| mounted == key;
+            let sides: Vec<Side> =
+                Side::BOTH.into_iter().filter(|side| is_this_secret(names.mounted(*side))).collect();
             let [ca, certificate, private] = &provided.keys;
-            match usable(given, &key, &sides) {
+            match require_usable_secret(given, &key, &sides) {
                 Ok(warnings) => self.warnings.extend(warnings),
                 Err(Unusable { reason, help }) => {
                     let trust = provided.trust.as_ref().map_or(ca.clone(), ToString::to_string);
@@ -61,17 +62,17 @@ fn unusable<T>(reason: impl Into<String>, help: impl Into<String>) -> Result<T, 
 
 /// Validates a Secret, and returns any warnings if it is usable. `sides` says whether members mount it for
 /// client connections, peer connections, both or neither.
-fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<String>, Unusable> {
-    let Some(held) = given.observed.live.secrets.get(key) else {
+fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<String>, Unusable> {
+    let Some(secret) = given.observed.live.secrets.get(key) else {
         return unusable(
             Flaw::Missing.to_string(),
             "create it, or name another Secret under `[tls.existing]`",
         );
     };
-    let facts = whole(held).map_err(|flaw| Unusable { reason: flaw.to_string(), help: None })?;
+    let facts = whole(secret).map_err(|flaw| Unusable { reason: flaw.to_string(), help: None })?;
     let left = days_left(facts, given.now);
-    let signers = held.trusts.iter().filter(|one| facts.signed_by.as_ref() == Some(&one.key_sha256));
-    let signer_left = signers.map(|one| days_until(one.not_after, given.now)).max().unwrap_or(left);
+    let signers = secret.trusts.iter().filter(|ca| facts.signed_by.as_ref() == Some(&ca.key_sha256));
+    let signer_left = signers.map(|ca| days_until(ca.not_after, given.now)).max().unwrap_or(left);
     if left < 0 {
         return unusable(format!("the certificate {}", end(left)), "renew it");
     }
@@ -79,8 +80,8 @@ fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<Strin
         let help = "add the renewed CA to the trusted ones; with cert-manager, renew the CA first, then this certificate";
         return unusable(format!("its CA {}", end(signer_left)), help);
     }
-    check_usage(given, key, facts, sides)?;
-    check_names(given, facts, sides)?;
+    require_suitable_usage(given, key, facts, sides)?;
+    require_member_names(given, facts, sides)?;
     let mut warnings = Vec::new();
     if sides.contains(&Side::Client)
         && let Some(host) = uncovered_address(given, facts)
@@ -90,10 +91,10 @@ fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<Strin
              will reject it: add that name"
         ));
     }
-    if signer_left < left.min(FORGOTTEN) {
+    if signer_left < left.min(RENEWAL_OVERDUE_DAYS) {
         warnings.push(format!("the CA of `{key}` {}, before the certificate does", end(signer_left)));
     }
-    if left < FORGOTTEN
+    if left < RENEWAL_OVERDUE_DAYS
         && facts.not_after.duration_since(given.now) * 3 < given.now.duration_since(facts.not_before)
     {
         warnings.push(format!("the certificate in `{key}` {}, and nobody has renewed it", end(left)));
@@ -102,7 +103,12 @@ fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<Strin
 }
 
 /// Fails if the certificate's extended key usage or common name does not suit how members or this tool use it.
-fn check_usage(given: Given<'_>, key: &ObjectKey, facts: &Facts, sides: &[Side]) -> Result<(), Unusable> {
+fn require_suitable_usage(
+    given: Given<'_>,
+    key: &ObjectKey,
+    facts: &Facts,
+    sides: &[Side],
+) -> Result<(), Unusable> {
     let is_ours = *key == given.desired.names.operator_secret();
     match facts.usage {
         usage if sides.contains(&Side::Peer) && usage != Usage::ServerAndClient => unusable(
@@ -117,7 +123,7 @@ fn check_usage(given: Given<'_>, key: &ObjectKey, facts: &Facts, sides: &[Side])
             "members present the certificate to clients, but it is not for servers",
             "add the usage `server auth`",
         ),
-        _ if is_ours && facts.subject != ROOT && checks_permissions(given) => unusable(
+        _ if is_ours && facts.subject != ROOT && uses_auth(given) => unusable(
             format!("its common name must be `{ROOT}`, because this tool uses it and auth is enabled"),
             format!("issue a client certificate for `{ROOT}`, and name its Secret in `operator_secret`"),
         ),
@@ -125,18 +131,22 @@ fn check_usage(given: Given<'_>, key: &ObjectKey, facts: &Facts, sides: &[Side])
     }
 }
 
-fn check_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Result<(), Unusable> {
-    let missing = missing(given, facts, sides);
+fn require_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Result<(), Unusable> {
+    let missing = missing_member_names(given, facts, sides);
     if missing.is_empty() {
         return Ok(());
     }
     let (service, namespace) = (given.desired.names.client_service().name, &given.desired.names.namespace);
-    let too = sides.contains(&Side::Client).then(|| {
+    let client_hint = sides.contains(&Side::Client).then(|| {
         format!(". Clients also need the name {service}.{namespace}.svc, and `connect` needs the address 127.0.0.1")
     });
     unusable(
         format!("the certificate lacks {} of the members' names", missing.len()),
-        format!("add them to the certificate: dnsNames: [{}]{}", missing.join(", "), too.unwrap_or_default()),
+        format!(
+            "add them to the certificate: dnsNames: [{}]{}",
+            missing.join(", "),
+            client_hint.unwrap_or_default()
+        ),
     )
 }
 
@@ -161,19 +171,19 @@ pub fn open_peer_port(desired: &Desired) -> Option<String> {
 }
 
 /// Warns if the peer port accepts client certificates. That port does not enforce auth.
-fn clients_pass_for_members(given: Given<'_>) -> Option<String> {
+fn shared_ca_warning(given: Given<'_>) -> Option<String> {
     let Given { desired, observed, .. } = given;
     let [client, peer] = Side::BOTH.map(|side| observed.live.secrets.get(&desired.names.mounted(side)));
     let (client, peer) = (&client?.trusts, &peer?.trusts);
-    let is_shared = client.iter().any(|one| peer.iter().any(|other| other.key_sha256 == one.key_sha256));
+    let is_shared = client.iter().any(|ca| peer.iter().any(|other| other.key_sha256 == ca.key_sha256));
     let is_open = desired.accepts_other_peers() && desired.stack.network.is_none();
-    (is_shared && is_open && checks_permissions(given)).then(|| {
+    (is_shared && is_open && uses_auth(given)).then(|| {
         "clients and members share a CA, so a client can pose as a member and bypass auth".to_owned()
     })
 }
 
 /// Returns true if the stack file enables auth, or an earlier run enabled it.
-fn checks_permissions(given: Given<'_>) -> bool {
+fn uses_auth(given: Given<'_>) -> bool {
     let journal = given.observed.live.journal.found();
     given.desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled)
         || journal.is_some_and(|journal| journal.auth.enabled)
@@ -181,13 +191,13 @@ fn checks_permissions(given: Given<'_>) -> bool {
 
 /// Returns the members' host names that the certificate lacks. A wildcard is enough for clients. Peers would
 /// need reverse DNS to match a wildcard, so a peer certificate must list each name.
-fn missing(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
+fn missing_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
     let names = &given.desired.names;
     let members = usize::from(given.desired.stack.members).min(ORDINALS);
     let is_named = |host: &String| {
         // Allow a wildcard for an adopted cluster, whose members already connect to each other with it.
-        let may_be_wild = !sides.contains(&Side::Peer) || !names.inherited.is_nothing();
-        facts.dns_names.contains(host) || (may_be_wild && facts.is_for(host))
+        let allows_wildcard = !sides.contains(&Side::Peer) || !names.inherited.is_nothing();
+        facts.dns_names.contains(host) || (allows_wildcard && facts.is_for(host))
     };
     let hosts = sides.iter().flat_map(|side| (0..members).map(move |ordinal| names.host_for(*side, ordinal)));
     Vec::from_iter(hosts.filter(|host| !is_named(host)).collect::<BTreeSet<_>>())

@@ -8,12 +8,12 @@ use crate::{desired::Desired, plan::model::given::Given, value::object::Kind, wo
 
 impl Comparison {
     /// Suggests a lower memory limit if the pod was rejected for its limit. The plan's checks report the rejection.
-    pub(super) fn memory_limit(&mut self, Given { desired, observed, .. }: Given<'_>) {
-        let is_too_high = |answer: &Proposal| {
-            matches!(answer, Proposal::Rejected { message, .. }
+    pub(super) fn check_memory_limit(&mut self, Given { desired, observed, .. }: Given<'_>) {
+        let is_too_high = |response: &Proposal| {
+            matches!(response, Proposal::Rejected { message, .. }
                 if message.contains("maximum memory usage") || message.contains("memory max limit to request ratio"))
         };
-        if observed.proposals.iter().any(|(key, answer)| key.kind == Kind::Pod && is_too_high(answer)) {
+        if observed.proposals.iter().any(|(key, response)| key.kind == Kind::Pod && is_too_high(response)) {
             self.warnings.extend(lower_memory_limit(desired));
         }
     }

@@ -18,13 +18,13 @@ use crate::{
 impl Comparison {
     /// Checks whether a sidecar would break peer connections. This blocks the plan if the pod's dry run shows
     /// the sidecar, and only warns if labels merely request its injection.
-    pub(super) fn mesh(&mut self, given: Given<'_>) {
+    pub(super) fn check_service_mesh(&mut self, given: Given<'_>) {
         let Given { desired, observed, .. } = given;
-        let seen = admitted_pod(desired, observed).and_then(Mesh::of);
+        let injected = admitted_pod(desired, observed).and_then(Mesh::of);
         let namespace = observed.live.object(&desired.namespace.key).unwrap_or(&desired.namespace);
-        let Some(mesh) = seen.or_else(|| Mesh::asked_for(namespace, &desired.pod)) else { return };
+        let Some(mesh) = injected.or_else(|| Mesh::asked_for(namespace, &desired.pod)) else { return };
         self.warn_of_jobs(given, mesh);
-        if accept_each_other(given, mesh) {
+        if peers_can_connect(given, mesh) {
             return;
         }
         let reason = format!(
@@ -32,19 +32,19 @@ impl Comparison {
              their peer certificate",
             mesh.name, SIDECAR_ADDRESSES[0]
         );
-        match seen {
+        match injected {
             Some(_) => self
                 .blocked
-                .push(Blocked::because(Code::Sidecar, reason, help(given, mesh)).about("tls.peer")),
+                .push(Blocked::because(Code::Sidecar, reason, sidecar_help(given, mesh)).about("tls.peer")),
             None => self.warnings.push(format!(
                 "labels ask for a sidecar in each new pod, and with it {reason}. To prevent that, {}",
-                help(given, mesh)
+                sidecar_help(given, mesh)
             )),
         }
     }
 
     fn warn_of_jobs(&mut self, Given { desired, .. }: Given<'_>, mesh: &Mesh) {
-        let is_job = |one: &Change| one.key.kind == Kind::CronJob && desired.has(&one.key);
+        let is_job = |change: &Change| change.key.kind == Kind::CronJob && desired.has(&change.key);
         if !desired.stack.pod.sidecars_in_jobs && self.changes.iter().any(is_job) {
             self.warnings.push(format!(
                 "the pods of CronJobs run outside the mesh: if {} requires its own mutual TLS, exempt port {} of \
@@ -55,7 +55,7 @@ impl Comparison {
     }
 }
 
-fn accept_each_other(Given { desired, observed, .. }: Given<'_>, mesh: &Mesh) -> bool {
+fn peers_can_connect(Given { desired, observed, .. }: Given<'_>, mesh: &Mesh) -> bool {
     let is_alone =
         desired.stack.members == 1 && observed.live.pods.found().is_none_or(|pods| pods.len() <= 1);
     let addresses = match desired.stack.tls.existing.peer {
@@ -69,7 +69,7 @@ fn accept_each_other(Given { desired, observed, .. }: Given<'_>, mesh: &Mesh) ->
         || addresses.is_some_and(|all| SIDECAR_ADDRESSES.iter().any(|address| all.contains(address)))
 }
 
-fn help(Given { desired, .. }: Given<'_>, mesh: &Mesh) -> String {
+fn sidecar_help(Given { desired, .. }: Given<'_>, mesh: &Mesh) -> String {
     let [v4, v6] = SIDECAR_ADDRESSES;
     let add = match &desired.stack.tls.existing.peer {
         None => format!("set `extra_ip_addresses = [\"{v4}\", \"{v6}\"]` under `[tls.peer]`"),

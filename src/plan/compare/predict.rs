@@ -39,16 +39,16 @@ pub fn predict(desired: &Desired, live: &Live, intent: &Intent) -> BTreeMap<Obje
     let found = |object: &Object| live.object(&object.key);
     let applied = questions(desired, live)
         .into_iter()
-        .filter_map(|sent| Some((sent.key.clone(), apply(&sent, found(&sent)?, defaults))));
+        .filter_map(|sent| Some((sent.key.clone(), simulate_apply(&sent, found(&sent)?, defaults))));
     let adopted = adoptions(desired, live, intent).into_iter().filter_map(|sent| {
-        let given = after_adoption(&sent, found(&sent)?);
-        Some((sent.key.clone(), apply(&sent, &given, defaults)))
+        let adopted = after_adoption(&sent, found(&sent)?);
+        Some((sent.key.clone(), simulate_apply(&sent, &adopted, defaults)))
     });
     applied.chain(adopted).collect()
 }
 
 /// Simulates a server-side apply of `sent` to `live`.
-fn apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal {
+fn simulate_apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<&Owner>, Vec<&Owner>) = owners.iter().partition(|owner| owner.is_us());
     let merge = Merge { kind: sent.key.kind, defaults };
@@ -80,13 +80,13 @@ fn conflicts(others: &[&Owner], live: &Value, after: &Value) -> Vec<Conflict> {
     let changes = |path: &&Path| path.get(after).is_some_and(|value| path.get(live) != Some(value));
     // Conflicts apply to the fields of a list item, never to the item itself.
     let is_field = |path: &&Path| path.words().last().is_some_and(|word| !word.starts_with('['));
-    let of_one = |owner: &&Owner| {
+    let conflicts_with = |owner: &&Owner| {
         let fields: Vec<String> =
             owner.leaves().filter(is_field).filter(changes).map(Path::to_string).collect();
         let manager = owner.manager.clone();
         fields.into_iter().map(move |field| Conflict { field, manager: manager.clone() })
     };
-    let mut all: Vec<Conflict> = others.iter().flat_map(of_one).collect();
+    let mut all: Vec<Conflict> = others.iter().flat_map(conflicts_with).collect();
     all.sort();
     all.dedup();
     all
@@ -95,12 +95,12 @@ fn conflicts(others: &[&Owner], live: &Value, after: &Value) -> Vec<Conflict> {
 /// Returns the live object as it will be after adoption has transferred field ownership to this tool.
 fn after_adoption(sent: &Object, live: &Object) -> Object {
     let predecessors = takeover::predecessors(&live.body, &sent.body);
-    let mut given = live.clone();
-    given.body["metadata"]["managedFields"] = takeover::handed_over(&live.body, &predecessors);
+    let mut adopted = live.clone();
+    adopted.body["metadata"]["managedFields"] = takeover::handed_over(&live.body, &predecessors);
     for name in takeover::release_annotations(&live.body) {
-        Path::of(&["metadata", "annotations", &name]).remove(&mut given.body);
+        Path::of(&["metadata", "annotations", &name]).remove(&mut adopted.body);
     }
-    given
+    adopted
 }
 
 #[cfg(test)]
@@ -153,11 +153,11 @@ mod tests {
     }
 
     fn predicted(metadata: Value, spec: Value) -> Proposal {
-        apply(&object(metadata, spec), &live(), Defaults::of(None))
+        simulate_apply(&object(metadata, spec), &live(), Defaults::of(None))
     }
 
     #[test]
-    fn what_is_sent_no_more_goes_unless_somebody_else_owns_it() {
+    fn omitted_fields_are_removed_unless_another_manager_owns_them() {
         let etcd = json!({ "name": "etcd", "args": ["--x=1"] });
         let stored = predicted(json!({ "labels": {} }), json!({ "containers": [etcd] }));
         let theirs =
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn another_value_for_a_field_of_others_is_a_conflict_and_the_same_value_is_none() {
+    fn a_foreign_field_conflicts_only_if_its_value_changes() {
         let send = |label: &str, argument: &str| {
             let variables = json!([{ "name": "OURS", "value": "9" }]);
             let etcd = json!({ "name": "etcd", "args": [argument], "env": variables });

@@ -35,14 +35,14 @@ pub enum Template {
 impl Template {
     /// Predicts the pod template after a change to the StatefulSet. `stored` is the dry-run result, which
     /// includes foreign fields.
-    pub fn after(one: &Change, live: &Object, stored: Value, removals: &[Removal]) -> Template {
+    pub fn after(change: &Change, live: &Object, stored: Value, removals: &[Removal]) -> Template {
         let in_template = |field: &FieldChange| field.path.starts_with("spec.template");
-        if !one.fields.iter().any(in_template) {
+        if !change.fields.iter().any(in_template) {
             return Template::Stays;
         }
-        match (one.verb, one.confidence) {
+        match (change.verb, change.confidence) {
             (Verb::Update, Confidence::Verified) => {
-                without(removals, live, stored).map_or(Template::Changes, Template::Becomes)
+                template_after_removals(removals, live, stored).map_or(Template::Changes, Template::Becomes)
             }
             _ => Template::Changes,
         }
@@ -64,66 +64,66 @@ pub fn revision<'a>(live: &'a Live, stateful_set: &Object, template: &Value) -> 
         return None;
     }
     let uid = stateful_set.uid()?;
-    let of_it = |owner: &Option<String>| owner.as_deref() == Some(uid);
+    let is_owned = |owner: &Option<String>| owner.as_deref() == Some(uid);
     let all = live.revisions.found()?.iter();
-    let equal = all.filter(|one| of_it(&one.owner) && one.template == *template);
-    equal.max_by_key(|one| one.number).map(|one| one.name.as_str())
+    let equal = all.filter(|revision| is_owned(&revision.owner) && revision.template == *template);
+    equal.max_by_key(|revision| revision.number).map(|revision| revision.name.as_str())
 }
 
 /// Returns the pod template in `stored` after deleting the foreign fields in `removals`.
-fn without(removals: &[Removal], live: &Object, mut stored: Value) -> Option<Value> {
+fn template_after_removals(removals: &[Removal], live: &Object, mut stored: Value) -> Option<Value> {
     let owners = field::owners(&live.body);
     for removal in removals.iter().filter(|removal| removal.key == live.key) {
         let mut paths = owners.iter().flat_map(|owner| &owner.fields);
         let path = paths.find(|path| path.is_shown_as(&removal.field))?;
         let pointer = path.pointer(&stored)?;
-        remove_patched(&mut stored, &pointer)?;
+        remove_and_prune(&mut stored, &pointer)?;
     }
     stored.pointer_mut("/spec/template").map(Value::take)
 }
 
 /// Simulates a JSON Patch `remove`. Like the API server, it also drops a list or map that becomes empty, but
 /// keeps an empty struct such as `securityContext`.
-fn remove_patched(body: &mut Value, pointer: &str) -> Option<()> {
+fn remove_and_prune(body: &mut Value, pointer: &str) -> Option<()> {
     let (parent, name) = pointer.rsplit_once('/')?;
-    let around = body.pointer_mut(parent)?;
-    match around {
+    let container = body.pointer_mut(parent)?;
+    match container {
         Value::Object(fields) => drop(fields.remove(&name.replace("~1", "/").replace("~0", "~"))?),
         Value::Array(items) => {
-            let place: usize = name.parse().ok()?;
-            items.get(place)?;
-            items.remove(place);
+            let index: usize = name.parse().ok()?;
+            items.get(index)?;
+            items.remove(index);
         }
         _ => return None,
     }
-    let is_table = parent.rsplit('/').next().is_some_and(|table| MAPS.contains(&table));
-    let is_left_out = match around {
-        Value::Object(fields) => is_table && fields.is_empty(),
+    let is_map = parent.rsplit('/').next().is_some_and(|table| MAPS.contains(&table));
+    let is_left_out = match container {
+        Value::Object(fields) => is_map && fields.is_empty(),
         Value::Array(items) => items.is_empty(),
         _ => false,
     };
-    if is_left_out { remove_patched(body, parent) } else { Some(()) }
+    if is_left_out { remove_and_prune(body, parent) } else { Some(()) }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn left(mut body: Value, pointer: &str) -> Value {
-        remove_patched(&mut body, pointer).unwrap();
+    fn after_removing(mut body: Value, pointer: &str) -> Value {
+        remove_and_prune(&mut body, pointer).unwrap();
         body
     }
 
     #[test]
-    fn what_is_empty_goes_only_where_the_api_server_leaves_it_out() {
+    fn removal_drops_empty_maps_and_lists_but_keeps_empty_structs() {
         let annotated = json!({ "metadata": { "annotations": { "a.b/c": "x" }, "labels": { "l": "1" } } });
         let bare = json!({ "metadata": { "labels": { "l": "1" } } });
-        assert_eq!(left(annotated, "/metadata/annotations/a.b~1c"), bare);
+        assert_eq!(after_removing(annotated, "/metadata/annotations/a.b~1c"), bare);
         let listed = json!({ "spec": { "tolerations": [{ "key": "k" }] } });
-        assert_eq!(left(listed, "/spec/tolerations/0"), json!({ "spec": {} }));
+        assert_eq!(after_removing(listed, "/spec/tolerations/0"), json!({ "spec": {} }));
         let context = json!({ "spec": { "securityContext": { "fsGroup": 1 } } });
         let empty = json!({ "spec": { "securityContext": {} } });
-        assert_eq!(left(context, "/spec/securityContext/fsGroup"), empty);
-        assert_eq!(remove_patched(&mut json!({ "env": [] }), "/env/0"), None);
+        assert_eq!(after_removing(context, "/spec/securityContext/fsGroup"), empty);
+        assert_eq!(remove_and_prune(&mut json!({ "env": [] }), "/env/0"), None);
     }
 }

@@ -7,13 +7,13 @@ use crate::{
 };
 
 /// The annotation in which OpenShift records the security context constraint (SCC) that admitted a pod.
-const CONSTRAINT: &str = "openshift.io/scc";
+const SCC_ANNOTATION: &str = "openshift.io/scc";
 
 /// The lowest user ID that OpenShift assigns by default.
-const FIRST_OF_OPENSHIFT: i64 = 1_000_000_000;
+const OPENSHIFT_MIN_UID: i64 = 1_000_000_000;
 
 impl Comparison {
-    pub(super) fn user(&mut self, Given { desired, observed, .. }: Given<'_>) {
+    pub(super) fn check_run_as_user(&mut self, Given { desired, observed, .. }: Given<'_>) {
         let wanted = &desired.stack.pod;
         let running = observed.live.object(&desired.stateful_set.key);
         let before = running
@@ -26,12 +26,10 @@ impl Comparison {
             );
         }
         let Some(pod) = admitted_pod(desired, observed) else { return };
-        let is_openshift = pod.annotation(CONSTRAINT).is_some();
+        let is_openshift = pod.annotation(SCC_ANNOTATION).is_some();
         if wanted.platform_ids {
-            self.blocked.extend((!is_openshift && !has_user(pod)).then(nothing_assigns));
-        } else if is_openshift
-            && wanted.run_as_user < FIRST_OF_OPENSHIFT
-            && before != Some(wanted.run_as_user)
+            self.blocked.extend((!is_openshift && !has_run_as_user(pod)).then(unassigned_user_reason));
+        } else if is_openshift && wanted.run_as_user < OPENSHIFT_MIN_UID && before != Some(wanted.run_as_user)
         {
             // OpenShift admits the dry run using the caller's permissions, which the StatefulSet's pods will not have.
             self.warnings.push(format!(
@@ -43,13 +41,13 @@ impl Comparison {
     }
 }
 
-fn has_user(pod: &Object) -> bool {
+fn has_run_as_user(pod: &Object) -> bool {
     let mut places = etcd_container(&pod.body, "/spec/containers").into_iter().chain([&pod.body["spec"]]);
     places.any(|place| place["securityContext"]["runAsUser"].is_i64())
 }
 
 /// Builds the error for a pod without a user ID. etcd's image defaults to root, so the kubelet would refuse to run it.
-fn nothing_assigns() -> Blocked {
+fn unassigned_user_reason() -> Blocked {
     Blocked::because(
         Code::PodRefused,
         "members would not start: `pod.platform_ids` is set, but this cluster assigns no user to their pods",

@@ -25,7 +25,7 @@ use crate::{
 };
 
 impl Comparison {
-    pub(super) fn version(&mut self, given: Given<'_>) {
+    pub(super) fn check_version(&mut self, given: Given<'_>) {
         let Given { desired, observed, .. } = given;
         let runs = reported_version(observed).or_else(|| old_version(given));
         let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
@@ -48,21 +48,22 @@ impl Comparison {
             None if changes_version(given) => {
                 self.warnings.push(format!("the restored cluster will run etcd {wanted}, not {runs}"));
             }
-            None if let Some((when, help)) = wrong_moment(given, runs) => {
+            None if let Some((when, help)) = minor_change_obstacle(given, runs) => {
                 self.block(Code::Upgrade, format!("etcd cannot change from {runs} to {wanted} {when}"), &help);
             }
             None => {
-                self.another_version(runs, wanted);
-                self.warnings.extend(kept_upgrade(given));
+                self.check_version_step(runs, wanted);
+                self.warnings.extend(unfinished_upgrade_warning(given));
             }
         }
     }
 
-    fn another_version(&mut self, runs: Version, wanted: Version) {
+    fn check_version_step(&mut self, runs: Version, wanted: Version) {
         if runs.minor.abs_diff(wanted.minor) > 1 {
             let between = if runs < wanted { runs.minor + 1 } else { runs.minor - 1 };
             let next = Version::newest(&format!("3.{between}"));
-            let next = next.or_else(|| Version::ON_THE_WAY.into_iter().find(|one| one.minor == between));
+            let next =
+                next.or_else(|| Version::ON_THE_WAY.into_iter().find(|version| version.minor == between));
             self.block(
                 Code::Upgrade,
                 format!(
@@ -89,7 +90,7 @@ impl Comparison {
 
 /// Checks whether the cluster's current state prevents a change of minor version. If so, returns a phrase that
 /// describes the state, and the help text.
-fn wrong_moment(given: Given<'_>, runs: Version) -> Option<(&'static str, String)> {
+fn minor_change_obstacle(given: Given<'_>, runs: Version) -> Option<(&'static str, String)> {
     let usable = runs.usable();
     if runs.minor == given.desired.stack.version.minor {
         None
@@ -108,7 +109,7 @@ fn wrong_moment(given: Given<'_>, runs: Version) -> Option<(&'static str, String
         let help = format!(
             "first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{usable}\" for it"
         );
-        is_blind(given).then_some(("while no member answers", help))
+        would_skip_upgrade_checks(given).then_some(("while no member answers", help))
     }
 }
 
@@ -120,7 +121,7 @@ fn is_newly_restored(given: Given<'_>) -> bool {
 }
 
 /// Warns that removing `cluster.version` from the stack file does not roll back an unfinished version change.
-fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<String> {
+fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_>) -> Option<String> {
     let (before, kept) = (observed.live.version_before()?, desired.stack.version);
     let is_half_done = match &observed.members {
         Members::Read(reading) => reading.versions().contains(&before),
@@ -137,30 +138,30 @@ fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<S
 
 /// Returns true if a version change would skip its checks and snapshot because no member responds. Rolling back
 /// a change that brought down every member is exempt.
-fn is_blind(Given { desired, observed, roster, bootstrapped, .. }: Given<'_>) -> bool {
+fn would_skip_upgrade_checks(Given { desired, observed, roster, bootstrapped, .. }: Given<'_>) -> bool {
     let fails_since = |start| {
-        let mut pods = roster.members().filter_map(|known| known.pod);
+        let mut pods = roster.members().filter_map(|member| member.pod);
         pods.any(|pod| pod.trouble.is_some() || pod.created > Some(start))
     };
-    let takes_back = observed.live.journal.found().is_some_and(|journal| {
+    let is_rollback = observed.live.journal.found().is_some_and(|journal| {
         let applied = journal.version.as_deref().and_then(|version| version.parse::<Version>().ok());
         journal.unfinished().is_some_and(|run| fails_since(run.changing_since()))
-            || applied.is_some_and(|one| one.minor == desired.stack.version.minor)
+            || applied.is_some_and(|version| version.minor == desired.stack.version.minor)
     });
-    bootstrapped && roster.reading.is_none() && (roster.serves_unseen() || !takes_back)
+    bootstrapped && roster.reading.is_none() && (roster.serves_unseen() || !is_rollback)
 }
 
 /// If the stack file does not reveal the image's etcd version, returns the setting that selects the image.
 fn image_without_version(desired: &Desired) -> Option<String> {
     let image = &desired.stack.image;
-    let is_told =
+    let is_version_known =
         desired.stack.version_pinned || (image.digest.is_none() && Version::of_tag(&image.tag).is_some());
     let what = if image.digest.is_some() {
         "`image.digest`".to_owned()
     } else {
         format!("`image.tag` {:?}", image.tag)
     };
-    (!is_told).then_some(what)
+    (!is_version_known).then_some(what)
 }
 
 /// Returns true if the desired etcd image differs from the current image.
@@ -168,9 +169,9 @@ fn image_changes(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let image = |object: &Object| object.etcd()?.get("image")?.as_str().map(str::to_owned);
     let Some(wanted) = image(&desired.stateful_set) else { return false };
-    let mut of_pods = live.pods.found().into_iter().flatten().filter_map(|pod| pod.image.as_ref());
+    let mut pod_images = live.pods.found().into_iter().flatten().filter_map(|pod| pod.image.as_ref());
     match live.object(&desired.names.stateful_set()) {
-        Some(found) => image(found).is_some_and(|has| has != wanted),
-        None => of_pods.any(|has| *has != wanted),
+        Some(found) => image(found).is_some_and(|current| current != wanted),
+        None => pod_images.any(|current| *current != wanted),
     }
 }

@@ -108,33 +108,41 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
     }
     let enables = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
     match live_auth(desired, observed, bootstrapped) {
-        Ok(Some(there)) if enables && !there.enabled && !ask_for_certificates(observed) => {
+        Ok(Some(current)) if enables && !current.enabled && !all_members_request_certificates(observed) => {
             changes.later = true;
         }
-        Ok(Some(there)) => {
+        Ok(Some(current)) => {
             let wanted = with_root(desired.stack.auth.clone().unwrap_or_default());
             let origin = if observed.live.is_restored() {
                 "restored from a snapshot or created by others"
             } else {
                 "created by others"
             };
-            let parts =
-                Compared { wanted: &wanted, there: &there, made: &made, delete: &intent.delete, origin };
-            let parts = parts.parts(&with_generated(desired, &observed.live, &there, &made), &mut changes);
-            let serves = observed.live.object(&desired.names.client_service()).is_some();
-            let enable = changes.switch(&wanted, &there, &made, journal, serves);
-            let revokes = parts.iter().any(|(_, parts)| parts.revokes());
-            if revokes && there.enabled && (enables || !made.enabled) {
+            let edits = AuthComparison {
+                wanted: &wanted,
+                current: &current,
+                made: &made,
+                delete: &intent.delete,
+                origin,
+            };
+            let edits = edits.subject_changes(
+                &passwords_with_placeholders(desired, &observed.live, &current, &made),
+                &mut changes,
+            );
+            let is_serving = observed.live.object(&desired.names.client_service()).is_some();
+            let enable = changes.toggle_auth(&wanted, &current, &made, journal, is_serving);
+            let revokes = edits.iter().any(|(_, edits)| edits.revokes_access());
+            if revokes && current.enabled && (enables || !made.enabled) {
                 changes.warnings.push(format!(
                     "watches that are already open keep their access: to end them, run {} afterwards",
                     Command::restart()
                 ));
             }
-            if enable.is_some() && serves {
-                changes.warnings.extend(tampering_warning(&wanted, &there, &made));
+            if enable.is_some() && is_serving {
+                changes.warnings.extend(tampering_warning(&wanted, &current, &made));
                 changes.warnings.extend(http_warning(desired));
             }
-            changes.steps(parts, enable);
+            changes.add_steps(edits, enable);
         }
         Ok(None) => changes.later = true,
         Err(unread) => changes.unread.push(unread),
@@ -143,35 +151,38 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
 }
 
 /// Predicts what will block the plan that follows a restore or move, given the users in the incoming data.
-pub(super) fn blocked_after(desired: &Desired, live: &Live, there: &Auth) -> Vec<Blocked> {
+pub(super) fn blockers_after_restore(desired: &Desired, live: &Live, current: &Auth) -> Vec<Blocked> {
     let made = live.journal.found().map(Journal::users_in_other_data).unwrap_or_default();
     let (wanted, mut changes) =
         (with_root(desired.stack.auth.clone().unwrap_or_default()), Changes::default());
-    let compared = Compared { wanted: &wanted, there, made: &made, delete: &BTreeSet::new(), origin: "" };
-    compared.parts(&with_generated(desired, live, there, &made), &mut changes);
+    let compared =
+        AuthComparison { wanted: &wanted, current, made: &made, delete: &BTreeSet::new(), origin: "" };
+    compared.subject_changes(&passwords_with_placeholders(desired, live, current, &made), &mut changes);
     changes.blocked
 }
 
 /// A placeholder UID for a password Secret that the plan has not created yet.
-const GENERATED: &str = "generated";
+const PLACEHOLDER_UID: &str = "generated";
 
 /// Returns the existing password Secrets, plus placeholders for those that the plan will create.
 ///
 /// If a user may already have a password, its missing Secret is recreated only when the password can be
 /// recovered from the Secret that the application mounts.
-fn with_generated(
+fn passwords_with_placeholders(
     desired: &Desired,
     live: &Live,
-    there: &Auth,
+    current: &Auth,
     made: &Made,
 ) -> BTreeMap<String, Lookup<Password>> {
     let mut all = live.passwords.clone();
     for user in &desired.stack.tls.users {
-        let has_none = !there.users.contains_key(&user.name) || made.users.get(&user.name) == Some(&None);
+        let has_no_password =
+            !current.users.contains_key(&user.name) || made.users.get(&user.name) == Some(&None);
         if let Some(name) = &user.generated
-            && super::bindings::is_in_copy(desired, live, name).is_some_and(|is_known| is_known || has_none)
+            && super::bindings::can_recover_password(desired, live, name)
+                .is_some_and(|is_recoverable| is_recoverable || has_no_password)
         {
-            let secret = SecretVersion { uid: GENERATED.to_owned(), version: String::new() };
+            let secret = SecretVersion { uid: PLACEHOLDER_UID.to_owned(), version: String::new() };
             all.insert(name.clone(), Lookup::Found(Password { secret, is_set: true, is_too_long: false }));
         }
     }
@@ -204,9 +215,11 @@ pub fn had_auth(journal: &Journal) -> bool {
 }
 
 /// Warns that, while auth was disabled, any client could have set a password for the users that this tool created.
-fn tampering_warning(wanted: &Auth, there: &Auth, made: &Made) -> Option<String> {
-    let kept =
-        wanted.users.keys().filter(|name| there.users.contains_key(*name) && made.users.contains_key(*name));
+fn tampering_warning(wanted: &Auth, current: &Auth, made: &Made) -> Option<String> {
+    let kept = wanted
+        .users
+        .keys()
+        .filter(|name| current.users.contains_key(*name) && made.users.contains_key(*name));
     let names: Vec<String> = kept.map(|name| backquoted(name)).collect();
     (!names.is_empty()).then(|| {
         format!(
@@ -239,10 +252,10 @@ fn live_auth(desired: &Desired, observed: &Observed, bootstrapped: bool) -> Resu
 
 /// Returns true if every member requests a client certificate. Once auth is enabled, a member that still runs
 /// with older TLS settings would reject all clients, including this tool.
-fn ask_for_certificates(observed: &Observed) -> bool {
+fn all_members_request_certificates(observed: &Observed) -> bool {
     let asks = |pod: &Pod| {
-        let said = observed.handshakes.get(&pod.name).and_then(|said| said.get(&Side::Client));
-        !pod.plain.contains(&Side::Client) && said.is_none_or(|said| said.accepts.is_some())
+        let handshake = observed.handshakes.get(&pod.name).and_then(|handshake| handshake.get(&Side::Client));
+        !pod.plain.contains(&Side::Client) && handshake.is_none_or(|handshake| handshake.accepts.is_some())
     };
     observed.live.pods.found().into_iter().flatten().all(asks)
 }
@@ -261,65 +274,70 @@ fn with_root(mut wanted: Auth) -> Auth {
 
 /// The changes to one role or user.
 #[derive(Default)]
-struct Parts {
+struct SubjectChanges {
     gives: Vec<Action>,
     password: Option<Action>,
     takes: Vec<Action>,
     costs: Vec<Cost>,
-    words: Vec<String>,
+    details: Vec<String>,
 }
 
-impl Parts {
+impl SubjectChanges {
     /// Returns true if a client may lose access through a revocation, a new password or a recreated user.
-    fn revokes(&self) -> bool {
+    fn revokes_access(&self) -> bool {
         let deletes =
             |action: &Action| matches!(action, Action::ChangeAuth { change: Change::DeleteUser { .. }, .. });
         !self.takes.is_empty() || self.password.is_some() || self.gives.iter().any(deletes)
     }
 }
 
-fn action(change: Change) -> Action {
+fn auth_action(change: Change) -> Action {
     Action::ChangeAuth { change, password: None }
 }
 
 /// The inputs for comparing the desired users and roles with those in etcd.
-struct Compared<'a> {
+struct AuthComparison<'a> {
     wanted: &'a Auth,
-    there: &'a Auth,
+    current: &'a Auth,
     made: &'a Made,
     delete: &'a BTreeSet<Named>,
     /// A phrase for messages that explains the origin of roles and users missing from the journal.
     origin: &'a str,
 }
 
-impl Compared<'_> {
+impl AuthComparison<'_> {
     /// Returns the changes to each role, followed by the changes to each user.
-    fn parts(
+    fn subject_changes(
         &self,
         passwords: &BTreeMap<String, Lookup<Password>>,
         changes: &mut Changes,
-    ) -> Vec<(Subject, Parts)> {
-        let Compared { wanted, there, made, .. } = self;
+    ) -> Vec<(Subject, SubjectChanges)> {
+        let AuthComparison { wanted, current, made, .. } = self;
         let mut all = Vec::new();
-        let mut add = |of: Subject, verb: Option<Verb>, parts: Parts, changes: &mut Changes| {
-            if verb.is_none() || !parts.words.is_empty() {
-                changes.shown.push(AccessChange { of: of.clone(), verb, detail: parts.words.clone() });
+        let mut add = |of: Subject, verb: Option<Verb>, edits: SubjectChanges, changes: &mut Changes| {
+            if verb.is_none() || !edits.details.is_empty() {
+                changes.shown.push(AccessChange { of: of.clone(), verb, detail: edits.details.clone() });
             }
-            all.push((of, parts));
+            all.push((of, edits));
         };
         let verb = |is_there: bool| Some(if is_there { Verb::Update } else { Verb::Create });
-        for (name, allows) in &wanted.roles {
-            let has = there.roles.get(name);
-            add(Subject::Role(name.clone()), verb(has.is_some()), role(name, allows, has), changes);
+        for (name, permissions) in &wanted.roles {
+            let existing = current.roles.get(name);
+            add(
+                Subject::Role(name.clone()),
+                verb(existing.is_some()),
+                compare_role(name, permissions, existing),
+                changes,
+            );
         }
-        for name in there.roles.keys().filter(|name| !wanted.roles.contains_key(*name)) {
-            let (verb, parts) = self.unwanted(Kind::Role, name, made.roles.contains(name));
-            add(Subject::Role(name.clone()), verb, parts, changes);
+        for name in current.roles.keys().filter(|name| !wanted.roles.contains_key(*name)) {
+            let (verb, edits) = self.delete_or_keep(Kind::Role, name, made.roles.contains(name));
+            add(Subject::Role(name.clone()), verb, edits, changes);
         }
         for (name, user) in &wanted.users {
-            let has = there.users.get(name);
-            let is_theirs = has.is_some() && !made.users.contains_key(name);
-            if is_theirs && wanted.enabled && !there.enabled && user.password_secret.is_none() {
+            let existing = current.users.get(name);
+            let is_theirs = existing.is_some() && !made.users.contains_key(name);
+            if is_theirs && wanted.enabled && !current.enabled && user.password_secret.is_none() {
                 let end_of_flags = if name.starts_with('-') { "-- " } else { "" };
                 changes.warnings.push(format!(
                     "someone else created the user {}, and any password that they gave it stays valid: if \
@@ -328,135 +346,146 @@ impl Compared<'_> {
                     quoted(name)
                 ));
             }
-            let parts = self::user(name, user, has, made.users.get(name), passwords, changes);
-            add(Subject::User(name.clone()), verb(has.is_some()), parts, changes);
+            let edits = self::compare_user(name, user, existing, made.users.get(name), passwords, changes);
+            add(Subject::User(name.clone()), verb(existing.is_some()), edits, changes);
         }
-        for name in there.users.keys().filter(|name| !wanted.users.contains_key(*name)) {
-            let (verb, parts) = self.unwanted(Kind::User, name, made.users.contains_key(name));
-            add(Subject::User(name.clone()), verb, parts, changes);
+        for name in current.users.keys().filter(|name| !wanted.users.contains_key(*name)) {
+            let (verb, edits) = self.delete_or_keep(Kind::User, name, made.users.contains_key(name));
+            add(Subject::User(name.clone()), verb, edits, changes);
         }
         all
     }
 
     /// Handles a role or user that exists in etcd but not in the stack file. It is deleted only if this tool
     /// created it or its deletion was requested. etcd does not allow deleting `root` while auth is enabled.
-    fn unwanted(&self, kind: Kind, name: &str, is_ours: bool) -> (Option<Verb>, Parts) {
+    fn delete_or_keep(&self, kind: Kind, name: &str, is_ours: bool) -> (Option<Verb>, SubjectChanges) {
         let named = Named { kind, name: name.to_owned() };
-        let stays_on = self.there.enabled && !self.made.enabled;
+        let stays_on = self.current.enabled && !self.made.enabled;
         let asked = self.delete.contains(&named);
         if name == ROOT && stays_on || !is_ours && !asked {
-            let words = vec![format!("not in the stack file, and {}: it is kept", self.origin)];
-            return (None, Parts { words, ..Parts::default() });
+            let details = vec![format!("not in the stack file, and {}: it is kept", self.origin)];
+            return (None, SubjectChanges { details, ..SubjectChanges::default() });
         }
         let change = match kind {
             Kind::Role => Change::DeleteRole { role: name.to_owned() },
             _ => Change::DeleteUser { user: name.to_owned() },
         };
         let costs = if is_ours { Vec::new() } else { vec![Cost::Deletion { object: named }] };
-        let words = vec![if is_ours { "no longer in the stack file" } else { self.origin }.to_owned()];
-        (Some(Verb::Delete), Parts { takes: vec![action(change)], costs, words, ..Parts::default() })
+        let details = vec![if is_ours { "no longer in the stack file" } else { self.origin }.to_owned()];
+        (
+            Some(Verb::Delete),
+            SubjectChanges { takes: vec![auth_action(change)], costs, details, ..SubjectChanges::default() },
+        )
     }
 }
 
 /// Plans the changes to one role. A permission that changes from read to write, or the reverse, is first
 /// widened to both and narrowed later.
-fn role(name: &str, allows: &BTreeMap<Keys, Access>, has: Option<&BTreeMap<Keys, Access>>) -> Parts {
+fn compare_role(
+    name: &str,
+    permissions: &BTreeMap<Keys, Access>,
+    existing: Option<&BTreeMap<Keys, Access>>,
+) -> SubjectChanges {
     let role = || name.to_owned();
-    let grant = |keys: &Keys, access| action(Change::Grant { role: role(), keys: keys.clone(), access });
-    let mut parts = Parts::default();
+    let grant = |keys: &Keys, access| auth_action(Change::Grant { role: role(), keys: keys.clone(), access });
+    let mut edits = SubjectChanges::default();
     let nothing = BTreeMap::new();
-    if has.is_none() {
-        parts.gives.push(action(Change::AddRole { role: role() }));
+    if existing.is_none() {
+        edits.gives.push(auth_action(Change::AddRole { role: role() }));
         if name == ROOT {
-            parts.words.push("can read and write everything".to_owned());
+            edits.details.push("can read and write everything".to_owned());
         }
     }
-    let sign = if has.is_none() { "" } else { "+ " };
-    let has = has.unwrap_or(&nothing);
-    for (keys, access) in allows {
-        let old = has.get(keys).copied();
-        let most = old.map_or(*access, |old| old.with(*access));
-        if old != Some(most) {
-            parts.gives.push(grant(keys, most));
+    let sign = if existing.is_none() { "" } else { "+ " };
+    let existing = existing.unwrap_or(&nothing);
+    for (keys, access) in permissions {
+        let old = existing.get(keys).copied();
+        let widened = old.map_or(*access, |old| old.with(*access));
+        if old != Some(widened) {
+            edits.gives.push(grant(keys, widened));
         }
-        if most != *access {
-            parts.takes.push(grant(keys, *access));
+        if widened != *access {
+            edits.takes.push(grant(keys, *access));
         }
         match old {
-            None => parts.words.push(format!("{sign}{access} {keys}")),
-            Some(old) if old != *access => parts.words.push(format!("{old} -> {access} {keys}")),
+            None => edits.details.push(format!("{sign}{access} {keys}")),
+            Some(old) if old != *access => edits.details.push(format!("{old} -> {access} {keys}")),
             Some(_) => {}
         }
     }
-    for (keys, access) in has.iter().filter(|(keys, _)| name != ROOT && !allows.contains_key(keys)) {
-        parts.takes.push(action(Change::Revoke { role: role(), keys: keys.clone() }));
-        parts.words.push(format!("- {access} {keys}"));
+    for (keys, access) in existing.iter().filter(|(keys, _)| name != ROOT && !permissions.contains_key(keys))
+    {
+        edits.takes.push(auth_action(Change::Revoke { role: role(), keys: keys.clone() }));
+        edits.details.push(format!("- {access} {keys}"));
     }
-    if parts.words.is_empty() && !parts.gives.is_empty() {
-        parts.words.push("can do nothing yet".to_owned());
+    if edits.details.is_empty() && !edits.gives.is_empty() {
+        edits.details.push("can do nothing yet".to_owned());
     }
-    parts
+    edits
 }
 
 /// Plans the changes to one user.
 ///
 /// `recorded` is the journal's entry, which holds the version of the password Secret if the user has one. etcd
 /// cannot switch a user between having and not having a password, so that change recreates the user.
-fn user(
+fn compare_user(
     name: &str,
     wanted: &User,
-    has: Option<&User>,
-    known: Option<&Option<SecretVersion>>,
+    existing: Option<&User>,
+    recorded: Option<&Option<SecretVersion>>,
     passwords: &BTreeMap<String, Lookup<Password>>,
     changes: &mut Changes,
-) -> Parts {
+) -> SubjectChanges {
     let user = || name.to_owned();
     let secret = wanted.password_secret.as_ref();
-    let had_password = known.is_some_and(Option::is_some);
-    let may_stay = if had_password == secret.is_some() { has } else { None };
-    let now =
-        secret.and_then(|secret| changes.password(name, secret, passwords.get(secret)?, may_stay.is_some()));
+    let had_password = recorded.is_some_and(Option::is_some);
+    let may_stay = if had_password == secret.is_some() { existing } else { None };
+    let version = secret.and_then(|secret| {
+        changes.password_version(name, secret, passwords.get(secret)?, may_stay.is_some())
+    });
     // A restored user may have no password. etcd would then silently ignore a password change, so recreate the user.
-    let is_restored = known == Some(&Some(SecretVersion::UNKNOWN));
-    let kept = if is_restored && now.is_some() { None } else { may_stay };
-    let mut parts = Parts::default();
+    let is_restored = recorded == Some(&Some(SecretVersion::UNKNOWN));
+    let kept = if is_restored && version.is_some() { None } else { may_stay };
+    let mut edits = SubjectChanges::default();
     if kept.is_none() {
-        if let Some(has) = has {
-            parts.gives.push(action(Change::DeleteUser { user: user() }));
+        if let Some(existing) = existing {
+            edits.gives.push(auth_action(Change::DeleteUser { user: user() }));
             let how = if secret.is_some() { "with a password" } else { "without a password" };
             let why = if is_restored { ", because the snapshot may have a different one" } else { "" };
-            parts.words.push(format!("recreated {how}{why}: its clients are briefly refused"));
-            parts.words.extend(has.roles.difference(&wanted.roles).map(|role| format!("- role {role}")));
+            edits.details.push(format!("recreated {how}{why}: its clients are briefly refused"));
+            edits
+                .details
+                .extend(existing.roles.difference(&wanted.roles).map(|role| format!("- role {role}")));
         }
         let change = Change::AddUser { user: user(), password_secret: secret.cloned() };
-        parts.gives.push(Action::ChangeAuth { change, password: now.clone() });
+        edits.gives.push(Action::ChangeAuth { change, password: version.clone() });
     }
     let nothing = BTreeSet::new();
-    let roles = kept.map_or(&nothing, |has| &has.roles);
-    let sign = if has.is_none() { "" } else { "+ " };
+    let roles = kept.map_or(&nothing, |existing| &existing.roles);
+    let sign = if existing.is_none() { "" } else { "+ " };
     for role in wanted.roles.difference(roles) {
-        parts.gives.push(action(Change::GiveRole { user: user(), role: role.clone() }));
-        parts.words.push(format!("{sign}role {role}"));
+        edits.gives.push(auth_action(Change::GiveRole { user: user(), role: role.clone() }));
+        edits.details.push(format!("{sign}role {role}"));
     }
     for role in roles.difference(&wanted.roles).filter(|_| name != ROOT) {
-        parts.takes.push(action(Change::TakeRole { user: user(), role: role.clone() }));
-        parts.words.push(format!("- role {role}"));
+        edits.takes.push(auth_action(Change::TakeRole { user: user(), role: role.clone() }));
+        edits.details.push(format!("- role {role}"));
     }
-    if let (Some(_), Some(secret), Some(now), Some(Some(known))) = (kept, secret, now, known)
-        && now != *known
+    if let (Some(_), Some(secret), Some(version), Some(Some(recorded))) = (kept, secret, version, recorded)
+        && version != *recorded
     {
         let change = Change::ChangePassword { user: user(), password_secret: secret.clone() };
-        parts.words.push(if now.uid == GENERATED {
+        edits.details.push(if version.uid == PLACEHOLDER_UID {
             format!("keeps the password of the Secret that it mounts; to change it, edit Secret/{secret} afterwards")
         } else {
             format!("new password, because Secret/{secret} has changed: the old one is refused at once")
         });
-        parts.password = Some(Action::ChangeAuth { change, password: Some(now) });
+        edits.password = Some(Action::ChangeAuth { change, password: Some(version) });
     }
-    if parts.words.is_empty() && !parts.gives.is_empty() {
-        parts.words.push("without any role".to_owned());
+    if edits.details.is_empty() && !edits.gives.is_empty() {
+        edits.details.push("without any role".to_owned());
     }
-    parts
+    edits
 }
 
 impl Changes {
@@ -464,7 +493,7 @@ impl Changes {
     ///
     /// If the Secret has no usable password, returns `None`, and warns for an existing user or blocks the plan
     /// for a new user.
-    fn password(
+    fn password_version(
         &mut self,
         user: &str,
         name: &str,
@@ -504,67 +533,70 @@ impl Changes {
         None
     }
 
-    fn show(&mut self, verb: Option<Verb>, detail: &str) {
+    fn show_auth_change(&mut self, verb: Option<Verb>, detail: &str) {
         self.shown.push(AccessChange { of: Subject::Auth, verb, detail: vec![detail.to_owned()] });
     }
 
     /// Adds the step that disables auth, or returns the step that enables it. Never disables auth that someone
     /// else enabled. `is_serving` is true if clients may have open watches.
-    fn switch(
+    fn toggle_auth(
         &mut self,
         wanted: &Auth,
-        there: &Auth,
+        current: &Auth,
         made: &Made,
         journal: Option<&Journal>,
-        serves: bool,
+        is_serving: bool,
     ) -> Option<Step> {
-        match (there.enabled, wanted.enabled) {
+        match (current.enabled, wanted.enabled) {
             (false, true) => {
                 let finished = journal.filter(|journal| journal.unfinished().is_none());
-                return Some(self.enable(serves, finished.is_some_and(had_auth)));
+                return Some(self.enable(is_serving, finished.is_some_and(had_auth)));
             }
             (true, false) if made.enabled => self.disable(),
-            (true, false) => self.show(None, "enabled by others: it stays enabled"),
+            (true, false) => self.show_auth_change(None, "enabled by others: it stays enabled"),
             (true, true) | (false, false) => {}
         }
         None
     }
 
-    fn enable(&mut self, serves: bool, was_disabled: bool) -> Step {
+    fn enable(&mut self, is_serving: bool, was_disabled: bool) -> Step {
         if was_disabled {
             let warning = "auth was disabled since the last apply: until it is enabled again, every client with a \
                            certificate can read and write everything";
             self.warnings.push(warning.to_owned());
         }
-        self.restarts = serves;
+        self.restarts = is_serving;
         let restarts = "; all members restart, because etcd never checks watches that are already open";
-        self.show(Some(Verb::Update), &format!("off -> on{}", if serves { restarts } else { "" }));
+        self.show_auth_change(
+            Some(Verb::Update),
+            &format!("off -> on{}", if is_serving { restarts } else { "" }),
+        );
         let title = "enable auth: clients without a user are refused from now on";
-        Step::new(title, vec![action(Change::Enable)])
+        Step::new(title, vec![auth_action(Change::Enable)])
     }
 
     fn disable(&mut self) {
         let warning = "the stack file no longer enables auth: every client with a certificate will be able to read \
                        and write everything";
         self.warnings.push(warning.to_owned());
-        self.show(Some(Verb::Update), "on -> off");
+        self.show_auth_change(Some(Verb::Update), "on -> off");
         let title = "disable auth: every client with a certificate can do everything from now on";
-        self.gives.push(Step::new(title, vec![action(Change::Disable)]));
+        self.gives.push(Step::new(title, vec![auth_action(Change::Disable)]));
     }
 
     /// Builds the steps in this order: grant access, disable auth, change passwords, revoke access, enable auth.
-    fn steps(&mut self, parts: Vec<(Subject, Parts)>, enable: Option<Step>) {
+    fn add_steps(&mut self, edits: Vec<(Subject, SubjectChanges)>, enable: Option<Step>) {
         let titled = |verb: &str, subjects: Vec<&Subject>| {
             let names: Vec<String> = subjects.into_iter().map(Subject::to_string).collect();
             format!("{verb} {}", inert(&names.join(", ")))
         };
-        let gives: Vec<_> = parts.iter().filter(|(_, parts)| !parts.gives.is_empty()).collect();
+        let gives: Vec<_> = edits.iter().filter(|(_, edits)| !edits.gives.is_empty()).collect();
         if !gives.is_empty() {
-            let actions = gives.iter().flat_map(|(_, parts)| parts.gives.clone()).collect();
+            let actions = gives.iter().flat_map(|(_, edits)| edits.gives.clone()).collect();
             let title = titled("grant access:", gives.iter().map(|(of, _)| of).collect());
             self.gives.insert(0, Step::new(title, actions));
         }
-        let passwords = parts.iter().filter_map(|(of, parts)| Some((of, parts.password.clone()?)));
+        let passwords = edits.iter().filter_map(|(of, edits)| Some((of, edits.password.clone()?)));
         self.gives.extend(passwords.map(|(of, action)| {
             Step::new(
                 format!("change the password of {}: the old one is refused at once", inert(&of.to_string())),
@@ -572,10 +604,10 @@ impl Changes {
             )
         }));
         // Reverse the order, so that a role is revoked from its users before it is deleted.
-        let takes: Vec<_> = parts.iter().rev().filter(|(_, parts)| !parts.takes.is_empty()).collect();
+        let takes: Vec<_> = edits.iter().rev().filter(|(_, edits)| !edits.takes.is_empty()).collect();
         if !takes.is_empty() {
-            let actions = takes.iter().flat_map(|(_, parts)| parts.takes.clone()).collect();
-            let costs = takes.iter().flat_map(|(_, parts)| parts.costs.clone());
+            let actions = takes.iter().flat_map(|(_, edits)| edits.takes.clone()).collect();
+            let costs = takes.iter().flat_map(|(_, edits)| edits.costs.clone());
             let title = titled("revoke access:", takes.iter().map(|(of, _)| of).collect());
             self.takes.push(Step::new(title, actions).costing(costs));
         }

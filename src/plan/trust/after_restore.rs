@@ -16,10 +16,10 @@ pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Int
     let is_new_cluster = intended.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
     (intended.restore.is_some() || is_new_cluster).then_some(())?;
     let wanted = desired.stack.auth.clone().filter(|auth| auth.enabled).unwrap_or_default();
-    let there = if let Members::Read(reading) = &observed.members { reading.auth.found() } else { None };
+    let current = if let Members::Read(reading) = &observed.members { reading.auth.found() } else { None };
     let ours = wanted.users.iter().filter(|(_, user)| user.password_secret.is_some()).map(|(name, _)| name);
     // We cannot tell whether users outside the stack file have passwords, so include them all.
-    let others = there.filter(|auth| auth.enabled).into_iter().flat_map(|auth| auth.users.keys());
+    let others = current.filter(|auth| auth.enabled).into_iter().flat_map(|auth| auth.users.keys());
     let others =
         others.filter(|name| !wanted.users.contains_key(*name) && *name != crate::value::access::ROOT);
     let names =
@@ -37,13 +37,13 @@ pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Int
 /// Returns true if the only remaining work of a restore is to make users and roles match the stack file.
 ///
 /// The original plan announced this work, but could not list the steps without knowing the snapshot's users.
-pub fn only_sets_users(left: &Plan) -> bool {
+pub fn only_sets_users(remaining: &Plan) -> bool {
     let sets_user = |action: &Action| {
         matches!(action, Action::ChangeAuth { change, .. } if *change != Change::Disable)
             || matches!(action, Action::Bind { .. })
     };
-    left.intended.restore.is_some()
-        && left.is_applicable()
-        && !left.is_empty()
-        && left.steps.iter().all(|step| step.costs.is_empty() && step.actions.iter().all(sets_user))
+    remaining.intended.restore.is_some()
+        && remaining.is_applicable()
+        && !remaining.is_empty()
+        && remaining.steps.iter().all(|step| step.costs.is_empty() && step.actions.iter().all(sets_user))
 }

@@ -21,10 +21,10 @@ use crate::{
 /// Returns the bindings in the stack file, plus the copies left over from earlier versions of the file.
 pub fn all(desired: &Desired, live: &Live) -> Vec<Binding> {
     let wanted = desired.bindings().into_iter().map(|(_, binding)| binding);
-    wanted.chain(written(desired, live).filter(|old| !is_wanted(desired, old))).collect()
+    wanted.chain(recorded_copies(desired, live).filter(|old| !is_wanted(desired, old))).collect()
 }
 
-fn written(desired: &Desired, live: &Live) -> impl Iterator<Item = Binding> {
+fn recorded_copies(desired: &Desired, live: &Live) -> impl Iterator<Item = Binding> {
     live.objects.values().filter_map(|found| named_by(&desired.names, found.found()?))
 }
 
@@ -38,10 +38,12 @@ fn was_written(binding: &Binding, live: &Live) -> bool {
 
 /// Returns the state of the binding's Secret, or the reason why it cannot be written. Recordings do not include
 /// this state, so it is inferred from the annotation on the original Secret.
-fn writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
-    let (key, is) = (&binding.object.key, was_written(binding, live));
+fn require_writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
+    let (key, is_written) = (&binding.object.key, was_written(binding, live));
     match live.bound.get(key) {
-        None => Ok(Bound { exists: is, is_ours: is, is_current: is, ..Bound::default() }),
+        None => {
+            Ok(Bound { exists: is_written, is_ours: is_written, is_current: is_written, ..Bound::default() })
+        }
         Some(Err(why)) => Err(format!("`{key}` cannot be read: {why}")),
         Some(Ok(bound)) if bound.is_taken && binding.is_copy() => {
             Err(format!("`{key}` has data that this stack has not written"))
@@ -62,7 +64,7 @@ pub fn states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)
                 )
             })
         };
-        (binding.object.key.clone(), writable(&binding, live).map_or_else(Some, stale))
+        (binding.object.key.clone(), require_writable(&binding, live).map_or_else(Some, stale))
     };
     let all = desired.bindings().into_iter().map(|(_, binding)| binding);
     all.filter(|binding| was_written(binding, live) && live.bound.contains_key(&binding.object.key))
@@ -74,34 +76,45 @@ pub fn states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)
 ///
 /// Returns `None` if `secret` is not a generated password, if it is not missing, or if a previously written
 /// binding is no longer accessible.
-pub fn is_in_copy(desired: &Desired, live: &Live, secret: &str) -> Option<bool> {
+pub fn can_recover_password(desired: &Desired, live: &Live, secret: &str) -> Option<bool> {
     let (_, binding) =
         desired.bindings().into_iter().find(|(user, _)| user.generated.as_deref() == Some(secret))?;
-    let bound =
-        writable(&binding, live).ok().or_else(|| (!was_written(&binding, live)).then(Bound::default))?;
+    let bound = require_writable(&binding, live)
+        .ok()
+        .or_else(|| (!was_written(&binding, live)).then(Bound::default))?;
     live.passwords.get(secret).is_none_or(Lookup::is_absent).then_some(bound.has_password)
 }
 
 /// Adds the actions that write or empty bindings. Call this after all other steps have been planned.
 pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
-    let mut first = emptying(plan, written(desired, live).filter(|old| !is_wanted(desired, old)), live);
+    let mut first = steps_to_empty_copies(
+        plan,
+        recorded_copies(desired, live).filter(|old| !is_wanted(desired, old)),
+        live,
+    );
     // During a move, updates to existing Secrets are delayed until the source cluster has stopped.
-    let (stop, mut changes) = (applications::after_the_stop(&plan.steps), Vec::new());
+    let (stop, mut delayed) = (applications::after_the_stop(&plan.steps), Vec::new());
     // Never block a restore or an unfinished move: the cluster may be down, or the source may be rejecting writes.
-    let is_urgent = plan.intended.restore.is_some() && !applications::begin_a_move(&plan.steps);
+    let is_urgent = plan.intended.restore.is_some() && !applications::starts_move_in(&plan.steps);
     for (user, binding) in desired.bindings() {
-        let found = writable(&binding, live);
-        plan.blocked.extend(lacks_next_authority(plan, desired, live, &binding));
-        let generates = user.generated.as_ref().is_some_and(|secret| generates(plan, desired, live, secret));
+        let found = require_writable(&binding, live);
+        plan.blocked.extend(premature_ca_retirement(plan, desired, live, &binding));
+        let generates = user
+            .generated
+            .as_ref()
+            .is_some_and(|secret| prepare_generated_password(plan, desired, live, secret));
         let bound = match found {
             Ok(bound) => bound,
             Err(why) if was_written(&binding, live) || is_urgent => {
-                plan.warnings.push(format!("{why}. It stays as it is: {}", help(desired, live, &binding)));
+                plan.warnings.push(format!(
+                    "{why}. It stays as it is: {}",
+                    unwritable_secret_help(desired, live, &binding)
+                ));
                 continue;
             }
             Err(why) => {
                 plan.blocked.push(
-                    Blocked::because(Code::CopyRefused, why, help(desired, live, &binding))
+                    Blocked::because(Code::CopyRefused, why, unwritable_secret_help(desired, live, &binding))
                         .about("tls.users"),
                 );
                 continue;
@@ -114,29 +127,29 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
             .then_some(Binds::Password)
             .into_iter()
             .chain([Binds::Values])
-            .map(|binds| action(&binding, binds))
+            .map(|binds| bind_action(&binding, binds))
             .collect();
         let mut before_auth = plan
             .steps
             .iter()
             .flat_map(|step| &step.actions)
-            .take_while(|one| !matches!(one, Action::ChangeAuth { .. }));
-        let is_alone = (generates || !bound.is_current)
-            && !before_auth.any(|one| issues(one, &binding))
+            .take_while(|action| !matches!(action, Action::ChangeAuth { .. }));
+        let needs_separate_write = (generates || !bound.is_current)
+            && !before_auth.any(|action| issues_original(action, &binding))
             && certificate_in(live, &binding.original).is_some();
-        if is_alone {
-            let actions = std::mem::replace(&mut due, vec![action(&binding, Binds::Values)]);
-            let adopts = |one: &Action| matches!(one, Action::Adopt { object, .. } if object.key == binding.object.key);
+        if needs_separate_write {
+            let actions = std::mem::replace(&mut due, vec![bind_action(&binding, Binds::Values)]);
+            let adopts = |action: &Action| matches!(action, Action::Adopt { object, .. } if object.key == binding.object.key);
             match plan.steps.iter_mut().find(|step| step.actions.iter().any(adopts)) {
                 Some(step) => step.actions.extend(actions),
                 None if bound.exists && stop.is_some() => {
-                    changes.push(Step::new(binding.describe(Binds::Values), actions))
+                    delayed.push(Step::new(binding.describe(Binds::Values), actions))
                 }
                 None => first.push(Step::new(binding.describe(Binds::Values), actions)),
             }
         }
-        plan.warnings.extend(for_guard(desired, live, &binding));
-        if follow_issues(plan, &binding, due) || is_alone {
+        plan.warnings.extend(guard_permission_warning(desired, live, &binding));
+        if insert_after_issuing(plan, &binding, due) || needs_separate_write {
             let password = if generates && !bound.has_password {
                 ", generated password"
             } else {
@@ -145,13 +158,13 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
             let note = format!(
                 "address, certificate{password} of user {}: whoever reads it has {}",
                 user.name,
-                access(desired, &user.name)
+                describe_access(desired, &user.name)
             );
-            show(plan, &binding, bound.exists, note);
+            add_change_note(plan, &binding, bound.exists, note);
         }
     }
     if let Some(at) = stop {
-        plan.steps.splice(at..at, changes);
+        plan.steps.splice(at..at, delayed);
     }
     plan.steps.splice(..0, first);
 }
@@ -159,8 +172,8 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
 /// Extends a guard's repair plan to update the binding of each certificate that it renews.
 pub fn add_to_repair(plan: &mut Plan, desired: &Desired, live: &Live) {
     for (_, binding) in desired.bindings() {
-        if writable(&binding, live).is_ok_and(|bound| !lacks_password(&binding, &bound, live)) {
-            follow_issues(plan, &binding, vec![action(&binding, Binds::Renewal)]);
+        if require_writable(&binding, live).is_ok_and(|bound| !lacks_password(&binding, &bound, live)) {
+            insert_after_issuing(plan, &binding, vec![bind_action(&binding, Binds::Renewal)]);
         }
     }
 }
@@ -171,7 +184,7 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
     let deletes_secret =
         |action: &Action| matches!(action, Action::Delete { key, .. } if key.kind == Kind::Secret);
     let at = plan.steps.iter().position(|step| step.actions.iter().any(deletes_secret)).unwrap_or(0);
-    let mut steps = emptying(plan, written(desired, live), live);
+    let mut steps = steps_to_empty_copies(plan, recorded_copies(desired, live), live);
     // Approving a `destroy` already allows deleting the originals, so the copies need no extra allowance.
     steps.iter_mut().for_each(|step| step.costs.clear());
     plan.steps.splice(at..at, steps);
@@ -185,13 +198,13 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
     }
 }
 
-fn emptying(plan: &mut Plan, old: impl Iterator<Item = Binding>, live: &Live) -> Vec<Step> {
+fn steps_to_empty_copies(plan: &mut Plan, old: impl Iterator<Item = Binding>, live: &Live) -> Vec<Step> {
     let mut steps = Vec::new();
     for binding in old {
-        match writable(&binding, live) {
+        match require_writable(&binding, live) {
             Ok(bound) if !bound.is_ours => {}
             Ok(_) => {
-                show(
+                add_change_note(
                     plan,
                     &binding,
                     true,
@@ -199,7 +212,7 @@ fn emptying(plan: &mut Plan, old: impl Iterator<Item = Binding>, live: &Live) ->
                 );
                 let cost = Cost::Deletion { object: Named::from(&binding.object.key) };
                 steps.push(
-                    Step::new(binding.describe(Binds::Nothing), vec![action(&binding, Binds::Nothing)])
+                    Step::new(binding.describe(Binds::Nothing), vec![bind_action(&binding, Binds::Nothing)])
                         .costing([cost]),
                 );
             }
@@ -215,7 +228,7 @@ fn emptying(plan: &mut Plan, old: impl Iterator<Item = Binding>, live: &Live) ->
 ///
 /// Also removes the expected Secret version from the actions that set this password, so that they use whichever
 /// version exists when they run.
-fn generates(plan: &mut Plan, desired: &Desired, live: &Live, secret: &str) -> bool {
+fn prepare_generated_password(plan: &mut Plan, desired: &Desired, live: &Live, secret: &str) -> bool {
     let mut is_set = false;
     for action in plan.steps.iter_mut().flat_map(|step| &mut step.actions) {
         if let Action::ChangeAuth { change, password } = action
@@ -224,39 +237,44 @@ fn generates(plan: &mut Plan, desired: &Desired, live: &Live, secret: &str) -> b
             (*password, is_set) = (None, true);
         }
     }
-    is_in_copy(desired, live, secret).is_some_and(|is_known| is_known || is_set)
+    can_recover_password(desired, live, secret).is_some_and(|is_recoverable| is_recoverable || is_set)
 }
 
 fn lacks_password(binding: &Binding, bound: &Bound, live: &Live) -> bool {
-    let has_one = |key: &ObjectKey| {
-        live.passwords.get(&key.name).and_then(Lookup::found).is_some_and(|it| it.is_set && !it.is_too_long)
+    let has_usable_password = |key: &ObjectKey| {
+        live.passwords
+            .get(&key.name)
+            .and_then(Lookup::found)
+            .is_some_and(|password| password.is_set && !password.is_too_long)
     };
-    !bound.has_password && !binding.password.as_ref().is_none_or(has_one)
+    !bound.has_password && !binding.password.as_ref().is_none_or(has_usable_password)
 }
 
 /// Inserts `due` after the first action that issues the binding's certificate, and a binding update after each
 /// later reissue. Returns true if anything was inserted.
-fn follow_issues(plan: &mut Plan, binding: &Binding, mut due: Vec<Action>) -> bool {
-    let mut follows = false;
+fn insert_after_issuing(plan: &mut Plan, binding: &Binding, mut due: Vec<Action>) -> bool {
+    let mut was_inserted = false;
     for step in &mut plan.steps {
-        if let Some(at) = step.actions.iter().position(|one| issues(one, binding)) {
-            step.actions
-                .splice(at + 1..at + 1, std::mem::replace(&mut due, vec![action(binding, Binds::Values)]));
-            follows = true;
+        if let Some(at) = step.actions.iter().position(|action| issues_original(action, binding)) {
+            step.actions.splice(
+                at + 1..at + 1,
+                std::mem::replace(&mut due, vec![bind_action(binding, Binds::Values)]),
+            );
+            was_inserted = true;
         }
     }
-    follows
+    was_inserted
 }
 
-fn issues(action: &Action, binding: &Binding) -> bool {
+fn issues_original(action: &Action, binding: &Binding) -> bool {
     matches!(action, Action::Issue { object, .. } if object.key == binding.original)
 }
 
-fn action(binding: &Binding, binds: Binds) -> Action {
+fn bind_action(binding: &Binding, binds: Binds) -> Action {
     Action::Bind { binding: binding.clone(), binds }
 }
 
-fn show(plan: &mut Plan, Binding { object, .. }: &Binding, exists: bool, note: String) {
+fn add_change_note(plan: &mut Plan, Binding { object, .. }: &Binding, exists: bool, note: String) {
     plan.unchanged.retain(|key| *key != object.key);
     if let Some(change) = plan.changes.iter_mut().find(|change| change.key == object.key) {
         return change.notes.push(note);
@@ -266,7 +284,7 @@ fn show(plan: &mut Plan, Binding { object, .. }: &Binding, exists: bool, note: S
     plan.changes.push(Change { before, after, wanted, notes: vec![note], ..Change::new(&object.key, verb) });
 }
 
-fn access(desired: &Desired, user: &str) -> String {
+fn describe_access(desired: &Desired, user: &str) -> String {
     let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);
     let roles = || auth.and_then(|auth| auth.users.get(user)).into_iter().flat_map(|user| &user.roles);
     let Some(auth) = auth.filter(|_| roles().all(|role| role != ROOT)) else {
@@ -279,11 +297,16 @@ fn access(desired: &Desired, user: &str) -> String {
     all.reduce(|one, other| format!("{one}, {other}")).unwrap_or_else(|| "no access".to_owned())
 }
 
-fn lacks_next_authority(plan: &Plan, desired: &Desired, live: &Live, binding: &Binding) -> Option<Blocked> {
+fn premature_ca_retirement(
+    plan: &Plan,
+    desired: &Desired,
+    live: &Live,
+    binding: &Binding,
+) -> Option<Blocked> {
     let (key, next) = (&binding.object.key, rotation::next(live, &desired.names.client_authority())?);
-    let has_it =
+    let has_new_ca =
         live.bound.get(key)?.as_ref().is_ok_and(|bound| bound.signed_by.as_ref() == Some(&next.key_sha256));
-    (rotation::retires(desired, live, &plan.intended) && !has_it).then(|| {
+    (rotation::retires(desired, live, &plan.intended) && !has_new_ca).then(|| {
         Blocked::because(
             Code::ClientsHaveNotMoved,
             format!("`--retire-ca client` could cut off the clients of `{key}`, which is not known to have the new CA"),
@@ -293,7 +316,7 @@ fn lacks_next_authority(plan: &Plan, desired: &Desired, live: &Live, binding: &B
 }
 
 /// Returns advice, including kubectl commands, for a binding that cannot be written.
-fn help(desired: &Desired, live: &Live, binding: &Binding) -> String {
+fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> String {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
     let (namespace, stack) =
         (namespace.as_deref().unwrap_or_default(), binding.object.annotation(COPY_OF).unwrap_or_default());
@@ -307,21 +330,21 @@ fn help(desired: &Desired, live: &Live, binding: &Binding) -> String {
         }
         _ => format!(
             "the owner of that namespace can allow just this Secret with `{kubectl} create secret generic {name}`, {}, where USER runs this tool",
-            grant(desired, binding, " --user=USER")
+            rbac_commands(desired, binding, " --user=USER")
         ),
     }
 }
 
 /// Warns that the guard needs permission to update a copied Secret. Planning only tests the current user's
 /// permissions, so the warning appears once, when the copy or the guard is created.
-fn for_guard(desired: &Desired, live: &Live, binding: &Binding) -> Option<String> {
+fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -> Option<String> {
     let is_new =
         !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
     (desired.stack.guard.is_some() && binding.is_copy() && is_new).then(|| {
         format!(
             "the guard needs permission to renew `{}`: unless it has that, run {}",
             binding.object.key,
-            grant(desired, binding, "")
+            rbac_commands(desired, binding, "")
         )
     })
 }
@@ -329,10 +352,10 @@ fn for_guard(desired: &Desired, live: &Live, binding: &Binding) -> Option<String
 /// Returns the commands that allow the guard to renew this Secret, or `None` if it is not in another namespace.
 pub fn grant_for_guard(desired: &Desired, key: &ObjectKey) -> Option<String> {
     let (_, binding) = desired.bindings().into_iter().find(|(_, binding)| binding.object.key == *key)?;
-    binding.is_copy().then(|| grant(desired, &binding, ""))
+    binding.is_copy().then(|| rbac_commands(desired, &binding, ""))
 }
 
-fn grant(Desired { names, .. }: &Desired, binding: &Binding, others: &str) -> String {
+fn rbac_commands(Desired { names, .. }: &Desired, binding: &Binding, others: &str) -> String {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
     let create = format!("kubectl -n {} create", namespace.as_deref().unwrap_or_default());
     format!(

@@ -59,30 +59,33 @@ impl Judge<'_> {
     pub fn judge(self, secret: &SecretRequest) -> Verdict {
         let Judge { desired, live, bootstrapped, .. } = self;
         if let Some(source) = &secret.copy_of {
-            return self.judge_copy(secret, source);
+            return self.judge_imported_ca(secret, source);
         }
         let authority = secret.authority.as_ref();
-        let authority = authority.and_then(|key| desired.secrets.iter().find(|one| one.object.key == *key));
+        let authority =
+            authority.and_then(|key| desired.secrets.iter().find(|request| request.object.key == *key));
         match (live.objects.get(&secret.object.key), authority) {
-            (Some(Lookup::Absent) | None, None) if bootstrapped => Verdict::Stop(lost_authority(secret)),
+            (Some(Lookup::Absent) | None, None) if bootstrapped => Verdict::Stop(lost_ca_reason(secret)),
             (Some(Lookup::Absent) | None, _) => Verdict::Issue(IssueReason::Missing),
             (Some(Lookup::Failed(_)), _) => Verdict::Good,
             // A run was interrupted between creating the Secret and filling it.
-            (Some(Lookup::Found(_)), None) if !bootstrapped && holds_nothing(&secret.object.key, live) => {
+            (Some(Lookup::Found(_)), None)
+                if !bootstrapped && is_missing_or_empty(&secret.object.key, live) =>
+            {
                 Verdict::Issue(IssueReason::Missing)
             }
-            (Some(Lookup::Found(_)), None) => match certificate(secret, live) {
-                Ok(certificate) => self.judge_authority(secret, certificate),
-                Err(why) => Verdict::Stop(broken_authority(secret, &why)),
+            (Some(Lookup::Found(_)), None) => match usable_certificate(secret, live) {
+                Ok(certificate) => self.judge_generated_ca(secret, certificate),
+                Err(why) => Verdict::Stop(broken_ca_reason(secret, &why)),
             },
             (Some(Lookup::Found(_)), Some(authority)) => self.judge_leaf(secret, authority),
         }
     }
 
     /// Decides whether an imported CA must be copied from the Secret `source`.
-    fn judge_copy(self, secret: &SecretRequest, source: &ObjectKey) -> Verdict {
+    fn judge_imported_ca(self, secret: &SecretRequest, source: &ObjectKey) -> Verdict {
         let live = self.live;
-        let ours = certificate(secret, live).ok();
+        let ours = usable_certificate(secret, live).ok();
         let refused = |why: &str| {
             Verdict::Stop(Blocked::because(
                     Code::ImportedAuthority,
@@ -127,70 +130,79 @@ impl Judge<'_> {
         }
     }
 
-    fn judge_authority(self, secret: &SecretRequest, certificate: &Facts) -> Verdict {
+    fn judge_generated_ca(self, secret: &SecretRequest, certificate: &Facts) -> Verdict {
         let left = days_left(certificate, self.now);
         let is_due = || rotation::is_due(self.live, self.rotate, &secret.object.key);
         match certificate {
             _ if left >= 0 && is_due() => {
-                Verdict::Issue(IssueReason::Rotation(rotation::successor(&secret.request, certificate)))
+                Verdict::Issue(IssueReason::Rotation(rotation::next_ca_name(&secret.request, certificate)))
             }
             // An intermediate CA can only be renewed by its parent CA.
             _ if certificate.issuer != certificate.subject => Verdict::Good,
             _ if certificate.not_before > self.now => {
                 Verdict::Issue(IssueReason::NotYet(certificate.not_before))
             }
-            _ if left < due(self.desired) => Verdict::Issue(IssueReason::Expiring(left)),
+            _ if left < ca_renewal_threshold_days(self.desired) => {
+                Verdict::Issue(IssueReason::Expiring(left))
+            }
             _ => Verdict::Good,
         }
     }
 
     fn judge_leaf(self, secret: &SecretRequest, authority: &SecretRequest) -> Verdict {
         let Judge { desired, live, bootstrapped, now, .. } = self;
-        let signer = self.judge(authority);
+        let ca_verdict = self.judge(authority);
         // A leaf signed by the previous CA would not match the leaves that the new CA signs.
-        if signer == Verdict::Issue(IssueReason::Missing) {
+        if ca_verdict == Verdict::Issue(IssueReason::Missing) {
             return Verdict::Issue(IssueReason::Broken("its CA is recreated".to_owned()));
         }
         let trusts = live.secrets.get(&secret.object.key).map_or(&[][..], |facts| &facts.trusts);
-        let signs = certificate(authority, live).ok();
-        let is_another = signs.zip(trusts.first()).is_some_and(|(signs, first)| first.sha256 != signs.sha256);
-        let is_known = signs.is_some_and(|signs| trusts.iter().any(|one| one.key_sha256 == signs.key_sha256));
-        let is_copied_over =
+        let current_ca = usable_certificate(authority, live).ok();
+        let bundle_differs = current_ca
+            .zip(trusts.first())
+            .is_some_and(|(current_ca, first)| first.sha256 != current_ca.sha256);
+        let trusts_current_key = current_ca
+            .is_some_and(|current_ca| trusts.iter().any(|ca| ca.key_sha256 == current_ca.key_sha256));
+        let replaces_expired_ca =
             authority.copy_of.is_some() && trusts.first().is_some_and(|old| old.not_after < now);
         // If the leaf names the current CA as its issuer but does not verify against `ca.crt`, then someone
         // replaced only `ca.crt`.
         let has_wrong_bundle = certificate_in(live, &secret.object.key)
-            .zip(signs)
-            .is_some_and(|(leaf, signs)| leaf.signed_by.is_none() && leaf.issuer == signs.subject);
-        if is_another && !is_known && bootstrapped && !is_copied_over && !has_wrong_bundle {
-            return Verdict::Stop(replaced_authority(secret, authority));
+            .zip(current_ca)
+            .is_some_and(|(leaf, current_ca)| leaf.signed_by.is_none() && leaf.issuer == current_ca.subject);
+        if bundle_differs && !trusts_current_key && bootstrapped && !replaces_expired_ca && !has_wrong_bundle
+        {
+            return Verdict::Stop(replaced_ca_reason(secret, authority));
         }
-        let certificate = match certificate(secret, live) {
+        let certificate = match usable_certificate(secret, live) {
             Ok(certificate) => certificate,
             Err(why) => return Verdict::Issue(IssueReason::Broken(why)),
         };
         let left = days_left(certificate, now);
-        let names = other_names(&secret.request, certificate);
-        let signed_it = |one: &&Authority| certificate.signed_by.as_ref() == Some(&one.key_sha256);
-        let signer_ends = trusts.iter().filter(signed_it).map(|one| one.not_after).max();
+        let names = describe_name_changes(&secret.request, certificate);
+        let is_signer = |ca: &&Authority| certificate.signed_by.as_ref() == Some(&ca.key_sha256);
+        let signer_expiry = trusts.iter().filter(is_signer).map(|ca| ca.not_after).max();
         // Only client Secrets include the root CA, which may have been imported after they were issued.
-        let root =
-            signs.filter(|signs| signs.issuer != signs.subject).and_then(|signs| signs.signed_by.as_ref());
+        let root = current_ca
+            .filter(|current_ca| current_ca.issuer != current_ca.subject)
+            .and_then(|current_ca| current_ca.signed_by.as_ref());
         let lacks_root = authority.copy_of.is_some()
             && secret.request.usage == Usage::Client
-            && root.is_some_and(|root| trusts.iter().all(|one| one.key_sha256 != *root));
-        let is_renewed = is_another || lacks_root || matches!(signer, Verdict::Issue(_));
+            && root.is_some_and(|root| trusts.iter().all(|ca| ca.key_sha256 != *root));
+        let is_renewed = bundle_differs || lacks_root || matches!(ca_verdict, Verdict::Issue(_));
         let changed = self
-            .rotation(authority, &signer, signs, trusts)
+            .rotation_reason(authority, &ca_verdict, current_ca, trusts)
             .or_else(|| is_renewed.then_some(IssueReason::Authority));
         let reason = match (names, changed) {
-            _ if is_another && !is_known => IssueReason::Broken("`ca.crt` is not this stack's CA".to_owned()),
+            _ if bundle_differs && !trusts_current_key => {
+                IssueReason::Broken("`ca.crt` is not this stack's CA".to_owned())
+            }
             _ if certificate.not_before > now => IssueReason::NotYet(certificate.not_before),
             // Expiry takes priority over the next two reasons, because it means that members cannot be queried.
             (Some(text), _) if left >= 0 => IssueReason::Names(text),
             (_, Some(reason)) if left >= 0 => reason,
             // A leaf cannot outlive its CA, so renewing this leaf would not extend its validity.
-            _ if matches!(signer, Verdict::Good) && signer_ends <= Some(certificate.not_after) => {
+            _ if matches!(ca_verdict, Verdict::Good) && signer_expiry <= Some(certificate.not_after) => {
                 return Verdict::Good;
             }
             _ if left < i64::from(desired.stack.tls.renew_before_days) => IssueReason::Expiring(left),
@@ -200,19 +212,19 @@ impl Judge<'_> {
     }
 
     /// Returns a reason to reissue a leaf if a pending or just finished CA rotation changes the CAs it must trust.
-    fn rotation(
+    fn rotation_reason(
         self,
         authority: &SecretRequest,
-        signer: &Verdict,
-        signs: Option<&Facts>,
+        ca_verdict: &Verdict,
+        current_ca: Option<&Facts>,
         trusts: &[Authority],
     ) -> Option<IssueReason> {
-        let has = |key: &String| trusts.iter().any(|one| one.key_sha256 == *key);
-        match (signer, rotation::next(self.live, &authority.object.key), signs) {
+        let has = |key: &String| trusts.iter().any(|ca| ca.key_sha256 == *key);
+        match (ca_verdict, rotation::next(self.live, &authority.object.key), current_ca) {
             (Verdict::Issue(reason @ IssueReason::Rotation(_)), _, _) => Some(reason.clone()),
             (_, Some(next), _) if !has(&next.key_sha256) => Some(IssueReason::Rotation(next.name.clone())),
-            (_, None, Some(signs)) if trusts.first()?.key_sha256 != signs.key_sha256 => {
-                Some(IssueReason::Rotation(signs.subject.clone()))
+            (_, None, Some(current_ca)) if trusts.first()?.key_sha256 != current_ca.key_sha256 => {
+                Some(IssueReason::Rotation(current_ca.subject.clone()))
             }
             _ => None,
         }
@@ -224,14 +236,14 @@ impl Judge<'_> {
 /// This is normally early enough for every leaf to get its full lifetime. If the CA's lifetime is barely longer
 /// than a leaf's, that would renew it constantly, so the result is capped at the midpoint between `ca_days` and
 /// `renew_before_days`.
-fn due(desired: &Desired) -> i64 {
+fn ca_renewal_threshold_days(desired: &Desired) -> i64 {
     let tls = &desired.stack.tls;
     let [ca, leaf, before] = [tls.ca_days, tls.leaf_days, tls.renew_before_days].map(i64::from);
     (leaf + before).min((ca + before) / 2)
 }
 
 /// Returns the certificate in a Secret, or the reason why it is unusable.
-fn certificate<'a>(secret: &SecretRequest, live: &'a Live) -> Result<&'a Facts, String> {
+fn usable_certificate<'a>(secret: &SecretRequest, live: &'a Live) -> Result<&'a Facts, String> {
     let facts = live.secrets.get(&secret.object.key).and_then(|facts| facts.certificate.as_ref());
     match facts {
         None => Err("the Secret holds no `tls.crt`".to_owned()),
@@ -247,7 +259,7 @@ fn certificate<'a>(secret: &SecretRequest, live: &'a Live) -> Result<&'a Facts, 
     }
 }
 
-fn holds_nothing(key: &ObjectKey, live: &Live) -> bool {
+fn is_missing_or_empty(key: &ObjectKey, live: &Live) -> bool {
     match live.objects.get(key) {
         Some(Lookup::Found(_)) => live.secrets.get(key).is_none_or(|facts| facts.keys.is_empty()),
         Some(Lookup::Absent) | None => true,
@@ -279,7 +291,7 @@ pub fn days_until(then: Timestamp, now: Timestamp) -> i64 {
 }
 
 /// Describes how the requested subject and SANs differ from the certificate's. Returns `None` if they match.
-fn other_names(wanted: &Request, has: &Facts) -> Option<String> {
+fn describe_name_changes(wanted: &Request, has: &Facts) -> Option<String> {
     let names = |dns: &BTreeSet<String>, ips: &BTreeSet<IpAddr>| -> BTreeSet<String> {
         dns.iter().cloned().chain(ips.iter().map(ToString::to_string)).collect()
     };
@@ -304,7 +316,7 @@ fn other_names(wanted: &Request, has: &Facts) -> Option<String> {
     (!parts.is_empty()).then(|| parts.join("; "))
 }
 
-fn lost_authority(secret: &SecretRequest) -> Blocked {
+fn lost_ca_reason(secret: &SecretRequest) -> Blocked {
     Blocked::because(
         Code::AuthorityLost,
         format!("`{}` is gone, but the cluster was bootstrapped with it", secret.object.key),
@@ -314,7 +326,7 @@ fn lost_authority(secret: &SecretRequest) -> Blocked {
     )
 }
 
-fn replaced_authority(leaf: &SecretRequest, authority: &SecretRequest) -> Blocked {
+fn replaced_ca_reason(leaf: &SecretRequest, authority: &SecretRequest) -> Blocked {
     let (leaf, authority) = (&leaf.object.key, &authority.object.key);
     Blocked::because(
         Code::AuthorityReplaced,
@@ -328,7 +340,7 @@ fn replaced_authority(leaf: &SecretRequest, authority: &SecretRequest) -> Blocke
     )
 }
 
-fn broken_authority(secret: &SecretRequest, why: &str) -> Blocked {
+fn broken_ca_reason(secret: &SecretRequest, why: &str) -> Blocked {
     Blocked::because(
         Code::AuthorityBroken,
         format!("`{}` cannot sign certificates: {why}", secret.object.key),

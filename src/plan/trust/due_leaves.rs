@@ -34,22 +34,22 @@ pub fn due_leaves<'a>(
     now: Timestamp,
 ) -> BTreeMap<&'a ObjectKey, &'a Facts> {
     let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
-    let helps = |secret: &SecretRequest, leaf: &Facts| {
+    let would_extend_validity = |secret: &SecretRequest, leaf: &Facts| {
         let authority = secret.authority.as_ref().and_then(|key| certificate_in(live, key));
         authority.is_some_and(|authority| authority.not_after > leaf.not_after.max(now))
             && matches!(judge.judge(secret), Verdict::Issue(_))
     };
     let is_due = |(key, leaf): &(&ObjectKey, &Facts)| {
         let secret = desired.secrets.iter().find(|secret| secret.object.key == **key);
-        secret.is_some_and(|secret| helps(secret, leaf)) && !was_renewed(live, key, leaf, now)
+        secret.is_some_and(|secret| would_extend_validity(secret, leaf)) && !was_renewed(live, key, leaf, now)
     };
     expiring(desired, live, now).filter(is_due).collect()
 }
 
 /// Returns true if the guard has already replaced this Secret's certificate in the last day.
 pub fn was_renewed(live: &Live, key: &ObjectKey, leaf: &Facts, now: Timestamp) -> bool {
-    let is_it = |one: &Counted| {
-        one.repair == Repair::Certificates && one.subject == key.name && one.identity != leaf.sha256
+    let is_renewal = |entry: &Counted| {
+        entry.repair == Repair::Certificates && entry.subject == key.name && entry.identity != leaf.sha256
     };
-    live.journal.found().is_some_and(|journal| journal.guard.within(DAY, now).any(is_it))
+    live.journal.found().is_some_and(|journal| journal.guard.within(DAY, now).any(is_renewal))
 }

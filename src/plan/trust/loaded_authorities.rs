@@ -41,17 +41,19 @@ pub fn outlived(
     let mut all = Outlived::default();
     let judge = Judge { desired, live: &observed.live, rotate, bootstrapped: true, now };
     for side in Side::BOTH {
-        let Some(mounted) = Mounted::of(judge, observed, side) else { continue };
-        for (member, said) in &observed.handshakes {
+        let Some(mounted) = MountedCas::of(judge, observed, side) else { continue };
+        for (member, handshake) in &observed.handshakes {
             let pod = observed.live.pod(member).filter(|pod| !pod.terminating);
             let ordinal = pod.and_then(|pod| desired.names.ordinal_named(&pod.name));
-            let (Some(ordinal), Some(said)) = (ordinal, said.get(&side)) else { continue };
-            let loaded = mounted.loaded(said);
-            if (said.refused.is_some() && mounted.is_good) || loaded.is_some_and(|one| !one.is_valid(now)) {
+            let (Some(ordinal), Some(handshake)) = (ordinal, handshake.get(&side)) else { continue };
+            let loaded = mounted.outdated_loaded_ca(handshake);
+            if (handshake.refused.is_some() && mounted.presented_valid_certificate)
+                || loaded.is_some_and(|ca| !ca.is_valid(now))
+            {
                 all.refusing.insert(ordinal);
-            } else if loaded.is_some_and(|one| one.not_after < now + before)
-                || mounted.differs(said)
-                || mounted.was_reissued(said, pod.and_then(|pod| pod.created), now)
+            } else if loaded.is_some_and(|ca| ca.not_after < now + before)
+                || mounted.has_different_names(handshake)
+                || mounted.was_reissued(handshake, pod.and_then(|pod| pod.created), now)
             {
                 all.soon.insert(ordinal);
             }
@@ -61,31 +63,33 @@ pub fn outlived(
 }
 
 /// The CAs that a member would load if it started after this plan was applied.
-struct Mounted<'a> {
+struct MountedCas<'a> {
     authorities: &'a [Authority],
     /// Whether this plan renews the CA, which adds a certificate that is not yet in `authorities`.
     is_renewed: bool,
     /// The names of all CAs that members should have loaded.
     names: BTreeSet<String>,
     /// Whether the certificate that this tool presented in the handshake is valid.
-    is_good: bool,
+    presented_valid_certificate: bool,
     /// Whether the certificates are issued externally, through `[tls.existing]`.
     is_provided: bool,
 }
 
-impl<'a> Mounted<'a> {
+impl<'a> MountedCas<'a> {
     fn of(judge: Judge<'_>, observed: &'a Observed, side: Side) -> Option<Self> {
         let (live, names) = (&observed.live, &judge.desired.names);
         let request = |key| judge.desired.secrets.iter().find(|secret| secret.object.key == key);
         let Some(authority) = request(names.authority(side)) else {
-            let held = live.secrets.get(&names.mounted(side))?;
+            let secret = live.secrets.get(&names.mounted(side))?;
             let presented = certificate_in(live, &names.presented(side))?;
             let fits = side == Side::Peer || fit::misfit(judge.desired, observed).is_none();
-            return Some(Mounted {
-                authorities: &held.trusts,
+            return Some(MountedCas {
+                authorities: &secret.trusts,
                 is_renewed: false,
-                names: held.trusts.iter().map(|one| one.name.clone()).collect(),
-                is_good: presented.signed_by.is_some() && presented.not_after > judge.now && fits,
+                names: secret.trusts.iter().map(|ca| ca.name.clone()).collect(),
+                presented_valid_certificate: presented.signed_by.is_some()
+                    && presented.not_after > judge.now
+                    && fits,
                 is_provided: true,
             });
         };
@@ -98,42 +102,42 @@ impl<'a> Mounted<'a> {
         let keys = [present.map(|present| &present.key_sha256), next.map(|next| &next.key_sha256)];
         let known = leaf.trusts.iter().chain(&own.trusts);
         let mut all: BTreeSet<String> =
-            known.filter(|one| keys.contains(&Some(&one.key_sha256))).map(|one| one.name.clone()).collect();
+            known.filter(|ca| keys.contains(&Some(&ca.key_sha256))).map(|ca| ca.name.clone()).collect();
         if let Verdict::Issue(IssueReason::Rotation(name)) = &verdict {
             all.insert(name.clone());
         }
-        Some(Mounted {
+        Some(MountedCas {
             authorities: &leaf.trusts,
             is_renewed: matches!(verdict, Verdict::Issue(IssueReason::Expiring(_) | IssueReason::NotYet(_))),
             names: all,
-            is_good: judge.judge(request(names.presented(side))?) == Verdict::Good,
+            presented_valid_certificate: judge.judge(request(names.presented(side))?) == Verdict::Good,
             is_provided: false,
         })
     }
 
     /// Returns true if the CA names in a member's handshake differ from the expected names.
-    fn differs(&self, said: &Handshake) -> bool {
-        let accepts = said.accepts.as_ref().map(|names| names.iter().cloned().collect());
+    fn has_different_names(&self, handshake: &Handshake) -> bool {
+        let accepts = handshake.accepts.as_ref().map(|names| names.iter().cloned().collect());
         !self.names.is_empty() && accepts.is_some_and(|accepts: BTreeSet<String>| accepts != self.names)
     }
 
     /// Returns true if an external issuer such as cert-manager has changed the CAs but kept their names. The
     /// only signs are a different number of CA certificates, or a CA certificate that is newer than the pod.
-    fn was_reissued(&self, said: &Handshake, pod_created: Option<Timestamp>, now: Timestamp) -> bool {
-        let (true, Some(loaded)) = (self.is_provided, &said.accepts) else { return false };
-        let distinct: BTreeSet<&String> = self.authorities.iter().map(|one| &one.sha256).collect();
-        let is_younger =
-            |one: &Authority| one.is_valid(now) && pod_created.is_some_and(|pod| pod < one.not_before);
-        loaded.len() != distinct.len() || self.authorities.iter().any(is_younger)
+    fn was_reissued(&self, handshake: &Handshake, pod_created: Option<Timestamp>, now: Timestamp) -> bool {
+        let (true, Some(loaded)) = (self.is_provided, &handshake.accepts) else { return false };
+        let distinct: BTreeSet<&String> = self.authorities.iter().map(|ca| &ca.sha256).collect();
+        let is_newer_than_pod =
+            |ca: &Authority| ca.is_valid(now) && pod_created.is_some_and(|pod| pod < ca.not_before);
+        loaded.len() != distinct.len() || self.authorities.iter().any(is_newer_than_pod)
     }
 
     /// If a member has missed a renewal of the CA, returns the latest certificate of that CA that it did load.
-    fn loaded(&self, said: &Handshake) -> Option<&'a Authority> {
+    fn outdated_loaded_ca(&self, handshake: &Handshake) -> Option<&'a Authority> {
         let newest = self.authorities.first()?;
-        let of_it = || self.authorities.iter().filter(|one| one.key_sha256 == newest.key_sha256);
-        let loaded = said.accepts.iter().flatten().filter(|name| **name == newest.name).count();
-        let lacks = (of_it().count() + usize::from(self.is_renewed)).checked_sub(loaded)?;
+        let with_same_key = || self.authorities.iter().filter(|ca| ca.key_sha256 == newest.key_sha256);
+        let loaded = handshake.accepts.iter().flatten().filter(|name| **name == newest.name).count();
+        let missing = (with_same_key().count() + usize::from(self.is_renewed)).checked_sub(loaded)?;
         // The bundle is sorted newest first, so skip the certificates that the member has not loaded.
-        if lacks > 0 { of_it().nth(lacks - usize::from(self.is_renewed)) } else { None }
+        if missing > 0 { with_same_key().nth(missing - usize::from(self.is_renewed)) } else { None }
     }
 }

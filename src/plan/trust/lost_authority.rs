@@ -22,19 +22,18 @@ use crate::{
 };
 
 /// Returns true if `--allow-new-certificates` overrides this reason for blocking the plan.
-fn is_reason(reason: &Blocked) -> bool {
+fn is_caused_by_lost_ca(reason: &Blocked) -> bool {
     reason.is(Code::AuthorityLost) || reason.is(Code::AuthorityReplaced)
 }
 
 /// Returns the sides (client, peer) whose CA is missing, or is not the CA that issued their certificates.
-fn lost(desired: &Desired, live: &Live, now: Timestamp) -> BTreeSet<Side> {
+fn sides_with_lost_ca(desired: &Desired, live: &Live, now: Timestamp) -> BTreeSet<Side> {
     let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
-    let is_stuck =
-        |secret: &&SecretRequest| matches!(judge.judge(secret), Verdict::Stop(reason) if is_reason(&reason));
-    desired.secrets.iter().filter(is_stuck).filter_map(|secret| side(desired, secret)).collect()
+    let is_stuck = |secret: &&SecretRequest| matches!(judge.judge(secret), Verdict::Stop(reason) if is_caused_by_lost_ca(&reason));
+    desired.secrets.iter().filter(is_stuck).filter_map(|secret| side_of_secret(desired, secret)).collect()
 }
 
-fn side(desired: &Desired, secret: &SecretRequest) -> Option<Side> {
+fn side_of_secret(desired: &Desired, secret: &SecretRequest) -> Option<Side> {
     let authority = secret.authority.as_ref().unwrap_or(&secret.object.key);
     Side::BOTH.into_iter().find(|side| desired.names.authority(*side) == *authority)
 }
@@ -44,19 +43,20 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     let has_begun = live.journal.found().is_some_and(|journal| journal.founding.is_some())
         || live.object(&desired.names.bootstrap()).is_some();
     if intent.allow_new_certificates && (has_begun || !matches!(recorded_cluster(desired, live), Ok(None))) {
-        intended.reissue.extend(lost(desired, live, now));
+        intended.reissue.extend(sides_with_lost_ca(desired, live, now));
     }
 }
 
 /// Returns true if the user has allowed reissuing this certificate from a CA that the members have not loaded.
-pub fn is_given_up(given: Given<'_>, secret: &SecretRequest) -> bool {
-    side(given.desired, secret).is_some_and(|side| given.intended.reissue.contains(&side))
+pub fn may_reissue_from_new_ca(given: Given<'_>, secret: &SecretRequest) -> bool {
+    side_of_secret(given.desired, secret).is_some_and(|side| given.intended.reissue.contains(&side))
 }
 
 /// Returns true if replacing a lost CA was allowed, but its certificates have not all been reissued yet.
 pub fn is_pending(given: Given<'_>) -> bool {
     let reissue = &given.intended.reissue;
-    !reissue.is_empty() && !reissue.is_disjoint(&lost(given.desired, &given.observed.live, given.now))
+    !reissue.is_empty()
+        && !reissue.is_disjoint(&sides_with_lost_ca(given.desired, &given.observed.live, given.now))
 }
 
 /// Returns true if a lost client CA is being replaced, so members will reject this tool until they restart.
@@ -87,6 +87,6 @@ pub fn what_clients_need(desired: &Desired) -> String {
         "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new \
          `ca.crt` and certificate to {}, and restart it: until then it cannot connect",
         desired.names.client_authority(),
-        rotation::every_client(desired)
+        rotation::describe_clients(desired)
     )
 }

@@ -44,27 +44,32 @@ pub enum Rotation {
 
 /// Returns the stage of each CA rotation that will be in progress once the certificates in `issues` are issued.
 pub fn rotations(given: Given<'_>, issues: &BTreeMap<ObjectKey, IssueReason>) -> BTreeMap<Side, Rotation> {
-    let rotation = |side| Some((side, rotation(given, issues, side)?));
+    let rotation = |side| Some((side, rotation_stage(given, issues, side)?));
     Side::BOTH.into_iter().filter_map(rotation).collect()
 }
 
-fn rotation(given: Given<'_>, issues: &BTreeMap<ObjectKey, IssueReason>, side: Side) -> Option<Rotation> {
+fn rotation_stage(
+    given: Given<'_>,
+    issues: &BTreeMap<ObjectKey, IssueReason>,
+    side: Side,
+) -> Option<Rotation> {
     let Given { desired, observed, .. } = given;
     let (authority, live) = (desired.names.authority(side), &observed.live);
     let Some(next) = next(live, &authority) else {
         return matches!(issues.get(&authority), Some(IssueReason::Rotation(_))).then_some(Rotation::Trusted);
     };
-    let has_it = |secret: &SecretRequest| is_signed_by(live, &secret.object.key, next);
+    let has_new_certificate = |secret: &SecretRequest| is_signed_by(live, &secret.object.key, next);
     let (members, mut clients) = leaves(desired, side);
-    let presents_it = |pod: &crate::world::observed::Pod| {
-        let said = observed.handshakes.get(&pod.name).and_then(|said| said.get(&side));
-        pod.plain.contains(&side) || said.is_some_and(|said| said.issuer.as_ref() == Some(&next.name))
+    let presents_new_certificate = |pod: &crate::world::observed::Pod| {
+        let handshake = observed.handshakes.get(&pod.name).and_then(|handshake| handshake.get(&side));
+        pod.plain.contains(&side)
+            || handshake.is_some_and(|handshake| handshake.issuer.as_ref() == Some(&next.name))
     };
     let mut pods = live.pods.found().into_iter().flatten();
-    if !clients.all(has_it) {
+    if !clients.all(has_new_certificate) {
         return Some(Rotation::Trusted);
     }
-    let is_presented = members.is_some_and(has_it) && pods.all(presents_it);
+    let is_presented = members.is_some_and(has_new_certificate) && pods.all(presents_new_certificate);
     Some(if is_presented { Rotation::Presented } else { Rotation::Given })
 }
 
@@ -93,8 +98,8 @@ pub fn is_signed_by(live: &Live, key: &ObjectKey, authority: &Authority) -> bool
 
 /// Chooses the name of the new CA, for example "ca 2" after "ca". The names must differ, because a TLS
 /// handshake identifies a member's loaded CAs only by name.
-pub fn successor(wanted: &Request, present: &Facts) -> String {
-    let number = match present.subject.strip_prefix(&wanted.subject) {
+pub fn next_ca_name(wanted: &Request, current: &Facts) -> String {
+    let number = match current.subject.strip_prefix(&wanted.subject) {
         Some(number) => number.trim().parse().unwrap_or(1) + 1,
         None => return wanted.subject.clone(),
     };
@@ -110,7 +115,7 @@ pub fn is_due(live: &Live, rotate: &BTreeMap<Side, String>, authority: &ObjectKe
 /// Returns true if `--retire-ca` was requested for the client CA that is still in use.
 pub fn retires(desired: &Desired, live: &Live, intended: &Intended) -> bool {
     certificate_in(live, &desired.names.authority(Side::Client))
-        .is_some_and(|present| intended.retire.as_ref() == Some(&present.key_sha256))
+        .is_some_and(|current| intended.retire.as_ref() == Some(&current.key_sha256))
 }
 
 /// Resolves `--rotate-ca` and `--retire-ca` to the key hashes of the affected CAs, and stores those in
@@ -137,12 +142,12 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     }
     if intent.retire && intended.retire.is_none() {
         let key = names.client_authority();
-        let (present, next) = (certificate_in(live, &key), next(live, &key));
-        let given = |next: &&Authority| {
+        let (current, next) = (certificate_in(live, &key), next(live, &key));
+        let signed_all_clients = |next: &&Authority| {
             leaves(desired, Side::Client).1.all(|secret| is_signed_by(live, &secret.object.key, next))
         };
-        match (present, next.filter(given)) {
-            (Some(present), Some(_)) => intended.retire = Some(present.key_sha256.clone()),
+        match (current, next.filter(signed_all_clients)) {
+            (Some(current), Some(_)) => intended.retire = Some(current.key_sha256.clone()),
             _ if next.is_some() => blocked.push(Blocked::because(
                 Code::ClientsHaveNotMoved,
                 "`--retire-ca client` would cut off clients: not all of them have a certificate \
@@ -179,13 +184,13 @@ pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
     Some(format!(
         "clients may still need the CA {}: restart {}, and then run {}",
         backquoted(&old.subject),
-        every_client(desired),
+        describe_clients(desired),
         Command::apply(Intent { retire: true, ..Intent::default() })
     ))
 }
 
 /// Returns the phrase "every client" for a message, with the stack's client Secrets as examples.
-pub fn every_client(desired: &Desired) -> String {
+pub fn describe_clients(desired: &Desired) -> String {
     let secrets = leaves(desired, Side::Client).1.filter(|secret| {
         // Only this tool uses the operator Secret.
         secret.object.key != desired.names.operator_secret()

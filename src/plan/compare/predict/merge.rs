@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// The maps that server-side apply replaces as a whole instead of merging them.
-const ATOMIC: [&str; 8] = [
+const ATOMIC_MAPS: [&str; 8] = [
     "selector",
     "labelSelector",
     "namespaceSelector",
@@ -21,11 +21,11 @@ const ATOMIC: [&str; 8] = [
 ];
 
 /// The fields that the API server adds by default inside atomic values.
-const FILLED: [&str; 6] =
+const DEFAULTED_FIELDS: [&str; 6] =
     ["apiVersion", "divisor", "protocol", "expirationSeconds", "status", "creationTimestamp"];
 
 /// Returns the fields that identify an item of this list, or an empty slice if the list is atomic.
-fn keys(kind: Kind, list: &str) -> &'static [&'static str] {
+fn list_merge_keys(kind: Kind, list: &str) -> &'static [&'static str] {
     match list {
         "containers" | "initContainers" | "env" | "volumes" | "imagePullSecrets" => &["name"],
         "volumeMounts" => &["mountPath"],
@@ -50,7 +50,7 @@ pub struct Merge {
 impl Merge {
     /// Returns the result of merging `sent` into `live`.
     pub fn merge_into(&self, sent: &Value, live: &Value) -> Value {
-        self.value("", sent, Some(live))
+        self.merge_value("", sent, Some(live))
     }
 
     /// Removes a field that no manager sets any more, or resets it if the API server has a default for it.
@@ -65,28 +65,30 @@ impl Merge {
     }
 
     /// Merges the value at `path`, which uses the notation of `Defaults`, such as `spec.ports[].protocol`.
-    fn value(&self, path: &str, sent: &Value, live: Option<&Value>) -> Value {
+    fn merge_value(&self, path: &str, sent: &Value, live: Option<&Value>) -> Value {
         let name = path.rsplit('.').next().unwrap_or_default();
         match (sent, live) {
-            (_, None) => self.added(path, sent),
-            (Value::Object(sent), Some(Value::Object(live))) if !ATOMIC.contains(&name) => {
-                self.object(path, sent, live)
+            (_, None) => self.with_defaults(path, sent),
+            (Value::Object(sent), Some(Value::Object(live))) if !ATOMIC_MAPS.contains(&name) => {
+                self.merge_object(path, sent, live)
             }
-            (Value::Array(sent), Some(Value::Array(live))) if !keys(self.kind, name).is_empty() => {
-                self.list(path, keys(self.kind, name), sent, live)
+            (Value::Array(sent), Some(Value::Array(live)))
+                if !list_merge_keys(self.kind, name).is_empty() =>
+            {
+                self.merge_list(path, list_merge_keys(self.kind, name), sent, live)
             }
-            (_, Some(live)) if is_filled(sent, live) => live.clone(),
+            (_, Some(live)) if equals_ignoring_defaults(sent, live) => live.clone(),
             _ => sent.clone(),
         }
     }
 
-    fn added(&self, path: &str, sent: &Value) -> Value {
+    fn with_defaults(&self, path: &str, sent: &Value) -> Value {
         let mut value = sent.clone();
         self.defaults.fill(self.kind, path, &mut value);
         value
     }
 
-    fn object(&self, path: &str, sent: &Map<String, Value>, live: &Map<String, Value>) -> Value {
+    fn merge_object(&self, path: &str, sent: &Map<String, Value>, live: &Map<String, Value>) -> Value {
         let mut merged = live.clone();
         for (name, value) in sent {
             // The server omits empty values.
@@ -95,30 +97,31 @@ impl Merge {
                 continue;
             }
             let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-            merged.insert(name.clone(), self.value(&path, value, live.get(name)));
+            merged.insert(name.clone(), self.merge_value(&path, value, live.get(name)));
         }
         Value::Object(merged)
     }
 
     /// Merges two lists in the order of `sent`. An item that is only in `live` stays after the item that preceded it.
-    fn list(&self, path: &str, keys: &[&str], sent: &[Value], live: &[Value]) -> Value {
-        let is_same =
-            |one: &Value, other: &Value| keys.iter().all(|key| key_of(one, key) == key_of(other, key));
-        let of_others = |live: &&Value| !sent.iter().any(|sent| is_same(sent, live));
+    fn merge_list(&self, path: &str, keys: &[&str], sent: &[Value], live: &[Value]) -> Value {
+        let is_same = |item: &Value, other: &Value| {
+            keys.iter().all(|key| merge_key_value(item, key) == merge_key_value(other, key))
+        };
+        let is_only_live = |live: &&Value| !sent.iter().any(|sent| is_same(sent, live));
         let path = format!("{path}[]");
-        let mut merged: Vec<Value> = live.iter().take_while(of_others).cloned().collect();
+        let mut merged: Vec<Value> = live.iter().take_while(is_only_live).cloned().collect();
         for item in sent {
             let found = live.iter().position(|live| is_same(item, live));
-            merged.push(self.value(&path, item, found.map(|index| &live[index])));
+            merged.push(self.merge_value(&path, item, found.map(|index| &live[index])));
             let behind = found.map_or(&[][..], |index| &live[index + 1..]);
-            merged.extend(behind.iter().take_while(of_others).cloned());
+            merged.extend(behind.iter().take_while(is_only_live).cloned());
         }
         Value::Array(merged)
     }
 }
 
 /// Returns the value of a list item's merge key. `protocol` defaults to TCP, as it does on the API server.
-fn key_of(item: &Value, key: &str) -> Value {
+fn merge_key_value(item: &Value, key: &str) -> Value {
     match item.get(key) {
         Some(value) => value.clone(),
         None if key == "protocol" => json!("TCP"),
@@ -127,15 +130,17 @@ fn key_of(item: &Value, key: &str) -> Value {
 }
 
 /// Returns true if `live` equals `sent`, ignoring fields that the API server adds by default.
-fn is_filled(sent: &Value, live: &Value) -> bool {
+fn equals_ignoring_defaults(sent: &Value, live: &Value) -> bool {
     match (sent, live) {
         (Value::Object(sent), Value::Object(live)) => {
-            let filled = |name: &String| sent.contains_key(name) || FILLED.contains(&name.as_str());
-            sent.iter().all(|(name, sent)| live.get(name).is_some_and(|live| is_filled(sent, live)))
+            let filled = |name: &String| sent.contains_key(name) || DEFAULTED_FIELDS.contains(&name.as_str());
+            sent.iter()
+                .all(|(name, sent)| live.get(name).is_some_and(|live| equals_ignoring_defaults(sent, live)))
                 && live.keys().all(filled)
         }
         (Value::Array(sent), Value::Array(live)) => {
-            sent.len() == live.len() && sent.iter().zip(live).all(|(sent, live)| is_filled(sent, live))
+            sent.len() == live.len()
+                && sent.iter().zip(live).all(|(sent, live)| equals_ignoring_defaults(sent, live))
         }
         _ => sent == live,
     }
@@ -150,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_added_and_what_the_server_filled_in_stays() {
+    fn merge_keeps_foreign_fields_and_server_defaults() {
         let live = json!({ "spec": { "hostNetwork": true, "containers": [
             { "name": "proxy", "image": "p" },
             { "name": "etcd", "image": "a", "args": ["--x=1"], "env": [
@@ -173,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_map_that_is_one_value_is_replaced_as_a_whole() {
+    fn an_atomic_map_is_replaced_instead_of_merged() {
         let live = json!({ "selector": { "a": "1", "b": "2" }, "labels": { "a": "1", "b": "2" } });
         let sent = json!({ "selector": { "a": "1" }, "labels": { "a": "3" } });
         let after = json!({ "selector": { "a": "1" }, "labels": { "a": "3", "b": "2" } });
@@ -181,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn the_server_fills_in_what_is_new() {
+    fn new_list_items_get_server_defaults() {
         let volumes = |all: Value| json!({ "spec": { "template": { "spec": { "volumes": all } } } });
         let sent = volumes(
             json!([{ "name": "a", "secret": { "secretName": "s" } }, { "name": "b", "emptyDir": {} }]),
