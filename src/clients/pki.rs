@@ -112,8 +112,8 @@ pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Opti
             if renewed == pair_of(&old) && old.ca_pem.contains(&parents) {
                 return Ok(None);
             }
-            let next =
-                old.next.filter(|_| renew::have_same_key(&renewed.certificate_pem, &old.certificate_pem));
+            let keeps_key = renew::have_same_key(&renewed.certificate_pem, &old.certificate_pem);
+            let next = if keeps_key { old.next } else { None };
             ca_credentials(renewed, next, [parents, old.certificate_pem, old.ca_pem].join("\n"), now)
         }
         Signer::Next(Credentials { next: Some(_), .. }, _)

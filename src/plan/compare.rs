@@ -204,8 +204,9 @@ impl Comparison {
                 "create it, or leave `create_namespace` out",
             ),
             Some(Lookup::Absent) | None => {
-                let (body, none) = (&desired.namespace.body, Defaults::of(None));
-                self.changes.push(creation_change(&desired.namespace, Confidence::Predicted, body, none));
+                let body = &desired.namespace.body;
+                let defaults = Defaults::of(None);
+                self.changes.push(creation_change(&desired.namespace, Confidence::Predicted, body, defaults));
             }
         }
     }
@@ -352,7 +353,9 @@ impl Comparison {
         };
         match &verdict {
             Verdict::Good => self.warn_of_ca_expiry(given, secret),
-            Verdict::Issue(reason) => drop(self.issues.insert(secret.object.key.clone(), reason.clone())),
+            Verdict::Issue(reason) => {
+                self.issues.insert(secret.object.key.clone(), reason.clone());
+            }
             Verdict::Stop(_) => {}
         }
         verdict
@@ -400,7 +403,8 @@ impl Comparison {
 
     /// Blocks a change to the peer port or the headless Service, because both are part of every member's peer URL.
     fn check_peer_address(&mut self, given: Given<'_>) {
-        let (names, live) = (&given.desired.names, &given.observed.live);
+        let names = &given.desired.names;
+        let live = &given.observed.live;
         // If the StatefulSet exists, a change to its `serviceName` is already reported as an immutable field.
         let is_gone = live.object(&names.stateful_set()).is_none();
         let moves = |url: &&str| is_gone && names.ordinal_of(url).is_none();
@@ -478,7 +482,8 @@ fn creation_change(object: &Object, confidence: Confidence, after: &Value, defau
     let mut fields =
         source::differences(&Sides { kind: object.key.kind, before: sent, after, sent, defaults });
     fields.retain(|field| field.source == Source::Admission);
-    let (after, wanted) = (after.clone(), sent.clone());
+    let after = after.clone();
+    let wanted = sent.clone();
     Change { confidence, after, wanted, fields, ..Change::new(&object.key, Verb::Create) }
 }
 
@@ -489,7 +494,9 @@ fn update_change(
     after: &Value,
     defaults: Defaults,
 ) -> Change {
-    let (kind, before, sent) = (object.key.kind, &found.body, &object.body);
+    let kind = object.key.kind;
+    let before = &found.body;
+    let sent = &object.body;
     Change {
         confidence,
         before: Some(before.clone()),

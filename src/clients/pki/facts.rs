@@ -129,7 +129,8 @@ fn full_name(name: &X509Name<'_>) -> String {
 fn subject_alt_names(
     certificate: &X509Certificate<'_>,
 ) -> Result<(BTreeSet<String>, BTreeSet<IpAddr>), Error> {
-    let (mut dns, mut addresses) = (BTreeSet::new(), BTreeSet::new());
+    let mut dns = BTreeSet::new();
+    let mut addresses = BTreeSet::new();
     let Some(extension) = certificate.subject_alternative_name().map_err(not_certificate)? else {
         return Ok((dns, addresses));
     };

@@ -38,7 +38,8 @@ pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair
         return Ok(authority.clone());
     }
     let fresh = params(request, &key, now, requested_expiry)?.self_signed(&key).map_err(issue_error)?;
-    let (old, fresh) = (tbs_fields(&old)?, tbs_fields(fresh.der())?);
+    let old = tbs_fields(&old)?;
+    let fresh = tbs_fields(fresh.der())?;
     let ([version, _, _, name, _, rest @ ..], [_, serial, algorithm, _, validity, ..]) =
         (old.as_slice(), fresh.as_slice())
     else {
@@ -96,7 +97,8 @@ pub(super) fn first_certificate_pem(pem: &str) -> Result<String, Error> {
 /// Returns the parent CAs of a CA and of its successor, as PEM. Only certificates stored in `authority` are searched.
 pub(super) fn parent_cas(authority: &Credentials) -> Result<String, Error> {
     let next = authority.next.iter().map(|next| &next.certificate_pem);
-    let (mut keys, mut issuers) = (Vec::new(), Vec::new());
+    let mut keys = Vec::new();
+    let mut issuers = Vec::new();
     for pem in next.chain([&authority.certificate_pem]) {
         let der = facts::first_certificate(pem.as_bytes())?;
         let certificate = facts::parse(&der)?;

@@ -20,7 +20,8 @@ fn new_authority(subject: &str) -> Pair {
 
 /// Creates an intermediate CA signed by `root`.
 fn intermediate_ca(root: &Pair, request: &Request) -> Pair {
-    let (key, (issuer, _)) = (new_key().unwrap(), issuer(root).unwrap());
+    let key = new_key().unwrap();
+    let (issuer, _) = issuer(root).unwrap();
     let mut params = params(request, &key, NOW, requested_expiry(request, NOW).unwrap()).unwrap();
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     Pair { certificate_pem: params.signed_by(&key, &issuer).unwrap().pem(), key_pem: key.serialize_pem() }
@@ -99,7 +100,8 @@ fn authority_key_identifiers_point_to_the_ca_key() {
         use x509_parser::extensions::ParsedExtension as E;
         let der = facts::first_certificate(pair.certificate_pem.as_bytes()).unwrap();
         let certificate = facts::parse(&der).unwrap();
-        let (mut own, mut issuer) = (None, None);
+        let mut own = None;
+        let mut issuer = None;
         for extension in certificate.extensions() {
             match extension.parsed_extension() {
                 E::SubjectKeyIdentifier(id) => own = Some(id.0.to_vec()),
@@ -118,7 +120,8 @@ fn authority_key_identifiers_point_to_the_ca_key() {
 
 #[test]
 fn a_leaf_does_not_verify_against_another_ca_with_the_same_name() {
-    let (ours, theirs) = (new_authority("ca"), new_authority("ca"));
+    let ours = new_authority("ca");
+    let theirs = new_authority("ca");
     let leaf = leaf(&server(), &ours, NOW).unwrap();
     assert!(facts_of(&leaf, Some(&ours)).unwrap().signed_by.is_some());
     assert_eq!(facts_of(&leaf, Some(&theirs)).unwrap().signed_by, None);
@@ -127,7 +130,8 @@ fn a_leaf_does_not_verify_against_another_ca_with_the_same_name() {
 
 #[test]
 fn a_leaf_verifies_if_any_ca_in_the_bundle_signed_it() {
-    let (old, new) = (new_authority("old"), new_authority("new"));
+    let old = new_authority("old");
+    let new = new_authority("new");
     let leaf = leaf(&server(), &new, NOW).unwrap();
     let bundle = Pair { certificate_pem: old.certificate_pem + &new.certificate_pem, ..new };
     assert!(facts_of(&leaf, Some(&bundle)).unwrap().signed_by.is_some());
@@ -247,7 +251,8 @@ fn a_renewed_ca_keeps_its_key_subject_and_usage() {
         let new = renew(&old, &days, later).unwrap();
         assert_eq!((identity_of(&new), &new.key_pem), (identity_of(&old), &old.key_pem));
         assert_ne!(serial_of(&new), serial_of(&old));
-        let (was, is) = (facts_of(&old, None).unwrap(), facts_of(&new, None).unwrap());
+        let was = facts_of(&old, None).unwrap();
+        let is = facts_of(&new, None).unwrap();
         let whole_second = Timestamp::from_second(later.as_second()).unwrap();
         let wanted = Facts {
             not_before: whole_second - SignedDuration::from_hours(1),
@@ -293,7 +298,8 @@ fn credentials(pair: &Pair, ca_pem: String) -> Credentials {
 
 #[test]
 fn trust_bundle_excludes_other_cas_and_expired_certificates() {
-    let (old, root) = (new_authority("ca"), new_authority("root"));
+    let old = new_authority("ca");
+    let root = new_authority("root");
     let day = SignedDuration::from_hours(24);
     let new = renew(&old, &request("ca", Usage::Authority, 3650), NOW + day * 3300).unwrap();
     let bundle = [&root, &new, &old].map(|pair| pair.certificate_pem.as_str()).concat();
@@ -327,7 +333,8 @@ fn bundles_hold_the_old_and_new_ca_certificates_after_renewal() {
 
 #[test]
 fn both_cas_are_trusted_until_the_rotation_finishes() {
-    let (ca, next) = (request("ca", Usage::Authority, 3650), request("ca 2", Usage::Authority, 3650));
+    let ca = request("ca", Usage::Authority, 3650);
+    let next = request("ca 2", Usage::Authority, 3650);
     let issue = |request: &Request, signer| certify(request, signer, NOW).unwrap();
     let signer = |leaf: &Credentials| {
         let [certificate, authority] = [&leaf.certificate_pem, &leaf.ca_pem].map(|pem| pem.as_bytes());

@@ -40,7 +40,8 @@ impl Comparison {
                 return Some((Confidence::Predicted, object.body.clone()));
             }
             Some(Proposal::Conflict { conflicts, .. }) => {
-                let (unresolved, live) = (conflicts.iter().filter(is_unresolved), observed.live.object(key));
+                let unresolved = conflicts.iter().filter(is_unresolved);
+                let live = observed.live.object(key);
                 self.blocked
                     .extend(unresolved.map(|conflict| field_owner::conflict_reason(object, live, conflict)));
             }

@@ -27,10 +27,8 @@ impl Comparison {
         let is_member = |name: &str| desired.names.ordinal_named(name).is_some();
         let mut responses =
             observed.proposals.iter().filter(|(key, _)| key.kind == Kind::Pod && is_member(&key.name));
-        let (configured, added) = (
-            low_limit_in_stack_file(desired),
-            responses.find_map(|(_, response)| low_limit_from_admission(desired, response)),
-        );
+        let configured = low_limit_in_stack_file(desired);
+        let added = responses.find_map(|(_, response)| low_limit_from_admission(desired, response));
         if !bootstrapped || self.template != Template::Stays {
             self.blocked.extend(configured.or(added));
         } else if configured.is_none() {
@@ -41,7 +39,8 @@ impl Comparison {
 }
 
 fn low_limit_in_stack_file(desired: &Desired) -> Option<Blocked> {
-    let (key, limit) = (format!("resources.limits.{DISK}"), desired.stack.evicting_disk_limit()?);
+    let key = format!("resources.limits.{DISK}");
+    let limit = desired.stack.evicting_disk_limit()?;
     let help = format!("remove it, or raise it to {}", desired.stack.lowest_disk_limit());
     let reason = eviction_reason(&format!("`{key}` limits the disk of each member to {limit}"), help);
     Some(reason.about(&key))
@@ -49,7 +48,8 @@ fn low_limit_in_stack_file(desired: &Desired) -> Option<Blocked> {
 
 /// Checks a pod's dry run for a low disk limit added by a LimitRange, an admission policy or the platform.
 fn low_limit_from_admission(desired: &Desired, response: &Proposal) -> Option<Blocked> {
-    let (stack, lowest) = (&desired.stack, desired.stack.lowest_disk_limit());
+    let stack = &desired.stack;
+    let lowest = desired.stack.lowest_disk_limit();
     // Some platforms replace the limit with the request.
     let table = if stack.resources.limits.contains_key(DISK) { "requests" } else { "limits" };
     let help =

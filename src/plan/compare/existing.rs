@@ -136,7 +136,8 @@ fn require_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Resu
     if missing.is_empty() {
         return Ok(());
     }
-    let (service, namespace) = (given.desired.names.client_service().name, &given.desired.names.namespace);
+    let service = given.desired.names.client_service().name;
+    let namespace = &given.desired.names.namespace;
     let client_hint = sides.contains(&Side::Client).then(|| {
         format!(". Clients also need the name {service}.{namespace}.svc, and `connect` needs the address 127.0.0.1")
     });
@@ -174,7 +175,8 @@ pub fn open_peer_port(desired: &Desired) -> Option<String> {
 fn shared_ca_warning(given: Given<'_>) -> Option<String> {
     let Given { desired, observed, .. } = given;
     let [client, peer] = Side::BOTH.map(|side| observed.live.secrets.get(&desired.names.mounted(side)));
-    let (client, peer) = (&client?.trusts, &peer?.trusts);
+    let client = &client?.trusts;
+    let peer = &peer?.trusts;
     let is_shared = client.iter().any(|ca| peer.iter().any(|other| other.key_sha256 == ca.key_sha256));
     let is_open = desired.accepts_other_peers() && desired.stack.network.is_none();
     (is_shared && is_open && uses_auth(given)).then(|| {

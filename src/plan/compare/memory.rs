@@ -22,8 +22,8 @@ impl Comparison {
 /// Suggests a lower memory limit if the stack uses the default, which is sized for a database of tiny values.
 pub fn lower_memory_limit(desired: &Desired) -> Option<String> {
     let stack = &desired.stack;
-    let (limit, lower) =
-        (stack.resources.limits.get("memory")?, stack.limit_without_tiny_values(stack.etcd.quota)?);
+    let limit = stack.resources.limits.get("memory")?;
+    let lower = stack.limit_without_tiny_values(stack.etcd.quota)?;
     (lower < *limit).then(|| {
         format!(
             "the memory limit of {limit} is a default. `limits.memory = \"{lower}\"` under `[resources]` is enough \

@@ -64,10 +64,7 @@ fn simulate_apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal 
     }
     let object = Object { key: sent.key.clone(), body };
     let accepted = Proposal::Accepted { object, warnings: Vec::new() };
-    match conflicts.is_empty() {
-        true => accepted,
-        false => Proposal::Conflict { conflicts, forced: Box::new(accepted) },
-    }
+    if conflicts.is_empty() { accepted } else { Proposal::Conflict { conflicts, forced: Box::new(accepted) } }
 }
 
 /// Returns true if another field manager owns the field or anything inside it.

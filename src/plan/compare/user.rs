@@ -28,7 +28,9 @@ impl Comparison {
         let Some(pod) = admitted_pod(desired, observed) else { return };
         let is_openshift = pod.annotation(SCC_ANNOTATION).is_some();
         if wanted.platform_ids {
-            self.blocked.extend((!is_openshift && !has_run_as_user(pod)).then(unassigned_user_reason));
+            if !is_openshift && !has_run_as_user(pod) {
+                self.blocked.push(unassigned_user_reason());
+            }
         } else if is_openshift && wanted.run_as_user < OPENSHIFT_MIN_UID && before != Some(wanted.run_as_user)
         {
             // OpenShift admits the dry run using the caller's permissions, which the StatefulSet's pods will not have.

@@ -29,7 +29,8 @@ impl Comparison {
         let Given { desired, observed, .. } = given;
         let runs = reported_version(observed).or_else(|| old_version(given));
         let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
-        let (usable, wanted) = (runs.usable(), desired.stack.version);
+        let usable = runs.usable();
+        let wanted = desired.stack.version;
         match image_without_version(desired) {
             Some(what) if image_changes(desired, observed) => self.block(
                 Code::UnknownVersion,
@@ -122,7 +123,8 @@ fn is_newly_restored(given: Given<'_>) -> bool {
 
 /// Warns that removing `cluster.version` from the stack file does not roll back an unfinished version change.
 fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_>) -> Option<String> {
-    let (before, kept) = (observed.live.version_before()?, desired.stack.version);
+    let before = observed.live.version_before()?;
+    let kept = desired.stack.version;
     let is_half_done = match &observed.members {
         Members::Read(reading) => reading.versions().contains(&before),
         members => matches!(members, Members::Failed(_)),

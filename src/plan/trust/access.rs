@@ -118,14 +118,14 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
             } else {
                 "created by others"
             };
-            let edits = AuthComparison {
+            let comparison = AuthComparison {
                 wanted: &wanted,
                 current: &current,
                 made: &made,
                 delete: &intent.delete,
                 origin,
             };
-            let edits = edits.subject_changes(
+            let edits = comparison.subject_changes(
                 &passwords_with_placeholders(desired, &observed.live, &current, &made),
                 &mut changes,
             );
@@ -153,8 +153,8 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
 /// Predicts what will block the plan that follows a restore or move, given the users in the incoming data.
 pub(super) fn blockers_after_restore(desired: &Desired, live: &Live, current: &Auth) -> Vec<Blocked> {
     let made = live.journal.found().map(Journal::users_in_other_data).unwrap_or_default();
-    let (wanted, mut changes) =
-        (with_root(desired.stack.auth.clone().unwrap_or_default()), Changes::default());
+    let wanted = with_root(desired.stack.auth.clone().unwrap_or_default());
+    let mut changes = Changes::default();
     let compared =
         AuthComparison { wanted: &wanted, current, made: &made, delete: &BTreeSet::new(), origin: "" };
     compared.subject_changes(&passwords_with_placeholders(desired, live, current, &made), &mut changes);
@@ -195,7 +195,7 @@ fn http_warning(desired: &Desired) -> Option<String> {
     let tls = &desired.stack.tls;
     let named = tls.users.iter().filter_map(|user| user.common_name()).map(backquoted);
     let named = named
-        .reduce(|one, other| format!("{one}, {other}"))
+        .reduce(|list, name| format!("{list}, {name}"))
         .or_else(|| tls.existing.client.as_ref().map(|_| "any client".to_owned()))?;
     Some(format!(
         "with auth, etcd's HTTP API refuses every certificate that has a common name. If {named} uses that API, as Patroni \
@@ -362,7 +362,7 @@ impl AuthComparison<'_> {
         let named = Named { kind, name: name.to_owned() };
         let stays_on = self.current.enabled && !self.made.enabled;
         let asked = self.delete.contains(&named);
-        if name == ROOT && stays_on || !is_ours && !asked {
+        if (name == ROOT && stays_on) || (!is_ours && !asked) {
             let details = vec![format!("not in the stack file, and {}: it is kept", self.origin)];
             return (None, SubjectChanges { details, ..SubjectChanges::default() });
         }
@@ -467,9 +467,11 @@ fn compare_user(
         edits.gives.push(auth_action(Change::GiveRole { user: user(), role: role.clone() }));
         edits.details.push(format!("{sign}role {role}"));
     }
-    for role in roles.difference(&wanted.roles).filter(|_| name != ROOT) {
-        edits.takes.push(auth_action(Change::TakeRole { user: user(), role: role.clone() }));
-        edits.details.push(format!("- role {role}"));
+    if name != ROOT {
+        for role in roles.difference(&wanted.roles) {
+            edits.takes.push(auth_action(Change::TakeRole { user: user(), role: role.clone() }));
+            edits.details.push(format!("- role {role}"));
+        }
     }
     if let (Some(_), Some(secret), Some(version), Some(Some(recorded))) = (kept, secret, version, recorded)
         && version != *recorded
@@ -550,7 +552,10 @@ impl Changes {
         match (current.enabled, wanted.enabled) {
             (false, true) => {
                 let finished = journal.filter(|journal| journal.unfinished().is_none());
-                return Some(self.enable(is_serving, finished.is_some_and(had_auth)));
+                if finished.is_some_and(had_auth) {
+                    self.warn_that_auth_was_disabled();
+                }
+                return Some(self.enable(is_serving));
             }
             (true, false) if made.enabled => self.disable(),
             (true, false) => self.show_auth_change(None, "enabled by others: it stays enabled"),
@@ -559,12 +564,13 @@ impl Changes {
         None
     }
 
-    fn enable(&mut self, is_serving: bool, was_disabled: bool) -> Step {
-        if was_disabled {
-            let warning = "auth was disabled since the last apply: until it is enabled again, every client with a \
-                           certificate can read and write everything";
-            self.warnings.push(warning.to_owned());
-        }
+    fn warn_that_auth_was_disabled(&mut self) {
+        let warning = "auth was disabled since the last apply: until it is enabled again, every client with a \
+                       certificate can read and write everything";
+        self.warnings.push(warning.to_owned());
+    }
+
+    fn enable(&mut self, is_serving: bool) -> Step {
         self.restarts = is_serving;
         let restarts = "; all members restart, because etcd never checks watches that are already open";
         self.show_auth_change(

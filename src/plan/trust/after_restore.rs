@@ -14,7 +14,9 @@ use crate::{
 /// again.
 pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
     let is_new_cluster = intended.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
-    (intended.restore.is_some() || is_new_cluster).then_some(())?;
+    if intended.restore.is_none() && !is_new_cluster {
+        return None;
+    }
     let wanted = desired.stack.auth.clone().filter(|auth| auth.enabled).unwrap_or_default();
     let current = if let Members::Read(reading) = &observed.members { reading.auth.found() } else { None };
     let ours = wanted.users.iter().filter(|(_, user)| user.password_secret.is_some()).map(|(name, _)| name);
@@ -23,7 +25,7 @@ pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Int
     let others =
         others.filter(|name| !wanted.users.contains_key(*name) && *name != crate::value::access::ROOT);
     let names =
-        ours.chain(others).map(|name| backquoted(name)).reduce(|one, other| format!("{one} or {other}"));
+        ours.chain(others).map(|name| backquoted(name)).reduce(|list, name| format!("{list} or {name}"));
     let source = intended.restore.as_ref().map(|restored| &restored.source);
     let is_unmanaged =
         !wanted.enabled && matches!(source, Some(Source::Snapshot { contents, .. }) if contents.has_auth);

@@ -17,7 +17,8 @@ use crate::{
 /// Reports problems with the incoming users. They can block a move, but only cause warnings for a restore,
 /// because the cluster may be down.
 pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blocked>) {
-    let (desired, live) = (given.desired, &given.observed.live);
+    let desired = given.desired;
+    let live = &given.observed.live;
     match (given.restore.map(|restored| &restored.source), &live.source, &live.snapshot_auth) {
         (Some(Source::Cluster(_)), Some(Ok(source)), _) => {
             warnings.extend(lost_access_warnings(desired, &source.auth, "source"));
@@ -68,7 +69,10 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
     let Some(wanted) = &desired.stack.auth else { return all };
     for (name, user) in &wanted.users {
         let Some(existing) = incoming.users.get(name) else { continue };
-        all.extend(existing.roles.difference(&user.roles).filter(|_| name != ROOT).map(|role| {
+        if name == ROOT {
+            continue;
+        }
+        all.extend(existing.roles.difference(&user.roles).map(|role| {
             format!(
                 "the user {} loses its role {}: to keep that, add it to the user in `auth.users`",
                 backquoted(name),

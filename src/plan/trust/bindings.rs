@@ -39,7 +39,8 @@ fn was_written(binding: &Binding, live: &Live) -> bool {
 /// Returns the state of the binding's Secret, or the reason why it cannot be written. Recordings do not include
 /// this state, so it is inferred from the annotation on the original Secret.
 fn require_writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
-    let (key, is_written) = (&binding.object.key, was_written(binding, live));
+    let key = &binding.object.key;
+    let is_written = was_written(binding, live);
     match live.bound.get(key) {
         None => {
             Ok(Bound { exists: is_written, is_ours: is_written, is_current: is_written, ..Bound::default() })
@@ -93,7 +94,8 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
         live,
     );
     // During a move, updates to existing Secrets are delayed until the source cluster has stopped.
-    let (stop, mut delayed) = (applications::after_the_stop(&plan.steps), Vec::new());
+    let stop = applications::after_the_stop(&plan.steps);
+    let mut delayed = Vec::new();
     // Never block a restore or an unfinished move: the cluster may be down, or the source may be rejecting writes.
     let is_urgent = plan.intended.restore.is_some() && !applications::starts_move_in(&plan.steps);
     for (user, binding) in desired.bindings() {
@@ -123,12 +125,11 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
         if !generates && lacks_password(&binding, &bound, live) {
             continue;
         }
-        let mut due: Vec<Action> = generates
-            .then_some(Binds::Password)
-            .into_iter()
-            .chain([Binds::Values])
-            .map(|binds| bind_action(&binding, binds))
-            .collect();
+        let mut due = Vec::new();
+        if generates {
+            due.push(bind_action(&binding, Binds::Password));
+        }
+        due.push(bind_action(&binding, Binds::Values));
         let mut before_auth = plan
             .steps
             .iter()
@@ -152,15 +153,18 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
         if insert_after_issuing(plan, &binding, due) || needs_separate_write {
             let password = if generates && !bound.has_password {
                 ", generated password"
+            } else if binding.password.is_some() {
+                ", password"
             } else {
-                binding.password.as_ref().map_or("", |_| ", password")
+                ""
             };
             let note = format!(
                 "address, certificate{password} of user {}: whoever reads it has {}",
                 user.name,
                 describe_access(desired, &user.name)
             );
-            add_change_note(plan, &binding, bound.exists, note);
+            let verb = if bound.exists { Verb::Update } else { Verb::Create };
+            add_change_note(plan, &binding, verb, note);
         }
     }
     if let Some(at) = stop {
@@ -207,7 +211,7 @@ fn steps_to_empty_copies(plan: &mut Plan, old: impl Iterator<Item = Binding>, li
                 add_change_note(
                     plan,
                     &binding,
-                    true,
+                    Verb::Update,
                     "is emptied: pods that mount it lose their credentials".to_owned(),
                 );
                 let cost = Cost::Deletion { object: Named::from(&binding.object.key) };
@@ -234,7 +238,8 @@ fn prepare_generated_password(plan: &mut Plan, desired: &Desired, live: &Live, s
         if let Action::ChangeAuth { change, password } = action
             && change.password_secret().is_some_and(|name| name == secret)
         {
-            (*password, is_set) = (None, true);
+            *password = None;
+            is_set = true;
         }
     }
     can_recover_password(desired, live, secret).is_some_and(|is_recoverable| is_recoverable || is_set)
@@ -274,27 +279,30 @@ fn bind_action(binding: &Binding, binds: Binds) -> Action {
     Action::Bind { binding: binding.clone(), binds }
 }
 
-fn add_change_note(plan: &mut Plan, Binding { object, .. }: &Binding, exists: bool, note: String) {
+fn add_change_note(plan: &mut Plan, Binding { object, .. }: &Binding, verb: Verb, note: String) {
     plan.unchanged.retain(|key| *key != object.key);
     if let Some(change) = plan.changes.iter_mut().find(|change| change.key == object.key) {
         return change.notes.push(note);
     }
-    let (body, verb): (&Value, _) = (&object.body, if exists { Verb::Update } else { Verb::Create });
-    let (before, after, wanted) = (exists.then(|| body.clone()), body.clone(), body.clone());
+    let body: &Value = &object.body;
+    let before = (verb == Verb::Update).then(|| body.clone());
+    let after = body.clone();
+    let wanted = body.clone();
     plan.changes.push(Change { before, after, wanted, notes: vec![note], ..Change::new(&object.key, verb) });
 }
 
 fn describe_access(desired: &Desired, user: &str) -> String {
     let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);
     let roles = || auth.and_then(|auth| auth.users.get(user)).into_iter().flat_map(|user| &user.roles);
-    let Some(auth) = auth.filter(|_| roles().all(|role| role != ROOT)) else {
-        return "access to every key".to_owned();
+    let auth = match auth {
+        Some(auth) if roles().all(|role| role != ROOT) => auth,
+        _ => return "access to every key".to_owned(),
     };
     let all = roles()
         .filter_map(|role| auth.roles.get(role))
         .flatten()
         .map(|(keys, access)| format!("{access} {keys}"));
-    all.reduce(|one, other| format!("{one}, {other}")).unwrap_or_else(|| "no access".to_owned())
+    all.reduce(|list, permission| format!("{list}, {permission}")).unwrap_or_else(|| "no access".to_owned())
 }
 
 fn premature_ca_retirement(
@@ -303,7 +311,8 @@ fn premature_ca_retirement(
     live: &Live,
     binding: &Binding,
 ) -> Option<Blocked> {
-    let (key, next) = (&binding.object.key, rotation::next(live, &desired.names.client_authority())?);
+    let key = &binding.object.key;
+    let next = rotation::next(live, &desired.names.client_authority())?;
     let has_new_ca =
         live.bound.get(key)?.as_ref().is_ok_and(|bound| bound.signed_by.as_ref() == Some(&next.key_sha256));
     (rotation::retires(desired, live, &plan.intended) && !has_new_ca).then(|| {
@@ -318,8 +327,8 @@ fn premature_ca_retirement(
 /// Returns advice, including kubectl commands, for a binding that cannot be written.
 fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> String {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
-    let (namespace, stack) =
-        (namespace.as_deref().unwrap_or_default(), binding.object.annotation(COPY_OF).unwrap_or_default());
+    let namespace = namespace.as_deref().unwrap_or_default();
+    let stack = binding.object.annotation(COPY_OF).unwrap_or_default();
     let kubectl = format!("kubectl -n {namespace}");
     match live.bound.get(&binding.object.key) {
         Some(Ok(bound)) if bound.is_taken => format!(

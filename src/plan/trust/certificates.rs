@@ -295,8 +295,8 @@ fn describe_name_changes(wanted: &Request, has: &Facts) -> Option<String> {
     let names = |dns: &BTreeSet<String>, ips: &BTreeSet<IpAddr>| -> BTreeSet<String> {
         dns.iter().cloned().chain(ips.iter().map(ToString::to_string)).collect()
     };
-    let (want, have) =
-        (names(&wanted.dns_names, &wanted.ip_addresses), names(&has.dns_names, &has.ip_addresses));
+    let want = names(&wanted.dns_names, &wanted.ip_addresses);
+    let have = names(&has.dns_names, &has.ip_addresses);
     let mut parts = Vec::new();
     if wanted.subject != has.subject {
         parts.push(match (wanted.subject.as_str(), has.subject.as_str()) {
@@ -306,7 +306,8 @@ fn describe_name_changes(wanted: &Request, has: &Facts) -> Option<String> {
         });
     }
     let list = |names: Vec<&String>| names.into_iter().map(|name| inert(name)).collect::<Vec<_>>().join(", ");
-    let (added, removed) = (list(want.difference(&have).collect()), list(have.difference(&want).collect()));
+    let added = list(want.difference(&have).collect());
+    let removed = list(have.difference(&want).collect());
     if !added.is_empty() {
         parts.push(format!("adds {added}"));
     }
@@ -327,7 +328,8 @@ fn lost_ca_reason(secret: &SecretRequest) -> Blocked {
 }
 
 fn replaced_ca_reason(leaf: &SecretRequest, authority: &SecretRequest) -> Blocked {
-    let (leaf, authority) = (&leaf.object.key, &authority.object.key);
+    let leaf = &leaf.object.key;
+    let authority = &authority.object.key;
     Blocked::because(
         Code::AuthorityReplaced,
         format!("`{authority}` holds a different CA from the one that issued `{leaf}`"),
@@ -380,7 +382,8 @@ pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
         IssueReason::Rotation(name) => format!(", because {} replaces its CA", backquoted(name)),
         IssueReason::Broken(text) => format!(", because {text}"),
     };
-    let (subject, days) = (&request.subject, request.days);
+    let subject = &request.subject;
+    let days = request.days;
     if let Some(source) = &secret.copy_of {
         let why = match reason {
             IssueReason::Expiring(left) => format!(", because the current one {}", end(*left)),

@@ -15,9 +15,12 @@ use crate::{
 /// that is only suspected is reported when the members appear to serve clients but cannot be queried.
 pub fn misfit(desired: &Desired, observed: &Observed) -> Option<Misfit> {
     let names = &desired.names;
-    let (server, operator) = (names.server_secret(), names.operator_secret());
+    let server = names.server_secret();
+    let operator = names.operator_secret();
     // Only externally issued certificates matter here. The plan reissues the stack's own certificates.
-    (desired.uses_tls() && names.provided().contains_key(&server)).then_some(())?;
+    if !desired.uses_tls() || !names.provided().contains_key(&server) {
+        return None;
+    }
     // A Secret without a certificate is reported separately.
     let held = |key| Some((key, observed.live.secrets.get(key).filter(|held| held.certificate.is_some())?));
     let misfit = certificates::misfit(held(&server)?, held(&operator)?, desired.checks_certificates())?;

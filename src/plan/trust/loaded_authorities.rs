@@ -77,7 +77,8 @@ struct MountedCas<'a> {
 
 impl<'a> MountedCas<'a> {
     fn of(judge: Judge<'_>, observed: &'a Observed, side: Side) -> Option<Self> {
-        let (live, names) = (&observed.live, &judge.desired.names);
+        let live = &observed.live;
+        let names = &judge.desired.names;
         let request = |key| judge.desired.secrets.iter().find(|secret| secret.object.key == key);
         let Some(authority) = request(names.authority(side)) else {
             let secret = live.secrets.get(&names.mounted(side))?;
@@ -95,8 +96,8 @@ impl<'a> MountedCas<'a> {
         };
         let verdict = judge.judge(authority);
         let key = &authority.object.key;
-        let [leaf, own] = [&names.mounted(side), key].map(|key| live.secrets.get(key));
-        let (leaf, own) = (leaf?, own?);
+        let leaf = live.secrets.get(&names.mounted(side))?;
+        let own = live.secrets.get(key)?;
         let next = rotation::next(live, key);
         let present = certificate_in(live, key);
         let keys = [present.map(|present| &present.key_sha256), next.map(|next| &next.key_sha256)];
@@ -124,7 +125,10 @@ impl<'a> MountedCas<'a> {
     /// Returns true if an external issuer such as cert-manager has changed the CAs but kept their names. The
     /// only signs are a different number of CA certificates, or a CA certificate that is newer than the pod.
     fn was_reissued(&self, handshake: &Handshake, pod_created: Option<Timestamp>, now: Timestamp) -> bool {
-        let (true, Some(loaded)) = (self.is_provided, &handshake.accepts) else { return false };
+        if !self.is_provided {
+            return false;
+        }
+        let Some(loaded) = &handshake.accepts else { return false };
         let distinct: BTreeSet<&String> = self.authorities.iter().map(|ca| &ca.sha256).collect();
         let is_newer_than_pod =
             |ca: &Authority| ca.is_valid(now) && pod_created.is_some_and(|pod| pod < ca.not_before);

@@ -54,7 +54,8 @@ fn rotation_stage(
     side: Side,
 ) -> Option<Rotation> {
     let Given { desired, observed, .. } = given;
-    let (authority, live) = (desired.names.authority(side), &observed.live);
+    let authority = desired.names.authority(side);
+    let live = &observed.live;
     let Some(next) = next(live, &authority) else {
         return matches!(issues.get(&authority), Some(IssueReason::Rotation(_))).then_some(Rotation::Trusted);
     };
@@ -78,7 +79,8 @@ pub fn leaves(
     desired: &Desired,
     side: Side,
 ) -> (Option<&SecretRequest>, impl Iterator<Item = &SecretRequest>) {
-    let (authority, mounted) = (desired.names.authority(side), desired.names.mounted(side));
+    let authority = desired.names.authority(side);
+    let mounted = desired.names.mounted(side);
     let clients = desired
         .secrets
         .iter()
@@ -131,7 +133,9 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
                 format!("`{key}` is a copy of the CA that `[tls.ca]` names"),
                 "replace the CA there, and apply without `--rotate-ca client`",
             )),
-            Some(facts) => drop(intended.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone())),
+            Some(facts) => {
+                intended.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone());
+            }
             None => blocked.push(Blocked::because(
                 Code::NoAuthority,
                 format!("`{key}` holds no CA that could be replaced"),
@@ -142,7 +146,8 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     }
     if intent.retire && intended.retire.is_none() {
         let key = names.client_authority();
-        let (current, next) = (certificate_in(live, &key), next(live, &key));
+        let current = certificate_in(live, &key);
+        let next = next(live, &key);
         let signed_all_clients = |next: &&Authority| {
             leaves(desired, Side::Client).1.all(|secret| is_signed_by(live, &secret.object.key, next))
         };

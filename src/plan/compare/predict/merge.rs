@@ -58,7 +58,9 @@ impl Merge {
         let Some(pointer) = field.pointer(body) else { return };
         match self.defaults.value(self.kind, body, &pointer) {
             Some(default) => {
-                body.pointer_mut(&pointer).into_iter().for_each(|value| *value = default.clone())
+                if let Some(value) = body.pointer_mut(&pointer) {
+                    *value = default.clone();
+                }
             }
             None => field.remove(body),
         }
