@@ -18,7 +18,9 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn compact(&mut self) -> Result<(), Halt> {
         let (membership, mut unchecked) = (self.list().await?, Vec::new());
         for ordinal in self.voters(&membership) {
-            unchecked.extend(self.has_room(ordinal).await?.map(|why| (self.names.member(ordinal), why)));
+            unchecked.extend(
+                self.check_ready_to_defragment(ordinal).await?.map(|why| (self.names.member(ordinal), why)),
+            );
         }
         if !unchecked.is_empty() {
             self.note(format!(
@@ -31,14 +33,14 @@ impl<W: World> Run<'_, W> {
             Ok(run.world.change(via, &Change::Compact).await)
         })
         .await?;
-        self.record_maintained(None).await
+        self.record_maintenance_progress(None).await
     }
 
     /// Waits for the member to finish sending snapshots, then fails if its volume lacks the space for a second copy
     /// of the database.
     ///
     /// If the free space cannot be measured, the run continues and this returns the reason. Otherwise returns `None`.
-    async fn has_room(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+    async fn check_ready_to_defragment(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         // Defragmenting a member while it sends a snapshot blocks its clients until the transfer finishes.
         self.until_nothing_lacks(async |run| {
@@ -65,7 +67,7 @@ impl<W: World> Run<'_, W> {
 
     /// Records that `member` has been defragmented, so that a resumed run can skip it. Pass `None` to record that the
     /// compaction is done.
-    async fn record_maintained(&mut self, member: Option<&str>) -> Result<(), Halt> {
+    async fn record_maintenance_progress(&mut self, member: Option<&str>) -> Result<(), Halt> {
         if let Some(run) = &mut self.journal.run {
             run.intended.maintained.get_or_insert_default().extend(member.map(str::to_owned));
         }
@@ -83,16 +85,16 @@ impl<W: World> Run<'_, W> {
         let Some(pod) = self.pod(ordinal).await? else {
             return Err(Halt::because(format!("{name} has no pod")));
         };
-        self.has_room(ordinal).await?;
+        self.check_ready_to_defragment(ordinal).await?;
         if !hand_over.is_empty() {
-            self.stop_leading(ordinal, name, &pod, hand_over).await?;
+            self.transfer_leadership_if_leader(ordinal, name, &pod, hand_over).await?;
         }
         let done = self.repeated(SECOND, async |run| {
             run.say(format!("{name} to finish defragmenting"));
             Ok(run.world.change(ordinal, &Change::Defragment).await)
         });
         match done.await {
-            Ok(()) => self.record_maintained(Some(name)).await,
+            Ok(()) => self.record_maintenance_progress(Some(name)).await,
             Err(Halt::Stopped { reason, .. }) => Err(self.gave_up(ordinal, reason).await),
             Err(halt) => Err(halt),
         }

@@ -18,7 +18,7 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Fails if any voter's database marks a current member as removed. The error advises replacing the marked
     /// members or, in a single-member cluster, restoring a snapshot.
-    pub(super) async fn nobody_marked_removed(&mut self) -> Result<(), Halt> {
+    pub(super) async fn require_none_marked_removed(&mut self) -> Result<(), Halt> {
         let membership = self.list().await?;
         let ids: Vec<Id> = membership.members.iter().map(|member| member.id).collect();
         let mut marked = BTreeSet::new();
@@ -62,11 +62,11 @@ mod tests {
     use crate::engine::execute::fake::{Fake, id};
 
     #[test]
-    fn a_mark_in_any_database_stops_the_step_unless_that_member_is_gone() {
+    fn removal_mark_fails_the_check_only_for_current_members() {
         let check = |marks: Vec<Id>| {
             let fake = Fake::of(3);
             fake.state().marks.insert(2, marks);
-            fake.run(async |run| run.nobody_marked_removed().await)
+            fake.run(async |run| run.require_none_marked_removed().await)
         };
         assert!(check(vec![id(5)]).is_ok());
         let stopped = format!("{:?}", check(vec![id(5), id(1)]));

@@ -63,7 +63,7 @@ impl<W: World> Run<'_, W> {
         if members.is_empty() {
             return Ok(None);
         }
-        let reading = self.reading_with_links(members.iter().any(|(stop, ..)| stop.others_serve)).await?;
+        let reading = self.read_voter_statuses(members.iter().any(|(stop, ..)| stop.others_serve)).await?;
         let returning = members.iter().find(|(stop, ..)| stop.needs_a_pod());
         let admission =
             OptionFuture::from(returning.map(|(stop, ..)| self.world.successor(stop.ordinal))).await;
@@ -98,7 +98,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// If the other members have to keep serving during a stop, also fetches each voter's peer connections from its
     /// metrics, and the logged errors for any missing connection.
-    async fn reading_with_links(&mut self, needs_links: bool) -> Result<Option<EtcdReading>, Halt> {
+    async fn read_voter_statuses(&mut self, needs_links: bool) -> Result<Option<EtcdReading>, Halt> {
         let Ok(membership) = self.try_list(None).await? else { return Ok(None) };
         let alarms = self.raised().await.unwrap_or_default();
         let mut reading = self.reading(&membership, alarms).await;

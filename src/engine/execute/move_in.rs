@@ -21,7 +21,7 @@
 
 use super::{
     Failure, Halt, Run, World,
-    record_served::News,
+    record_served::RecordUpdate,
     until::{Probe, SECOND, SOON, or_later},
 };
 use crate::{
@@ -49,7 +49,7 @@ const LIFT: bool = false;
 
 /// The maximum number of attempts to save a snapshot of the source. Also limits how many times the source is copied
 /// again if it keeps changing.
-const ROUNDS: usize = 3;
+const MAX_ATTEMPTS: usize = 3;
 
 impl<W: World> Run<'_, W> {
     /// Carries out one part of a move. `source` is the source's cluster ID, `claim` is the first member's PVC, and
@@ -63,7 +63,7 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         match part {
             MovePart::Prepare => self.prepare_move(source, claim, pod).await,
-            MovePart::Fence => self.fence().await,
+            MovePart::Fence => self.block_source_writes().await,
             MovePart::Copy => self.copy_source(claim, pod).await,
             MovePart::Stop => self.stop_source(claim, pod).await,
         }
@@ -89,7 +89,7 @@ impl<W: World> Run<'_, W> {
     /// Before that, records which fence alarm the move will use. An alarm left over from an earlier move is reused.
     /// Otherwise the alarm gets a random member ID.
     async fn prepare_move(&mut self, cluster_id: Id, claim: &Object, pod: &Object) -> Result<(), Halt> {
-        match self.fence_left_raised().await? {
+        match self.leftover_fence().await? {
             Some(fence) => self.record_move(fence, Phase::Fenced, None).await?,
             None => {
                 let member_id = sha256(&self.world.token().into())[..16].parse().unwrap_or(Id(1));
@@ -100,12 +100,12 @@ impl<W: World> Run<'_, W> {
         let pod = self.moving(async |world| world.try_source(cluster_id, pod).await).await??;
         let seconds = self.world.now().duration_since(began).as_secs();
         self.note(format!("the trial took {seconds} s. Writes should pause for less than that, plus the time to stop the source"));
-        self.claim_exists(claim).await?;
+        self.ensure_first_pvc(claim).await?;
         self.start_receiver(&pod).await
     }
 
     /// Returns the fence of an earlier, abandoned move if its alarm is still active on the source.
-    async fn fence_left_raised(&mut self) -> Result<Option<Fence>, Halt> {
+    async fn leftover_fence(&mut self) -> Result<Option<Fence>, Halt> {
         let Some(Moving { fence, phase: Phase::Fenced, .. }) = self.journal.moving else { return Ok(None) };
         let source = self.repeated(SECOND, async |run| Ok(run.world.read_source().await)).await?;
         Ok(source.alarms.contains(&fence.alarm()).then_some(fence))
@@ -115,7 +115,7 @@ impl<W: World> Run<'_, W> {
     /// has to confirm first.
     ///
     /// The phase is recorded before the alarm is raised, so that a crash cannot leave an unrecorded alarm behind.
-    async fn fence(&mut self) -> Result<(), Halt> {
+    async fn block_source_writes(&mut self) -> Result<(), Halt> {
         let Moving { fence, phase, .. } = self.recorded_move()?;
         if phase == Phase::Open {
             self.moving(async |world| world.ask_person(Question::MayFence, fence).await).await??;
@@ -124,13 +124,13 @@ impl<W: World> Run<'_, W> {
         if let Some(Unfit { reason, help }) = unfit(&source, Some(fence)) {
             return Err(Halt::Stopped { reason, details: vec![help] });
         }
-        self.record_on_volume(News::Source(source.demands())).await?;
+        self.record_on_volume(RecordUpdate::Source(source.demands())).await?;
         self.record_move(fence, Phase::Fenced, None).await?;
         self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, RAISE).await)).await
     }
 
     /// Reads the source's current position, confirmed by a quorum of its members.
-    async fn position(&mut self, fence: Fence) -> Result<Position, Halt> {
+    async fn read_source_position(&mut self, fence: Fence) -> Result<Position, Halt> {
         self.repeated(SOON, async |run| Ok(run.world.source_position(fence.cluster_id).await)).await
     }
 
@@ -139,7 +139,7 @@ impl<W: World> Run<'_, W> {
     /// The source's position is read first, so that a later comparison detects changes made during the snapshot.
     async fn copy_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
         let fence = self.recorded_move()?.fence;
-        let position = self.position(fence).await?;
+        let position = self.read_source_position(fence).await?;
         let (file, hash) = self.save_source(fence.cluster_id, pod).await?;
         (self.events)(Event::StepSaved { number: self.number, path: file.path.clone() });
         self.restore(Some(&file), claim, pod).await?;
@@ -168,7 +168,7 @@ impl<W: World> Run<'_, W> {
                     self.waiting_pod.iter_mut().for_each(|pod| pod.has_snapshot = has_snapshot);
                     return Ok(saved);
                 }
-                Err(Failure::NotNow(why) | Failure::Unknown(why)) if attempts < ROUNDS => {
+                Err(Failure::NotNow(why) | Failure::Unknown(why)) if attempts < MAX_ATTEMPTS => {
                     self.note(format!("the snapshot is tried again: {why}"));
                     self.pause(SECOND).await?;
                 }
@@ -180,8 +180,8 @@ impl<W: World> Run<'_, W> {
     /// Asks the user to stop the source. If the source has changed since it was copied, fences and copies it again.
     /// Fails if that keeps happening.
     async fn stop_source(&mut self, claim: &Object, pod: &Object) -> Result<(), Halt> {
-        for _ in 0..ROUNDS {
-            if self.has_stopped_as_copied().await? {
+        for _ in 0..MAX_ATTEMPTS {
+            if self.stop_source_if_unchanged().await? {
                 return Ok(());
             }
             // Record first that the copy is outdated. If the source has already stopped, the next run has no other
@@ -190,7 +190,7 @@ impl<W: World> Run<'_, W> {
             self.note(
                 "the copy no longer has all of the source, which has to run and be copied again".to_owned(),
             );
-            self.fence().await?;
+            self.block_source_writes().await?;
             self.copy_source(claim, pod).await?;
         }
         Err(Halt::because(
@@ -203,13 +203,13 @@ impl<W: World> Run<'_, W> {
     ///
     /// Returns `false` early if the source must be copied again: there is no copy, the source was not fenced when it
     /// was copied, the restored data directory is gone, or the source's position has changed.
-    async fn has_stopped_as_copied(&mut self) -> Result<bool, Halt> {
+    async fn stop_source_if_unchanged(&mut self) -> Result<bool, Halt> {
         let Moving { fence, phase, copied } = self.recorded_move()?;
         let Some(copied) = copied.filter(|copied| copied.position.is_fenced) else { return Ok(false) };
         let position_before = match phase {
             // The user may have stopped the source during an earlier run, so tolerate a missing response.
             Phase::Stopping => or_later(self.world.source_position(fence.cluster_id).await)?.ok(),
-            _ => Some(self.position(fence).await?),
+            _ => Some(self.read_source_position(fence).await?),
         };
         if position_before.is_some_and(|position| position != copied.position)
             || self.restored(&copied.sha256).await?.is_none()
@@ -222,7 +222,7 @@ impl<W: World> Run<'_, W> {
         if seen_positions.iter().any(|position| *position != copied.position) {
             return Ok(false);
         }
-        let is_same = self.until_nothing_lacks_every(SOON, async |run| {
+        let is_unchanged = self.until_nothing_lacks_every(SOON, async |run| {
             let running = run.world.source_running().await?;
             Ok(if running.is_empty() {
                 Probe::Done(true)
@@ -237,7 +237,7 @@ impl<W: World> Run<'_, W> {
                 Probe::NotYet(format!("the source to stop at {}", running.join(", ")))
             })
         });
-        if !is_same.await? {
+        if !is_unchanged.await? {
             return Ok(false);
         }
         self.record_move(fence, Phase::Stopped, Some(copied)).await.map(|()| true)
@@ -259,8 +259,8 @@ impl<W: World> Run<'_, W> {
 
     /// At the end of a `destroy`, drops the copy of the source from the journal, unless clients may have written to
     /// that copy. The caller writes the journal.
-    pub(super) async fn give_up_copy(&mut self) -> Result<(), Halt> {
-        let claims = self.volume_claims().await?;
+    pub(super) async fn discard_unused_copy(&mut self) -> Result<(), Halt> {
+        let claims = self.member_pvcs().await?;
         let served = &mut self.volumes.record.served;
         if Unfinished::recorded(&self.journal, served, Some(&claims))
             .is_some_and(Unfinished::is_copy_dispensable)

@@ -17,7 +17,7 @@ impl<W: World> Run<'_, W> {
         let Run { world, stop, events, number, said, .. } = self;
         // Without the box, the run's future is nested too deeply to compile in crates that use this library.
         let (mut call, number) = (Box::pin(call(world)), *number);
-        // An abort needs no waker, because `watched` polls this future every second.
+        // An abort needs no waker, because `watched` polls this future every second during a transfer.
         let until_stopped = poll_fn(|context| {
             if stop.is_immediate() {
                 Poll::Ready(Err(Halt::BrokenOff))

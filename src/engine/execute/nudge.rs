@@ -13,22 +13,22 @@ use super::{Failure, Halt, Run, World};
 use crate::clients::etcd::Change;
 
 /// How long to wait for a member before writing the first Raft entry, and between later entries.
-const PATIENCE: Duration = Duration::from_secs(4);
+const NUDGE_INTERVAL: Duration = Duration::from_secs(4);
 
 impl<W: World> Run<'_, W> {
     /// Writes a Raft entry if the member's pod is running without errors but is not Ready.
     ///
-    /// `since` limits how often this happens. It starts as the time when the wait began, and is reset on each check.
-    pub(super) async fn nudge(&mut self, ordinal: usize, since: &mut Timestamp) -> Result<(), Halt> {
-        if self.journal.cluster_id.is_none() || !self.passed(*since, PATIENCE) {
+    /// `last_check` limits how often this happens. It starts as the time when the wait began.
+    pub(super) async fn nudge(&mut self, ordinal: usize, last_check: &mut Timestamp) -> Result<(), Halt> {
+        if self.journal.cluster_id.is_none() || !self.passed(*last_check, NUDGE_INTERVAL) {
             return Ok(());
         }
-        *since = self.world.now();
+        *last_check = self.world.now();
         let pod = self.world.pod(ordinal).await;
-        let runs = pod.found().is_some_and(|pod| {
+        let is_stuck_starting = pod.found().is_some_and(|pod| {
             pod.phase == "Running" && !pod.ready && !pod.terminating && pod.trouble.is_none()
         });
-        if !runs {
+        if !is_stuck_starting {
             return Ok(());
         }
         let Some(via) = self.voter_with_leader().await else { return Ok(()) };

@@ -30,21 +30,22 @@ impl<W: World> Run<'_, W> {
         let acted = self.has_begun.then_some(self.acted.len());
         let step = if self.has_begun { plan.steps.get(done) } else { None };
         let returning = match step {
-            Some(step) if self.stop.is_immediate() => self.returning(step).await,
+            Some(step) if self.stop.is_immediate() => self.recovering_member_notes(step).await,
             _ => Vec::new(),
         };
-        let is_passing = !returning.is_empty() && instead_of.is_none();
-        let image_advice = if step.is_some() && !is_passing { self.without_image().await } else { None };
+        let is_temporary = !returning.is_empty() && instead_of.is_none();
+        let image_advice =
+            if step.is_some() && !is_temporary { self.image_pull_advice().await } else { None };
         let lacks_image = image_advice.is_some();
         for text in returning.into_iter().chain(image_advice) {
             self.note(text);
         }
         match outage(&plan.steps, done, acted, instead_of.is_some()) {
             Some(Outage::Certain) => {}
-            Some(Outage::Possible) if !is_passing && self.has_no_quorum().await => {}
+            Some(Outage::Possible) if !is_temporary && self.has_no_quorum().await => {}
             Some(Outage::Possible) | None => return,
         }
-        let active = self.folder_in_use();
+        let active = self.active_data_dir();
         let has_left_served_data = self.volumes.record.served.other_than(active).next().is_some();
         let has_switched = self.journal.folder.is_some() && instead_of != Some(active);
         let way_back = match instead_of {
@@ -58,7 +59,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns a note for each member that `step` has taken out of service and that will recover by itself.
-    async fn returning(&self, step: &Step) -> Vec<String> {
+    async fn recovering_member_notes(&self, step: &Step) -> Vec<String> {
         let mut notes = Vec::new();
         for (index, action) in step.actions.iter().enumerate() {
             let restarted = match action {
@@ -95,7 +96,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns advice for the first pod, if any, that cannot pull its image.
-    async fn without_image(&self) -> Option<String> {
+    async fn image_pull_advice(&self) -> Option<String> {
         let lacks_image = |trouble: &Trouble| {
             trouble.is_of_image()
                 || ["ErrImageNeverPull", "InvalidImageName"].contains(&trouble.reason.as_str())
@@ -141,22 +142,22 @@ mod tests {
     use crate::engine::execute::fake::{Fake, trouble};
 
     #[test]
-    fn a_pod_is_only_said_to_come_back_if_nothing_stops_it() {
+    fn pod_is_reported_as_restarting_only_if_it_has_no_errors() {
         let fake = Fake::of(1);
         let step = Step::new("restart", vec![Action::RestartTogether { ordinals: vec![0] }]);
-        let told = |terminating: bool, reason: Option<&str>| {
+        let report_for = |terminating: bool, reason: Option<&str>| {
             if let Some(pod) = fake.state().pods.get_mut(&0) {
                 (pod.ready, pod.terminating, pod.trouble) = (false, terminating, reason.map(trouble));
             }
             fake.run(async |run| {
                 run.acted.push(0);
-                (run.returning(&step).await.len(), run.without_image().await.is_some())
+                (run.recovering_member_notes(&step).await.len(), run.image_pull_advice().await.is_some())
             })
         };
-        assert_eq!([told(true, None), told(false, None)], [(1, false); 2]);
-        assert_eq!(told(false, Some("CrashLoopBackOff")), (0, false));
+        assert_eq!([report_for(true, None), report_for(false, None)], [(1, false); 2]);
+        assert_eq!(report_for(false, Some("CrashLoopBackOff")), (0, false));
         for reason in ["ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"] {
-            assert_eq!(told(false, Some(reason)), (0, true), "{reason}");
+            assert_eq!(report_for(false, Some(reason)), (0, true), "{reason}");
         }
     }
 }

@@ -24,18 +24,18 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn precondition(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         match precondition {
             Precondition::NeverFounded => self.require_never_bootstrapped().await,
-            Precondition::Replicas { one_of } => self.replicas(one_of).await,
+            Precondition::Replicas { one_of } => self.require_replica_count(one_of).await,
             Precondition::Listed { peer_url } => match self.list().await?.at(peer_url) {
                 Some(_) => Ok(()),
                 None => Err(Halt::because(format!("etcd no longer lists {peer_url}"))),
             },
-            Precondition::ClaimAbsent { ordinal } => self.claim_absent(*ordinal).await,
-            Precondition::SameFoundingClaim => self.record_bootstrap_claim().await,
+            Precondition::ClaimAbsent { ordinal } => self.require_pvc_absent(*ordinal).await,
+            Precondition::SameFoundingClaim => self.record_bootstrap_pvc().await,
             Precondition::VotersHealthy
             | Precondition::Removable { .. }
             | Precondition::MayPause { .. }
             | Precondition::MayRestart { .. } => self.healthy_enough(precondition).await,
-            Precondition::PeersSpeak { tls } => self.peers_speak(*tls).await,
+            Precondition::PeersSpeak { tls } => self.require_peer_tls_setting(*tls).await,
             Precondition::Accepts { side, authority } => self.accepts(*side, authority).await,
             Precondition::NotListed { peer_url } => match self.list().await?.at(peer_url) {
                 None => Ok(()),
@@ -43,27 +43,27 @@ impl<W: World> Run<'_, W> {
                     Err(Halt::because(format!("etcd lists member {} at {peer_url} again", member.id)))
                 }
             },
-            Precondition::ClaimIsNot { ordinal, uid } => self.require_other_claim(*ordinal, uid).await,
-            Precondition::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
-            Precondition::SnapshotStaged { pod } => self.still_staged(pod).await,
+            Precondition::ClaimIsNot { ordinal, uid } => self.require_pvc_replaced(*ordinal, uid).await,
+            Precondition::ClaimsStay { ordinals } => self.require_pvcs_retained(ordinals).await,
+            Precondition::SnapshotStaged { pod } => self.require_snapshot_staged(pod).await,
             Precondition::SnapshotReadable => self.read_back().await,
-            Precondition::StreamerStarted => self.streamer_started().await,
-            Precondition::StillDown { ordinal } => self.still_down(*ordinal).await,
-            Precondition::NoQuorum => self.still_without_quorum().await,
-            Precondition::SameData => self.same_data().await,
-            Precondition::NobodyMarkedRemoved => self.nobody_marked_removed().await,
+            Precondition::StreamerStarted => self.wait_for_streamer().await,
+            Precondition::StillDown { ordinal } => self.require_still_down(*ordinal).await,
+            Precondition::NoQuorum => self.require_recovery_still_safe().await,
+            Precondition::SameData => self.require_same_data().await,
+            Precondition::NobodyMarkedRemoved => self.require_none_marked_removed().await,
             Precondition::NothingOfOthers => self.require_no_foreign_objects().await,
             Precondition::SetByNobodyElse { key } => self.require_no_other_manager(key).await,
             Precondition::SetByThese { key, these } => self.require_same_managers(key, these).await,
-            Precondition::RecordedClaims { ordinals } => self.recorded_claims(ordinals).await,
-            Precondition::Sealed => self.is_sealed().await,
-            Precondition::FirstListed { members } => self.first_listed(*members).await,
-            Precondition::NoOtherLearner { peer_url } => self.no_other_learner(peer_url).await,
+            Precondition::RecordedClaims { ordinals } => self.require_pvcs_hold_data(ordinals).await,
+            Precondition::Sealed => self.require_sealed().await,
+            Precondition::FirstListed { members } => self.require_planned_membership(*members).await,
+            Precondition::NoOtherLearner { peer_url } => self.require_no_other_learner(peer_url).await,
         }
     }
 
     /// Fails if etcd lists a learner at another peer URL, because etcd allows only one learner at a time.
-    async fn no_other_learner(&mut self, peer_url: &str) -> Result<(), Halt> {
+    async fn require_no_other_learner(&mut self, peer_url: &str) -> Result<(), Halt> {
         let mut members = self.list().await?.members.into_iter();
         let Some(learner) = members.find(|member| member.role == Role::Learner && !member.is_at(peer_url))
         else {
@@ -80,7 +80,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// A member has recovered if it responds. If its data is on a PVC, a pod that shows no errors is enough: the pod
     /// is starting, so its volume may be available again.
-    async fn still_down(&mut self, ordinal: usize) -> Result<(), Halt> {
+    async fn require_still_down(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
         if self.world.status(ordinal).await.is_ok() {
             return Err(Halt::because(format!("{name} answers again")));
@@ -93,7 +93,7 @@ impl<W: World> Run<'_, W> {
 
     /// Checks that a recovery can still stop the members. Fails if the cluster appears to be serving again, or if the
     /// data is stored in the pods and a voter has writes that are missing from the saved snapshot.
-    async fn still_without_quorum(&mut self) -> Result<(), Halt> {
+    async fn require_recovery_still_safe(&mut self) -> Result<(), Halt> {
         let stopped = |why: &str, next: &str| {
             Err(Halt::Stopped {
                 reason: format!("{why}, so no member was stopped"),
@@ -135,7 +135,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails unless the StatefulSet's replica count is in `one_of`. A missing StatefulSet counts as zero replicas.
-    async fn replicas(&mut self, one_of: &[usize]) -> Result<(), Halt> {
+    async fn require_replica_count(&mut self, one_of: &[usize]) -> Result<(), Halt> {
         let live = self.stateful_set().await?;
         match live.map_or(Some(0), |live| live.replicas()) {
             Some(replicas) if one_of.contains(&replicas) => Ok(()),
@@ -148,7 +148,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    async fn claim_absent(&mut self, ordinal: usize) -> Result<(), Halt> {
+    async fn require_pvc_absent(&mut self, ordinal: usize) -> Result<(), Halt> {
         match self.claim(ordinal).await? {
             None => Ok(()),
             Some(_) => Err(Halt::because(format!(
@@ -159,7 +159,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails if the PVC at this ordinal still has `uid`, and so still holds the data of the removed member.
-    async fn require_other_claim(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
+    async fn require_pvc_replaced(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
         match self.claim(ordinal).await? {
             Some(claim) if claim.uid == uid => Err(Halt::because(format!(
                 "{} still belongs to the removed member, but a joining member needs an empty volume",
@@ -170,9 +170,9 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails unless the PVC at each of these ordinals is known to hold its member's data.
-    async fn recorded_claims(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+    async fn require_pvcs_hold_data(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
-            if let Some(doubt) = self.doubt_about_claim(*ordinal).await? {
+            if let Some(doubt) = self.pvc_data_doubt(*ordinal).await? {
                 // A run can be killed between promoting a member and recording it. Starting that member is safe if
                 // the cluster has a quorum: the cluster is sealed, so the member cannot start without its data.
                 if doubt == Doubt::Unrecorded && self.try_list(None).await?.is_ok() {
@@ -189,7 +189,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if one of the members' PVCs has an owner or is terminating, because it would then be deleted along with
     /// its StatefulSet or pod. Missing PVCs are ignored.
-    async fn claims_stay(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+    async fn require_pvcs_retained(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
             let Some(Claim { name, owners, terminating, .. }) = self.claim(*ordinal).await? else { continue };
             if !owners.is_empty() {
@@ -209,16 +209,16 @@ impl<W: World> Run<'_, W> {
     ///
     /// A recreated PVC is trusted if it is annotated with the cluster ID, since it is probably bound to the same
     /// volume. If the volume turns out to be empty, the bootstrap list prevents the member from starting.
-    pub(super) async fn doubt_about_claim(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
+    pub(super) async fn pvc_data_doubt(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
         let claim = self.claim(ordinal).await?;
         let recorded = self.journal.members.get(&self.names.member(ordinal));
         let doubt = doubt(claim.as_ref(), recorded, self.journal.cluster_id);
         // Until the first member is recorded, the UID of its PVC is only in the bootstrap record.
         let bootstrap_uid = self.journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref());
-        let is_of_bootstrap = claim.is_some_and(|claim| Some(&claim.uid) == bootstrap_uid);
+        let is_bootstrap_pvc = claim.is_some_and(|claim| Some(&claim.uid) == bootstrap_uid);
         Ok(match doubt {
             Some(Doubt::Recreated) => None,
-            Some(Doubt::Unrecorded) if is_of_bootstrap && self.journal.members.is_empty() => None,
+            Some(Doubt::Unrecorded) if is_bootstrap_pvc && self.journal.members.is_empty() => None,
             doubt => doubt,
         })
     }
@@ -230,20 +230,20 @@ mod tests {
     use crate::engine::execute::fake::Fake;
 
     #[test]
-    fn members_stop_only_while_their_claims_belong_to_nothing() {
+    fn owned_or_terminating_pvc_blocks_stopping_members() {
         let fake = Fake::of(2);
         let precondition = Precondition::ClaimsStay { ordinals: vec![0, 1, 2] };
-        let stays = |fake: &Fake| match fake.run(async |run| run.precondition(&precondition).await) {
+        let failure_reason = |fake: &Fake| match fake.run(async |run| run.precondition(&precondition).await) {
             Ok(()) => None,
             Err(Halt::Stopped { reason, .. }) => Some(reason),
             Err(other) => panic!("{other:?}"),
         };
-        assert_eq!(stays(&fake), None);
+        assert_eq!(failure_reason(&fake), None);
         fake.state().claims.get_mut(&1).expect("one").owners = vec!["StatefulSet/orders".to_owned()];
         let why = "PVC `data-orders-1` belongs to StatefulSet/orders and would be deleted with it";
-        assert_eq!(stays(&fake).as_deref(), Some(why));
+        assert_eq!(failure_reason(&fake).as_deref(), Some(why));
         fake.state().claims.get_mut(&0).expect("one").terminating = true;
         let why = "PVC `data-orders-0` is being deleted";
-        assert_eq!(stays(&fake).as_deref(), Some(why));
+        assert_eq!(failure_reason(&fake).as_deref(), Some(why));
     }
 }

@@ -8,7 +8,7 @@ impl<W: World> Run<'_, W> {
     /// Protects a member's PVC from Argo CD, unless the PVC is protected already.
     pub(super) async fn protect_claim(&mut self, ordinal: usize) -> Result<(), Halt> {
         let key = self.names.claim(ordinal);
-        self.repeated(SOON, async |run| run.protect(&key).await).await
+        self.repeated(SOON, async |run| run.add_prune_protection(&key).await).await
     }
 
     /// Protects the pods that are about to lose their owner, because their StatefulSet is recreated.
@@ -18,7 +18,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn protect_pods(&mut self, replicas: usize) -> Result<(), Halt> {
         for ordinal in 0..replicas {
             let key = self.names.pod(ordinal);
-            let unless_refused = async |run: &mut Self| match run.protect(&key).await? {
+            let unless_refused = async |run: &mut Self| match run.add_prune_protection(&key).await? {
                 Err(Failure::Refused(_)) => Ok(Ok(())),
                 answer => Ok(answer),
             };
@@ -29,7 +29,7 @@ impl<W: World> Run<'_, W> {
 
     /// Makes one attempt to add the missing annotations. Does nothing if the object is gone. The inner `Result` is
     /// the outcome of the patch, which the caller may retry.
-    async fn protect(&mut self, key: &ObjectKey) -> Result<Result<(), Failure>, Halt> {
+    async fn add_prune_protection(&mut self, key: &ObjectKey) -> Result<Result<(), Failure>, Halt> {
         let Some(live) = self.look(key).await? else { return Ok(Ok(())) };
         let missing = missing_protection(&live.body);
         if missing.is_empty() {

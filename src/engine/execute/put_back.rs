@@ -22,18 +22,18 @@ use crate::{
 };
 
 /// The maximum number of keys per request. etcd allows 128 operations in a transaction.
-const MAX_KEYS: usize = 100;
+const MAX_KEYS_PER_REQUEST: usize = 100;
 /// The maximum request size. Other clients have to wait while etcd applies a request.
-const MAX_BYTES: u64 = 1 << 20;
+const MAX_REQUEST_BYTES: u64 = 1 << 20;
 /// Progress reports round the number of remaining keys up to a multiple of this.
 const PROGRESS_STEP: usize = 10_000;
 /// The maximum number of skipped keys to list in the summary.
-const MAX_NAMED: usize = 3;
+const MAX_LISTED_KEYS: usize = 3;
 
 /// The progress of writing the keys, accumulated across retries.
-struct Tally {
+struct WriteProgress {
     /// The writes that are still to be sent, in reverse order, so that each batch is taken from the end.
-    left: Vec<KeyWrite>,
+    remaining: Vec<KeyWrite>,
     /// How many writes etcd has confirmed.
     written: usize,
     /// The keys that were skipped because they have changed since the plan.
@@ -46,7 +46,7 @@ impl<W: World> Run<'_, W> {
     /// Also rewrites the run's recorded intent. The restore becomes a request to create a new cluster and write the
     /// snapshot's keys into it.
     pub(super) async fn forget_cluster(&mut self) -> Result<(), Halt> {
-        let SnapshotFile { sha256, path } = self.to_restore()?;
+        let SnapshotFile { sha256, path } = self.snapshot_to_restore()?;
         let origin = Origin::Snapshot { sha256, path };
         if let Some(run) = &mut self.journal.run {
             run.intended.put_back.iter_mut().for_each(|keys| keys.origin = origin.clone());
@@ -66,20 +66,20 @@ impl<W: World> Run<'_, W> {
         let recorded = self.journal.run.as_ref().and_then(|run| run.intended.put_back.clone());
         let keys = &recorded.filter(|_| lacks_snapshot).unwrap_or_else(|| planned.clone());
         let list = async |run: &mut Self| {
-            let via = run.follower().await?;
+            let via = run.pick_request_target().await?;
             run.say("the list of keys".to_owned());
             run.moving(async |world| world.keys_to_write(via, keys).await).await
         };
-        let mut left = self.repeated(SECOND, list).await?;
-        left.reverse();
-        let mut tally = Tally { left, written: 0, changed: Vec::new() };
+        let mut remaining = self.repeated(SECOND, list).await?;
+        remaining.reverse();
+        let mut progress = WriteProgress { remaining, written: 0, changed: Vec::new() };
         let attempt =
-            async |run: &mut Self| Box::pin(run.write_unchanged(keys, max_request, &mut tally)).await;
+            async |run: &mut Self| Box::pin(run.write_unchanged_keys(keys, max_request, &mut progress)).await;
         let done = self.until(Deadline::Refusals, SECOND, attempt).await?;
         done.map_err(|why| {
-            Halt::because(format!("{} could not be written: {why}", count(tally.left.len(), "key")))
+            Halt::because(format!("{} could not be written: {why}", count(progress.remaining.len(), "key")))
         })?;
-        self.note(tally.describe(keys));
+        self.note(progress.describe(keys));
         if keys.prefix.0.is_empty() {
             self.clear_missing_keys().await?;
         }
@@ -91,36 +91,36 @@ impl<W: World> Run<'_, W> {
     ///
     /// Returns early if a request fails temporarily or its outcome is unknown. The next attempt's watch then shows
     /// which keys that request wrote. Completing a batch resets the deadline.
-    async fn write_unchanged(
+    async fn write_unchanged_keys(
         &mut self,
         keys: &PutBack,
         max_request: u64,
-        tally: &mut Tally,
+        progress: &mut WriteProgress,
     ) -> Result<Probe<(), String>, Halt> {
-        let via = self.follower().await?;
+        let via = self.pick_request_target().await?;
         let changed = match or_later(self.moving(async |world| world.changed_keys(via, keys).await).await?)? {
             Ok(changed) => changed,
             Err(why) => return Ok(Probe::NotYet(why)),
         };
-        tally
-            .changed
-            .extend(tally.left.extract_if(.., |write| changed.contains(&write.key)).map(|write| write.key));
-        let before = tally.left.len();
-        while !tally.left.is_empty() {
+        progress.changed.extend(
+            progress.remaining.extract_if(.., |write| changed.contains(&write.key)).map(|write| write.key),
+        );
+        let before = progress.remaining.len();
+        while !progress.remaining.is_empty() {
             self.fail_if_aborted()?;
             self.say(format!(
                 "at most {} to be written",
-                count(tally.left.len().next_multiple_of(PROGRESS_STEP).min(before), "key")
+                count(progress.remaining.len().next_multiple_of(PROGRESS_STEP).min(before), "key")
             ));
-            let from = tally.left.len() - count_that_fits(&tally.left, max_request);
-            let answers = match or_later(self.world.write_keys(via, &tally.left[from..]).await)? {
+            let from = progress.remaining.len() - next_batch_len(&progress.remaining, max_request);
+            let answers = match or_later(self.world.write_keys(via, &progress.remaining[from..]).await)? {
                 Ok(answers) => answers,
-                Err(why) if tally.left.len() < before => return Ok(Probe::Progress(why)),
+                Err(why) if progress.remaining.len() < before => return Ok(Probe::Progress(why)),
                 Err(why) => return Ok(Probe::NotYet(why)),
             };
-            for (write, is_written) in tally.left.drain(from..).zip(answers) {
-                tally.written += usize::from(is_written);
-                tally.changed.extend((!is_written).then_some(write.key));
+            for (write, is_written) in progress.remaining.drain(from..).zip(answers) {
+                progress.written += usize::from(is_written);
+                progress.changed.extend((!is_written).then_some(write.key));
             }
         }
         Ok(Probe::Done(()))
@@ -128,7 +128,7 @@ impl<W: World> Run<'_, W> {
 
     /// Picks the member to send requests to. Prefers a healthy follower, because the leader is busiest, and falls
     /// back to the leader or any voter that responds.
-    async fn follower(&mut self) -> Result<usize, Halt> {
+    async fn pick_request_target(&mut self) -> Result<usize, Halt> {
         match self.senders().await?.first() {
             Some(via) => Ok(*via),
             None => self.via().await,
@@ -138,16 +138,16 @@ impl<W: World> Run<'_, W> {
 
 /// Returns how many writes from the end of the slice fit into one request. Returns at least 1 even if that write is
 /// too large, so that the caller cannot loop forever on empty requests.
-fn count_that_fits(left: &[KeyWrite], max_request: u64) -> usize {
+fn next_batch_len(remaining: &[KeyWrite], max_request: u64) -> usize {
     let mut size = REQUEST;
     let fits = |write: &&KeyWrite| {
         size += size_in_a_request(&write.key, write.value.as_ref().map_or(0, |value| value.len() as u64));
-        size <= max_request.min(MAX_BYTES)
+        size <= max_request.min(MAX_REQUEST_BYTES)
     };
-    left.iter().rev().take(MAX_KEYS).take_while(fits).count().max(1)
+    remaining.iter().rev().take(MAX_KEYS_PER_REQUEST).take_while(fits).count().max(1)
 }
 
-impl Tally {
+impl WriteProgress {
     /// Summarises how many keys were written and which were skipped.
     fn describe(&mut self, keys: &PutBack) -> String {
         let written = format!("wrote {}", count(self.written, "key"));
@@ -155,13 +155,14 @@ impl Tally {
             return written;
         }
         self.changed.sort();
-        let named: Vec<String> = self.changed.iter().take(MAX_NAMED).map(|key| format!("`{key}`")).collect();
+        let named: Vec<String> =
+            self.changed.iter().take(MAX_LISTED_KEYS).map(|key| format!("`{key}`")).collect();
         format!(
             "{written}, and left {} that a client or an earlier attempt has changed since revision {}: {}{}",
             self.changed.len(),
             keys.planned_at,
             named.join(", "),
-            if self.changed.len() > MAX_NAMED { " and more" } else { "" }
+            if self.changed.len() > MAX_LISTED_KEYS { " and more" } else { "" }
         )
     }
 }

@@ -27,7 +27,7 @@ impl<W: World> Run<'_, W> {
 
     /// Records the UID of the first member's PVC as soon as the PVC exists. From then on, fails if the PVC was
     /// deleted or recreated: a recreated PVC has an empty volume.
-    pub(super) async fn record_bootstrap_claim(&mut self) -> Result<(), Halt> {
+    pub(super) async fn record_bootstrap_pvc(&mut self) -> Result<(), Halt> {
         // Members that store their data in their pods have no PVC to track.
         if self.names.data_in_pods {
             return Ok(());
@@ -58,7 +58,7 @@ impl<W: World> Run<'_, W> {
     /// write raises the alarm again right away, before we add a learner that could not be promoted.
     async fn clear_inherited_alarm(&mut self) -> Result<(), Halt> {
         let via = self.via().await?;
-        self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
+        self.clear_alarms("NOSPACE", Alarm::is_of_space).await?;
         match self.world.change(via, &Change::WriteEntry).await {
             Err(lost @ Failure::LockLost(_)) => Err(lost.into()),
             // etcd rejects the write if the database is full. That should not fail this step.
@@ -72,7 +72,7 @@ impl<W: World> Run<'_, W> {
     /// Waits for the first member to become leader, because a resumed run may get here during the initial election.
     pub(super) async fn record_cluster(&mut self) -> Result<(), Halt> {
         self.wait(&Wait::Founded { ordinal: 0 }).await?;
-        self.record_bootstrap_claim().await?;
+        self.record_bootstrap_pvc().await?;
         let status = self.answer(0).await?;
         if status.repeats_alarms() {
             self.clear_inherited_alarm().await?;

@@ -19,7 +19,7 @@ impl<W: World> Run<'_, W> {
         let path = match self.journal.unfinished_restore() {
             None => keys.origin.typed().0,
             // If a recovery has not saved its snapshot yet, it has not deleted anything, so no keys are missing.
-            Some(_) => match self.to_restore() {
+            Some(_) => match self.snapshot_to_restore() {
                 Ok(snapshot) => snapshot.path,
                 Err(_) => return Ok(()),
             },

@@ -7,7 +7,7 @@
 //! three steps, but keeps the snapshot and the approved actions of all five. A run with another digest inherits
 //! neither.
 
-use super::{Failure, Halt, Options, Run, World, record_served::News, until::SECOND};
+use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, until::SECOND};
 use crate::{
     desired::{CLUSTER_ID, FOLDER},
     plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed},
@@ -22,7 +22,7 @@ use crate::{
 };
 
 /// How many past runs the journal keeps. The limit applies separately to user runs and to guard repairs.
-const KEPT: usize = 30;
+const HISTORY_LIMIT: usize = 30;
 
 impl<W: World> Run<'_, W> {
     /// Reads the journal, brings it up to date with what has happened since the last run, and records this run as
@@ -30,10 +30,10 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn begin(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
         self.is_repair = !plan.intended.repairs.is_empty();
-        self.reconcile_folders().await?;
+        self.reconcile_data_dirs().await?;
         // The previous run's journal entry is about to be replaced, and may be the only record of missing keys.
         self.annotate_missing_keys().await?;
-        self.end_former_pods(plan).await?;
+        self.delete_leftover_helper_pods(plan).await?;
         let place = Some(self.names.data_place());
         if self.journal.place.is_none() {
             self.journal.place = place;
@@ -49,7 +49,7 @@ impl<W: World> Run<'_, W> {
         if !adopts {
             self.journal.cluster_id = self.journal.cluster_id.or(plan.recorded);
         }
-        self.record_what_runs(plan).await?;
+        self.record_live_cluster(plan).await?;
         let Options { approved, steps_before, who, tool_version, stack, .. } = self.options;
         let run = journal::Run {
             digest: approved.clone(),
@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
         };
-        make_current(&mut self.journal, run);
+        set_current_run(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
         self.journal.guard = plan.guard.clone();
         self.journal.from_version = from_version(&self.journal, plan.etcd.as_ref());
@@ -100,7 +100,7 @@ impl<W: World> Run<'_, W> {
         let is_destroyed =
             self.journal.run.as_ref().is_some_and(|run| run.intended.end == Some(Ending::Destroy));
         if is_destroyed && self.journal.moving.is_some() {
-            self.give_up_copy().await?;
+            self.discard_unused_copy().await?;
         }
         self.clear_missing_keys().await?;
         let now = self.world.now();
@@ -159,7 +159,7 @@ impl<W: World> Run<'_, W> {
         let mut take = Vec::new();
         if let Some(folder) = &self.journal.folder {
             claim.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
-            take.extend(self.look(&claim.key).await?.iter().flat_map(copied_marks));
+            take.extend(self.look(&claim.key).await?.iter().flat_map(foreign_annotation_conflicts));
         }
         self.apply(&claim, &Expects::Uid(live_claim.uid), &[Fill::ClusterId], &take).await
     }
@@ -172,7 +172,7 @@ impl<W: World> Run<'_, W> {
         }
         self.store_journal().await?;
         self.annotate_missing_keys().await?;
-        self.record_on_volume(News::Journal).await
+        self.record_on_volume(RecordUpdate::Journal).await
     }
 
     /// Writes the journal without updating any annotations. Retries up to five times if the outcome is unknown.
@@ -190,16 +190,16 @@ impl<W: World> Run<'_, W> {
 
 /// Returns the conflicts to force in order to take a PVC's cluster ID and data directory annotations from other field
 /// managers. A backup tool owns those annotations after it has restored the PVC.
-fn copied_marks(claim: &Object) -> Vec<Conflict> {
-    let marks = [CLUSTER_ID, FOLDER].map(|name| Path::of(&["metadata", "annotations", name]));
+fn foreign_annotation_conflicts(claim: &Object) -> Vec<Conflict> {
+    let annotations = [CLUSTER_ID, FOLDER].map(|name| Path::of(&["metadata", "annotations", name]));
     let owners = field::owners(&claim.body);
-    let of_owner = |owner: &field::Owner| {
-        let owned = marks.iter().filter(|path| !owner.is_us() && owner.fields.contains(*path));
+    let conflicts_with = |owner: &field::Owner| {
+        let owned = annotations.iter().filter(|path| !owner.is_us() && owner.fields.contains(*path));
         owned
             .map(|path| Conflict { field: path.to_string(), manager: owner.manager.clone() })
             .collect::<Vec<_>>()
     };
-    owners.iter().flat_map(of_owner).collect()
+    owners.iter().flat_map(conflicts_with).collect()
 }
 
 /// Marks the journal's current run as finished, for cases where only the next plan shows that no work is left.
@@ -225,7 +225,7 @@ fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
 ///
 /// If `run` resumes the previous run, it inherits the approval and the saved snapshot, so that the planner still
 /// knows about that snapshot. A `destroy` does not inherit the snapshot, because the planner has already chosen one.
-fn make_current(journal: &mut Journal, mut run: journal::Run) {
+fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
     run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
     if let Some(last) = journal.run.take() {
         let resumes = last.finished_at.is_none() && last.digest == run.digest;
@@ -241,20 +241,20 @@ fn make_current(journal: &mut Journal, mut run: journal::Run) {
         // Runs without steps are dropped, except for a user run that is followed by a repair. The journal must always
         // contain the latest user run.
         if last.steps.all > 0 || run.is_repair() && !last.is_repair() {
-            journal.history.insert(0, past(last));
+            journal.history.insert(0, history_entry(last));
         }
         // Count repairs and user runs separately, so that frequent repairs cannot push user runs out of the history.
         let mut seen = [0; 2];
         journal.history.retain(|run| {
-            let of_its_kind = &mut seen[usize::from(run.repairs.is_empty())];
-            *of_its_kind += 1;
-            *of_its_kind <= KEPT
+            let kind_count = &mut seen[usize::from(run.repairs.is_empty())];
+            *kind_count += 1;
+            *kind_count <= HISTORY_LIMIT
         });
     }
     journal.run = Some(run);
 }
 
-fn past(run: journal::Run) -> PastRun {
+fn history_entry(run: journal::Run) -> PastRun {
     let journal::Run {
         digest,
         actions: _,
@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_goes_on_with_an_approval_keeps_its_snapshot_and_another_does_not() {
+    fn only_a_resumed_run_inherits_the_snapshot() {
         let finished_at = Some(Timestamp::constant(2, 0));
         let before = journal::Run { snapshot: saved(), ..run("a", 1) };
         for (last, next, expected) in [
@@ -320,7 +320,7 @@ mod tests {
             (journal::Run { finished_at, ..before.clone() }, "a", None),
         ] {
             let mut journal = Journal { run: Some(last), ..Journal::default() };
-            make_current(&mut journal, run(next, 3));
+            set_current_run(&mut journal, run(next, 3));
             assert_eq!(journal.run.as_ref().unwrap().snapshot, expected);
             assert_eq!(journal.history[0].snapshot, saved());
         }
@@ -365,30 +365,30 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_goes_on_with_an_approval_keeps_all_that_was_approved() {
+    fn resumed_run_inherits_the_approved_actions() {
         let before =
             journal::Run { actions: vec!["a".into(), "b".into()], removed: [Id(4)].into(), ..run("a", 1) };
         for (digest, kept) in [("a", true), ("b", false)] {
             let mut journal = Journal { run: Some(before.clone()), ..Journal::default() };
-            make_current(&mut journal, journal::Run { actions: vec!["b".into()], ..run(digest, 3) });
+            set_current_run(&mut journal, journal::Run { actions: vec!["b".into()], ..run(digest, 3) });
             let run = journal.run.unwrap();
             assert_eq!((run.actions.len() == 2, run.removed.contains(&Id(4))), (kept, kept));
         }
     }
 
     #[test]
-    fn of_a_stack_that_is_destroyed_only_the_snapshot_counts_that_the_planner_named() {
+    fn resumed_destroy_uses_the_snapshot_from_its_plan() {
         let intended = Intended { end: Some(Ending::Destroy), ..Intended::default() };
         let last = journal::Run { snapshot: saved(), intended, ..run("a", 1) };
         for named in [None, saved()] {
             let mut journal = Journal { run: Some(last.clone()), ..Journal::default() };
-            make_current(&mut journal, journal::Run { snapshot: named.clone(), ..last.clone() });
+            set_current_run(&mut journal, journal::Run { snapshot: named.clone(), ..last.clone() });
             assert_eq!(journal.run.unwrap().snapshot, named);
         }
     }
 
     #[test]
-    fn a_run_that_leaves_work_is_not_finished() {
+    fn incomplete_plan_leaves_the_run_unfinished() {
         for complete in [true, false] {
             let fake = Fake::of(1);
             fake.state().journal.run = Some(run("a", 1));
@@ -398,19 +398,19 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_found_nothing_to_do_is_not_kept() {
+    fn run_without_steps_is_left_out_of_the_history() {
         let steps = StepCount::default();
         let idle = journal::Run { steps, finished_at: Some(Timestamp::constant(2, 0)), ..run("a", 1) };
         let mut journal = Journal { run: Some(idle), ..Journal::default() };
-        make_current(&mut journal, run("b", 3));
+        set_current_run(&mut journal, run("b", 3));
         assert_eq!(journal.history, []);
     }
 
     #[test]
-    fn the_last_thirty_runs_are_kept_the_newest_first() {
+    fn history_keeps_the_last_thirty_runs_newest_first() {
         let mut journal = Journal::default();
         for seconds in 0..40 {
-            make_current(&mut journal, run("a", seconds));
+            set_current_run(&mut journal, run("a", seconds));
         }
         let began: Vec<i64> = journal.history.iter().map(|past| past.started_at.as_second()).collect();
         assert_eq!(began, (9..39).rev().collect::<Vec<_>>());

@@ -6,8 +6,8 @@
 //!
 //! ```text
 //! the members serve `data`                        last: data
-//! the StatefulSet is about to start on `data-7`   last: data, since: data-7    News::MayServe
-//! the first member is seen to serve               last: data-7                 News::Serves
+//! the StatefulSet is about to start on `data-7`   last: data, since: data-7    RecordUpdate::MayServe
+//! the first member is seen to serve               last: data-7                 RecordUpdate::Serves
 //! ```
 
 use futures::future::join_all;
@@ -32,7 +32,7 @@ use crate::{
 
 /// An update to the volume record.
 #[derive(Clone, Copy)]
-pub(super) enum News {
+pub(super) enum RecordUpdate {
     /// Only copy the journal's current state into the volume record.
     Journal,
     /// The members may soon serve clients from the active data directory.
@@ -56,9 +56,9 @@ pub(super) struct Volumes {
 
 impl<W: World> Run<'_, W> {
     /// Reconciles the stored journal with the bootstrap ConfigMap and the PVCs, as the plan has done.
-    pub(super) async fn reconcile_folders(&mut self) -> Result<(), Halt> {
+    pub(super) async fn reconcile_data_dirs(&mut self) -> Result<(), Halt> {
         let bootstrap_folder = self.folder_of_bootstrap().await?;
-        let claims = self.volume_claims().await?;
+        let claims = self.member_pvcs().await?;
         let sources = Sources {
             journal: std::mem::take(&mut self.journal),
             bootstrap_folder: bootstrap_folder.as_deref(),
@@ -72,7 +72,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The members' PVCs, ordered by ordinal. Empty if the members have no volumes.
-    pub(super) async fn volume_claims(&mut self) -> Result<Vec<Claim>, Halt> {
+    pub(super) async fn member_pvcs(&mut self) -> Result<Vec<Claim>, Halt> {
         if self.names.data_in_pods {
             return Ok(Vec::new());
         }
@@ -90,7 +90,7 @@ impl<W: World> Run<'_, W> {
 
     /// Records whether the members are serving clients from the active data directory. If `plan` stops the cluster,
     /// also records the voters. Call this before the new run replaces the previous one in the journal.
-    pub(super) async fn record_what_runs(&mut self, plan: &Plan) -> Result<(), Halt> {
+    pub(super) async fn record_live_cluster(&mut self, plan: &Plan) -> Result<(), Halt> {
         // A moved-in cluster does not count as serving while the inherited fence alarm blocks writes.
         let fence = self.journal.moving.as_ref().map(|moving| moving.fence.alarm());
         let serves = |etcd: &&Etcd| etcd.has_quorum && fence.iter().all(|alarm| !etcd.alarms.contains(alarm));
@@ -99,24 +99,24 @@ impl<W: World> Run<'_, W> {
                 return Ok(());
             }
             let stateful_set = self.look(&self.names.stateful_set()).await?;
-            let news = stateful_set.map_or(News::Journal, |live| self.news_of(&live));
-            return self.record_on_volume(news).await;
+            let update = stateful_set.map_or(RecordUpdate::Journal, |live| self.news_of(&live));
+            return self.record_on_volume(update).await;
         };
         // Members may have started on older data by themselves. Do not mistake that for the user's choice.
         let is_approved = plan.needs().rollback
             || self.journal.unfinished_restore().is_some()
-            || !self.volumes.record.served.excludes(self.folder_in_use());
-        let has_changed_folders = is_approved && self.record_serving().await?;
+            || !self.volumes.record.served.excludes(self.active_data_dir());
+        let has_switched_dirs = is_approved && self.record_serving().await?;
         if stops_the_cluster(plan) {
             self.record_voters(etcd).await?;
         }
         // A restore may have been interrupted after switching data directories but before recording the user's choice
         // of data. Record the choice now, unless this plan resumes that restore.
-        let switched = |restored: &Restored| restored.instead_of.as_deref() != Some(self.folder_in_use());
+        let switched = |restored: &Restored| restored.instead_of.as_deref() != Some(self.active_data_dir());
         let last = self.journal.unfinished_restore();
         let is_dropped =
             last.is_some_and(|last| switched(last) && plan.intended.restore.as_ref() != Some(last));
-        if has_changed_folders || is_dropped { self.record_choice().await } else { Ok(()) }
+        if has_switched_dirs || is_dropped { self.record_choice().await } else { Ok(()) }
     }
 
     /// Records that members are serving clients from the active data directory. Returns `true` if they previously
@@ -126,8 +126,8 @@ impl<W: World> Run<'_, W> {
             return Ok(false);
         }
         let last = self.volumes.record.served.last.clone();
-        self.record_on_volume(News::Serves).await?;
-        Ok(last.is_some_and(|last| last != self.folder_in_use()))
+        self.record_on_volume(RecordUpdate::Serves).await?;
+        Ok(last.is_some_and(|last| last != self.active_data_dir()))
     }
 
     /// Adds the cluster ID and the voters to the journal, in case an interrupted run did not record them. Their IDs
@@ -163,36 +163,40 @@ impl<W: World> Run<'_, W> {
 
     /// Returns `MayServe` if the StatefulSet may have started members. This includes a moved-in cluster whose writes
     /// are still blocked, because anyone can disarm the fence alarm.
-    pub(super) fn news_of(&self, stateful_set: &Object) -> News {
-        if self.journal.may_have_started(stateful_set) { News::MayServe } else { News::Journal }
+    pub(super) fn news_of(&self, stateful_set: &Object) -> RecordUpdate {
+        if self.journal.may_have_started(stateful_set) {
+            RecordUpdate::MayServe
+        } else {
+            RecordUpdate::Journal
+        }
     }
 
     /// Records that the members are serving clients, if `step` has waited for them to do so. If they have switched
     /// data directories, also records that the user chose that data.
     pub(super) async fn record_return(&mut self, step: &Step) -> Result<(), Halt> {
         let proves_serving = |wait: &Wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. });
-        let has_changed_folders = step.after.iter().any(proves_serving) && self.record_serving().await?;
+        let has_switched_dirs = step.after.iter().any(proves_serving) && self.record_serving().await?;
         // A run that chooses data, such as a restore, records its choice itself.
         let restores = self.journal.run.as_ref().is_some_and(|run| run.intended.chooses_data());
-        if has_changed_folders && !restores { self.record_choice().await } else { Ok(()) }
+        if has_switched_dirs && !restores { self.record_choice().await } else { Ok(()) }
     }
 
-    /// Updates the volume record from the journal and `news`, and writes it to the PVCs on which it is outdated.
-    pub(super) async fn record_on_volume(&mut self, news: News) -> Result<(), Halt> {
-        let folder = self.folder_in_use().to_owned();
+    /// Updates the volume record from the journal and `update`, and writes it to the PVCs on which it is outdated.
+    pub(super) async fn record_on_volume(&mut self, update: RecordUpdate) -> Result<(), Halt> {
+        let folder = self.active_data_dir().to_owned();
         let Volumes { record, written, is_stored_unreadable } = &mut self.volumes;
         if record.predates_cluster_of(&self.journal) {
             record.served = Served::only(&folder);
         }
         record.copy_from(&self.journal);
-        match news {
-            News::Journal => {}
-            News::MayServe => {
+        match update {
+            RecordUpdate::Journal => {}
+            RecordUpdate::MayServe => {
                 record.served.may_include(&folder);
                 *is_stored_unreadable = false;
             }
-            News::Serves => record.served = Served::only(&folder),
-            News::Source(demands) => record.demands = Some(demands),
+            RecordUpdate::Serves => record.served = Served::only(&folder),
+            RecordUpdate::Source(demands) => record.demands = Some(demands),
         }
         // The guard never switches data directories, and may lack permission to patch PVCs.
         let may_write = self.world.has_records() && !self.is_repair && !*is_stored_unreadable;
@@ -200,7 +204,7 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         self.repeated(SOON, async |run| {
-            let claims = run.volume_claims().await?;
+            let claims = run.member_pvcs().await?;
             let record = &run.volumes.record;
             if claims.is_empty() || !record.is_due(&run.journal, &folder, &claims) {
                 return Ok(Ok(()));
@@ -219,7 +223,7 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    pub(super) fn folder_in_use(&self) -> &str {
+    pub(super) fn active_data_dir(&self) -> &str {
         self.journal.folder.as_deref().unwrap_or(self.names.data_folder())
     }
 }

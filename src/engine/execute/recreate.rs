@@ -81,7 +81,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails unless the bootstrap list is sealed, so that no member can start without data.
-    pub(super) async fn is_sealed(&mut self) -> Result<(), Halt> {
+    pub(super) async fn require_sealed(&mut self) -> Result<(), Halt> {
         let key = self.names.bootstrap();
         let live = self.look(&key).await?;
         match live.and_then(|live| Window::read(self.names, &live)) {
@@ -92,7 +92,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails unless etcd lists exactly the ordinals `0..members` of this stack. Members that do not belong to the
     /// stack are ignored.
-    pub(super) async fn first_listed(&mut self, members: usize) -> Result<(), Halt> {
+    pub(super) async fn require_planned_membership(&mut self, members: usize) -> Result<(), Halt> {
         let membership = self.list().await?;
         let is_wrong =
             |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_some() != (*ordinal < members);

@@ -13,13 +13,13 @@ use crate::value::{
 };
 
 /// What has happened to a field since the plan was made.
-enum Found {
+enum FieldState {
     /// The field is gone, or none of the planned managers sets it any more.
     Gone,
     /// The field still exists, at this JSON pointer.
     At(String),
     /// The named manager also owns all or part of the field, but is not listed in the plan.
-    OfOthers(String),
+    AlsoOwnedBy(String),
 }
 
 impl<W: World> Run<'_, W> {
@@ -40,9 +40,9 @@ impl<W: World> Run<'_, W> {
                 return Err(Halt::because(format!("`{key}` was recreated after the plan was made")));
             }
             let pointer = match find(&live, field, managers) {
-                Found::Gone => return Ok(Ok(())),
-                Found::At(pointer) => pointer,
-                Found::OfOthers(manager) => {
+                FieldState::Gone => return Ok(Ok(())),
+                FieldState::At(pointer) => pointer,
+                FieldState::AlsoOwnedBy(manager) => {
                     return Err(Halt::because(format!(
                         "{} of `{key}` is now also set by {}",
                         backquoted(field),
@@ -58,15 +58,17 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Looks up `field` among the fields that `managers` own in the live object. `field` is a path as printed in plans.
-fn find(live: &Object, field: &str, managers: &BTreeSet<String>) -> Found {
+fn find(live: &Object, field: &str, managers: &BTreeSet<String>) -> FieldState {
     let owners = field::owners(&live.body);
-    let named = |owner: &&Owner| managers.contains(&owner.manager);
-    let paths = owners.iter().filter(named).flat_map(|owner| &owner.fields);
-    let Some(path) = paths.into_iter().find(|path| path.is_shown_as(field)) else { return Found::Gone };
-    let Some(pointer) = path.pointer(&live.body) else { return Found::Gone };
-    let sets = |owner: &&Owner| owner.fields.iter().any(|owned| owned.is_within(path));
-    let other_owner = owners.iter().filter(sets).find(|owner| owner.manager != OURS && !named(owner));
-    other_owner.map_or(Found::At(pointer), |other_owner| Found::OfOthers(other_owner.manager.clone()))
+    let is_planned = |owner: &&Owner| managers.contains(&owner.manager);
+    let paths = owners.iter().filter(is_planned).flat_map(|owner| &owner.fields);
+    let Some(path) = paths.into_iter().find(|path| path.is_shown_as(field)) else { return FieldState::Gone };
+    let Some(pointer) = path.pointer(&live.body) else { return FieldState::Gone };
+    let owns_field = |owner: &&Owner| owner.fields.iter().any(|owned| owned.is_within(path));
+    let other_owner =
+        owners.iter().filter(owns_field).find(|owner| owner.manager != OURS && !is_planned(owner));
+    other_owner
+        .map_or(FieldState::At(pointer), |other_owner| FieldState::AlsoOwnedBy(other_owner.manager.clone()))
 }
 
 #[cfg(test)]
@@ -81,13 +83,13 @@ mod tests {
     fn found(body: Value, managers: &[&str]) -> Result<String, Option<String>> {
         let object = Object { key: ObjectKey::new(Kind::Service, "ns", "orders"), body };
         match find(&object, FIELD, &managers.iter().map(|name| (*name).to_owned()).collect()) {
-            Found::At(pointer) => Ok(pointer),
-            Found::OfOthers(manager) => Err(Some(manager)),
-            Found::Gone => Err(None),
+            FieldState::At(pointer) => Ok(pointer),
+            FieldState::AlsoOwnedBy(manager) => Err(Some(manager)),
+            FieldState::Gone => Err(None),
         }
     }
 
-    fn noted_by(managers: &[&str], annotations: Value) -> Value {
+    fn annotated_by(managers: &[&str], annotations: Value) -> Value {
         let fields = json!({ "f:metadata": { "f:annotations": { "f:note": {} } } });
         let entry =
             |name: &&str| json!({ "manager": name, "operation": "Update", "fieldsV1": fields.clone() });
@@ -96,16 +98,16 @@ mod tests {
     }
 
     #[test]
-    fn a_field_is_removed_only_from_those_who_were_named_and_only_while_it_is_there() {
+    fn field_is_removed_only_if_all_its_managers_are_in_the_plan() {
         let note = json!({ "note": "x" });
         let pointer = Ok("/metadata/annotations/note".to_owned());
-        assert_eq!(found(noted_by(&["helm"], note.clone()), &["helm"]), pointer);
-        assert_eq!(found(noted_by(&["helm", "painter"], note.clone()), &["helm", "painter"]), pointer);
+        assert_eq!(found(annotated_by(&["helm"], note.clone()), &["helm"]), pointer);
+        assert_eq!(found(annotated_by(&["helm", "painter"], note.clone()), &["helm", "painter"]), pointer);
         // The field was already removed, or now belongs to a different manager.
-        assert_eq!(found(noted_by(&["helm"], json!({})), &["helm"]), Err(None));
-        assert_eq!(found(noted_by(&["painter"], note.clone()), &["helm"]), Err(None));
+        assert_eq!(found(annotated_by(&["helm"], json!({})), &["helm"]), Err(None));
+        assert_eq!(found(annotated_by(&["painter"], note.clone()), &["helm"]), Err(None));
         // A manager that is not in the plan shares the field.
         let other = Err(Some("painter".to_owned()));
-        assert_eq!(found(noted_by(&["helm", "painter"], note), &["helm"]), other);
+        assert_eq!(found(annotated_by(&["helm", "painter"], note), &["helm"]), other);
     }
 }

@@ -36,12 +36,12 @@ impl<W: World> Run<'_, W> {
             let id = member.id;
             // A member without a name has never started, so it has no data.
             if !member.name.is_empty() {
-                run.remember_data(ordinal).await?;
+                run.record_removed_member_pvc(ordinal).await?;
             }
             if ordinal.is_none() || !hand_over.is_empty() {
                 run.transfer_leadership(&Stopping { ordinal, name, id }, hand_over).await?;
             }
-            let Some(reason) = run.remove_now(id).await? else { return Ok(Probe::Again) };
+            let Some(reason) = run.try_remove_member(id).await? else { return Ok(Probe::Again) };
             run.say(format!("etcd to remove {name}: {reason}"));
             refusals += 1;
             run.ask_another(&membership, ordinal, refusals);
@@ -54,14 +54,14 @@ impl<W: World> Run<'_, W> {
         let recorded = self.journal.members.get(name).map(|recorded| recorded.id);
         let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|member| member.id != *id));
         let Some(id) = gone else { return Ok(()) };
-        self.lower_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await
+        self.clear_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await
     }
 
     /// Records that the PVC at `ordinal` holds the data of a member that is about to be removed.
     ///
     /// This only matters for clusters restored from a snapshot. In those, a PVC that was never recorded, or that is
     /// restored later, would otherwise be mistaken for an unused one.
-    async fn remember_data(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
+    async fn record_removed_member_pvc(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
         if self.journal.is_restored()
             && let Some(ordinal) = ordinal
             && let Some(claim) = self.claim(ordinal).await?
@@ -74,7 +74,7 @@ impl<W: World> Run<'_, W> {
 
     /// Sends one removal request to the voter that last responded. Returns `None` on success, or the error message if
     /// the request should be retried.
-    async fn remove_now(&mut self, id: Id) -> Result<Option<String>, Halt> {
+    async fn try_remove_member(&mut self, id: Id) -> Result<Option<String>, Halt> {
         let Some(via) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
         Ok(or_later(self.world.change(via, &Change::Remove(id)).await)?.err())
     }
@@ -83,7 +83,7 @@ impl<W: World> Run<'_, W> {
     /// again.
     pub(super) async fn disarm(&mut self) -> Result<(), Halt> {
         let via = self.via().await?;
-        self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
+        self.clear_alarms("NOSPACE", Alarm::is_of_space).await?;
         let written = self.repeated(SECOND, async |run| Ok(run.world.change(via, &Change::WriteEntry).await));
         written.await.map_err(|halt| match halt {
             Halt::Stopped { reason, details } => {
@@ -96,34 +96,34 @@ impl<W: World> Run<'_, W> {
     /// Clears the alarms that match the predicate. `which` describes them in messages.
     ///
     /// etcd never clears an alarm by itself, even after the cause is fixed or the member is removed.
-    pub(super) async fn lower_alarms(
+    pub(super) async fn clear_alarms(
         &mut self,
         which: &str,
-        is_to_clear: impl Fn(&Alarm) -> bool,
+        should_clear: impl Fn(&Alarm) -> bool,
     ) -> Result<(), Halt> {
         let mut is_retry = false;
-        let lowered = self.until(Deadline::Refusals, SECOND, async |run| {
+        let cleared = self.until(Deadline::Refusals, SECOND, async |run| {
             // The last voter we used may be down. Fetching the member list selects one that responds.
             if is_retry {
                 run.list().await?;
             }
             is_retry = true;
-            let Err(reason) = or_later(run.lower_now(&is_to_clear).await)? else {
+            let Err(reason) = or_later(run.try_clear_alarms(&should_clear).await)? else {
                 return Ok(Probe::Done(()));
             };
             run.say(format!("etcd to clear alarms ({which}): {reason}"));
             Ok(Probe::NotYet(reason))
         });
-        lowered
+        cleared
             .await?
             .map_err(|reason| Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")))
     }
 
     /// Makes one attempt to clear the matching alarms, through the voter that last responded.
-    async fn lower_now(&mut self, is_to_clear: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
+    async fn try_clear_alarms(&mut self, should_clear: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
         let via = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
         let raised = self.world.alarms(via).await?;
-        for alarm in raised.iter().filter(|alarm| is_to_clear(alarm)) {
+        for alarm in raised.iter().filter(|alarm| should_clear(alarm)) {
             self.world.change(via, &Change::Disarm(alarm.clone())).await?;
         }
         Ok(())
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_was_removed_leaves_no_alarm_and_others_keep_theirs() {
+    fn removing_a_member_clears_only_its_own_alarms() {
         let fake = Fake::of(3);
         alarms(&fake);
         remove(&fake, Some(id(2)));
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_voter_that_keeps_refusing_a_removal_is_not_the_only_one_asked() {
+    fn rejected_removal_is_retried_through_another_voter() {
         let fake = Fake::of(3);
         fake.state().refusing.insert(0);
         remove(&fake, Some(id(2)));
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn a_database_that_has_room_again_accepts_writes() {
+    fn disarm_clears_nospace_and_makes_a_test_write() {
         let fake = Fake::of(3);
         alarms(&fake);
         fake.state().alarms[0].name = "NOSPACE".into();
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_died_before_the_alarms_of_the_removed_were_lowered_goes_on() {
+    fn resumed_run_clears_alarms_of_an_already_removed_member() {
         let fake = Fake::of(3);
         alarms(&fake);
         fake.state().membership.as_mut().unwrap().members.truncate(2);

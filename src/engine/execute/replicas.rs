@@ -114,8 +114,8 @@ impl<W: World> Run<'_, W> {
         }
         let membership = match self.try_list(None).await? {
             Ok(membership) => membership,
-            Err(_) if self.are_recorded(current..wanted).await? => return Ok(()),
-            Err(_) => match self.applied_list().await {
+            Err(_) if self.are_known_members(current..wanted).await? => return Ok(()),
+            Err(_) => match self.local_member_list().await {
                 Some(membership) => membership,
                 None => self.list().await?,
             },
@@ -137,7 +137,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the local member list of the first recorded voter that responds with our cluster ID. The list is not
     /// confirmed by a quorum.
-    async fn applied_list(&mut self) -> Option<Membership> {
+    async fn local_member_list(&mut self) -> Option<Membership> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         for ordinal in recorded.collect::<Vec<_>>() {
             if let Ok(membership) = self.world.members_applied(ordinal).await
@@ -154,7 +154,7 @@ impl<W: World> Run<'_, W> {
     /// A member that has lost its PVC still counts, because a pod without data just waits. The step's preconditions
     /// check the PVCs that are required. A PVC that may hold other data is only accepted if the plan expects the
     /// member's data to be missing, as with `--replace` or `--restore previous`.
-    async fn are_recorded(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
+    async fn are_known_members(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
         for ordinal in ordinals.clone() {
             // If the journal was deleted, a higher ordinal's PVC shows that there was such a member.
             let is_member = self.journal.members.contains_key(&self.names.member(ordinal))
@@ -163,7 +163,7 @@ impl<W: World> Run<'_, W> {
                 .journal
                 .unfinished()
                 .is_some_and(|run| run.intended.replace.contains_key(&self.names.member(ordinal)));
-            match self.doubt_about_claim(ordinal).await? {
+            match self.pvc_data_doubt(ordinal).await? {
                 None => {}
                 Some(Doubt::Absent) if is_member => {}
                 Some(Doubt::Another | Doubt::Unrecorded)

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The reasons that Kubernetes reports for a container whose process has exited.
-const DEAD: [&str; 4] = ["CrashLoopBackOff", "Error", "Completed", "OOMKilled"];
+const EXIT_REASONS: [&str; 4] = ["CrashLoopBackOff", "Error", "Completed", "OOMKilled"];
 
 /// The pod template, as the StatefulSet's controller has observed it.
 pub(super) struct Template {
@@ -75,7 +75,7 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         if !hand_over.is_empty() {
-            self.stop_leading(ordinal, name, &pod, hand_over).await?;
+            self.transfer_leadership_if_leader(ordinal, name, &pod, hand_over).await?;
         }
         // The health is checked again just before the deletion, because a member may have restarted since the
         // step's preconditions were checked.
@@ -132,7 +132,7 @@ impl<W: World> Run<'_, W> {
                 "{name} keeps its data in its pod, so a restart would delete that data"
             )));
         }
-        match self.doubt_about_claim(ordinal).await? {
+        match self.pvc_data_doubt(ordinal).await? {
             None | Some(Doubt::Unrecorded) => Ok(()),
             Some(doubt) => Err(Halt::because(format!(
                 "PVC `{claim}` {doubt}: restarting `{name}` could lose its data; {replace} \
@@ -147,7 +147,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// We query the member directly, which also works without a quorum. If its pod is Ready but it does not respond
     /// in five attempts, the run continues without a transfer.
-    pub(super) async fn stop_leading(
+    pub(super) async fn transfer_leadership_if_leader(
         &mut self,
         ordinal: usize,
         name: &str,
@@ -203,7 +203,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn delete_outdated_pod(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         let is_pending = pod.phase == "Pending" && !pod.terminating;
-        if is_pending || has_ended(&pod) {
+        if is_pending || has_exited(&pod) {
             self.is_current_or_delete(ordinal, &pod).await?;
         }
         Ok(())
@@ -240,7 +240,7 @@ impl<W: World> Run<'_, W> {
             // The kubelet's first restart is immediate, so a new process may already be joining even though the
             // status says that it exited. Deleting the pod would lose the entries that the process has acknowledged.
             Some(pod) if self.names.data_in_pods && pod.restarts == 0 => Ok(()),
-            Some(pod) if has_ended(&pod) || self.lacks_its_volume(&pod) => {
+            Some(pod) if has_exited(&pod) || self.lacks_its_volume(&pod) => {
                 self.say(format!("{name} to start again, now that it may join"));
                 self.disarm_stop_hook(ordinal).await?;
                 self.delete(&self.names.pod(ordinal), &pod.uid).await
@@ -256,8 +256,8 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Returns true if the pod's process has exited and the kubelet has not restarted it yet.
-fn has_ended(pod: &Pod) -> bool {
-    let ended = pod.trouble.as_ref().is_some_and(|trouble| DEAD.contains(&trouble.reason.as_str()));
+fn has_exited(pod: &Pod) -> bool {
+    let ended = pod.trouble.as_ref().is_some_and(|trouble| EXIT_REASONS.contains(&trouble.reason.as_str()));
     ended && !pod.terminating && !pod.ready
 }
 
@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_goes_only_while_its_claim_stays() {
+    fn restart_fails_if_it_could_lose_the_members_data() {
         let changes: [fn(&mut FakeState); 4] = [
             |state| state.pods.get_mut(&1).unwrap().mounts_no_claim = true,
             |state| state.claims.get_mut(&1).unwrap().terminating = true,
@@ -308,7 +308,7 @@ mod tests {
 
     /// A Helm chart's start script can loop forever while its pod reports Ready.
     #[test]
-    fn a_running_pod_without_a_volume_makes_way_for_the_member_that_joins() {
+    fn joining_members_running_pod_is_deleted_if_it_has_no_volume() {
         for (lacks_volume, log) in [(true, vec!["delete orders-1"]), (false, vec![])] {
             let fake = Fake::of(3);
             fake.state().pods.get_mut(&1).unwrap().mounts_no_claim = lacks_volume;
@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_with_its_own_data_is_left_to_its_first_retry() {
+    fn pod_holding_data_is_not_deleted_before_its_first_container_restart() {
         for (restarts, log) in [(0, vec![]), (1, vec!["delete orders-1"])] {
             let mut fake = Fake::of(3);
             fake.names.data_in_pods = true;
@@ -332,8 +332,8 @@ mod tests {
 
     /// A pod whose image cannot be pulled would never run, and nothing else recreates it.
     #[test]
-    fn a_pod_that_does_not_run_takes_up_a_newer_template() {
-        let goes = |phase: &str, trouble: Option<&str>, revision: &str| {
+    fn outdated_pod_is_deleted_if_it_is_not_running() {
+        let is_deleted = |phase: &str, trouble: Option<&str>, revision: &str| {
             let fake = Fake::of(3);
             fake.template_seen(2, "new");
             let changed = Pod { phase: phase.into(), revision: Some(revision.into()), ..pod(trouble) };
@@ -341,15 +341,15 @@ mod tests {
             fake.run(async |run| run.delete_outdated_pod(1).await).unwrap();
             !fake.state().log.is_empty()
         };
-        assert!(goes("Pending", Some("ImagePullBackOff"), "old"));
-        assert!(goes("Running", Some("CrashLoopBackOff"), "old"));
-        assert!(!goes("Pending", Some("ImagePullBackOff"), "new"));
-        assert!(!goes("Running", None, "old"));
+        assert!(is_deleted("Pending", Some("ImagePullBackOff"), "old"));
+        assert!(is_deleted("Running", Some("CrashLoopBackOff"), "old"));
+        assert!(!is_deleted("Pending", Some("ImagePullBackOff"), "new"));
+        assert!(!is_deleted("Running", None, "old"));
     }
 
     /// Until the controller observes a change, the StatefulSet's status describes the previous template.
     #[test]
-    fn a_template_that_the_controller_has_not_seen_is_waited_for() {
+    fn restart_waits_for_the_controller_to_observe_the_template() {
         let restart = |seen: u64| {
             let fake = Fake::of(3);
             fake.template_seen(seen, &format!("revision-{seen}"));
@@ -372,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    fn each_restart_looks_again_at_how_the_others_are() {
+    fn each_restart_rechecks_cluster_health() {
         let fake = Fake::of(3);
         restart(&fake).unwrap();
         let next = fake.run(async |run| run.restart(2, "orders-2", "pod-2", RestartReason::Asked, &[]).await);
@@ -381,11 +381,11 @@ mod tests {
     }
 
     #[test]
-    fn only_a_pod_whose_process_has_ended_is_started_again() {
-        assert!(has_ended(&pod(Some("CrashLoopBackOff"))) && has_ended(&pod(Some("Error"))));
+    fn running_pending_and_terminating_pods_do_not_count_as_exited() {
+        assert!(has_exited(&pod(Some("CrashLoopBackOff"))) && has_exited(&pod(Some("Error"))));
         for runs_or_waits in [None, Some("Unschedulable"), Some("ImagePullBackOff")] {
-            assert!(!has_ended(&pod(runs_or_waits)), "{runs_or_waits:?}");
+            assert!(!has_exited(&pod(runs_or_waits)), "{runs_or_waits:?}");
         }
-        assert!(!has_ended(&Pod { terminating: true, ..pod(Some("CrashLoopBackOff")) }));
+        assert!(!has_exited(&Pod { terminating: true, ..pod(Some("CrashLoopBackOff")) }));
     }
 }

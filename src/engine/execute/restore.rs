@@ -61,7 +61,7 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes the helper pods that an interrupted run has left and that this run does not need, and waits until
     /// they are gone. The pods of an abandoned restore would keep the first member's volume in use.
-    pub(super) async fn end_former_pods(&mut self, plan: &Plan) -> Result<(), Halt> {
+    pub(super) async fn delete_leftover_helper_pods(&mut self, plan: &Plan) -> Result<(), Halt> {
         let mut leftovers = Vec::new();
         if self.journal.unfinished().is_some() {
             leftovers.extend([saver(self.names), volume_reader(self.names)]);
@@ -70,7 +70,7 @@ impl<W: World> Run<'_, W> {
             leftovers.extend([restorer(self.names), holder(self.names)]);
         }
         for key in leftovers {
-            if let Some(uid) = self.delete_job(&key).await? {
+            if let Some(uid) = self.delete_helper_pod(&key).await? {
                 self.gone(&key, &uid).await?;
             }
         }
@@ -78,7 +78,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Deletes a helper pod, and returns its UID; `None` if the pod does not exist, or lacks this stack's labels.
-    async fn delete_job(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
+    async fn delete_helper_pod(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
         let pod = self.look(key).await?.filter(|pod| is_job_of(self.names, pod));
         let Some(uid) = pod.as_ref().and_then(Object::uid) else { return Ok(None) };
         self.delete(key, uid).await?;
@@ -93,12 +93,12 @@ impl<W: World> Run<'_, W> {
         }
         match self.deliver(for_snapshot(pod.clone(), &file.sha256), file, Task::Hold).await {
             Err(Halt::Stopped { reason, mut details }) => {
-                let way_out = if self.cannot_start(&pod.key).await {
+                let hint = if self.is_waiting_to_start(&pod.key).await {
                     "; if that pod cannot run beside the members, add `--stop-first`"
                 } else {
                     ""
                 };
-                details.push(format!("no member was stopped{way_out}"));
+                details.push(format!("no member was stopped{hint}"));
                 Err(Halt::Stopped { reason, details })
             }
             staged => staged.map(drop),
@@ -106,13 +106,13 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Whether this helper pod exists but still waits to start, for example for a node or an image.
-    async fn cannot_start(&self, pod: &ObjectKey) -> bool {
+    async fn is_waiting_to_start(&self, pod: &ObjectKey) -> bool {
         matches!(self.world.object(pod).await.found().map(progress), Some(Progress::Waits(_)))
     }
 
     /// Fails if the holder pod no longer has the staged snapshot, so that the members are not stopped for nothing.
     /// The check is skipped if the journal already has a restored, unused data directory.
-    pub(super) async fn still_staged(&mut self, key: &ObjectKey) -> Result<(), Halt> {
+    pub(super) async fn require_snapshot_staged(&mut self, key: &ObjectKey) -> Result<(), Halt> {
         if self.journal.set_aside.values().any(|dormant| dormant.is_new) {
             return Ok(());
         }
@@ -132,7 +132,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the snapshot that the user asked to restore or, as in a recovery, the snapshot that this run saved.
     /// Fails if there is neither.
-    pub(super) fn to_restore(&self) -> Result<SnapshotFile, Halt> {
+    pub(super) fn snapshot_to_restore(&self) -> Result<SnapshotFile, Halt> {
         let run = self.journal.run.as_ref();
         match (
             run.and_then(|run| Some(run.intended.restore.clone()?.source)),
@@ -155,9 +155,9 @@ impl<W: World> Run<'_, W> {
         claim: &Object,
         pod: &Object,
     ) -> Result<(), Halt> {
-        let file = snapshot.cloned().map_or_else(|| self.to_restore(), Ok)?;
+        let file = snapshot.cloned().map_or_else(|| self.snapshot_to_restore(), Ok)?;
         if self.restored(&file.sha256).await?.is_none() {
-            let claim_uid = self.claim_to_restore_to(claim).await?;
+            let claim_uid = self.prepare_restore_pvc(claim).await?;
             let mut pod = for_snapshot(pod.clone(), &file.sha256);
             if let Some(held) = self.look(&holder(self.names)).await?
                 && is_of_use(&held, &pod, SNAPSHOT_LABEL)
@@ -168,9 +168,10 @@ impl<W: World> Run<'_, W> {
             let restored = self.deliver(pod, &file, Task::Restore).await;
             // The holder's volume and the first member's volume may not be usable from the same node. Delete the
             // holder, so that the next run sends the snapshot again.
-            if matches!(restored, Err(Halt::Stopped { .. })) && self.cannot_start(&restorer(self.names)).await
+            if matches!(restored, Err(Halt::Stopped { .. }))
+                && self.is_waiting_to_start(&restorer(self.names)).await
             {
-                self.delete_job(&holder(self.names)).await?;
+                self.delete_helper_pod(&holder(self.names)).await?;
             }
             let uid = restored?;
             self.record_restored(restored_folder(&uid), &file.sha256, claim_uid).await?;
@@ -178,7 +179,7 @@ impl<W: World> Run<'_, W> {
         // Neither pod writes to the restored data directory any more, so the first member need not wait until they
         // are gone.
         for key in [restorer(self.names), holder(self.names)] {
-            self.delete_job(&key).await?;
+            self.delete_helper_pod(&key).await?;
         }
         // The restore took a while, and someone may have started members meanwhile.
         for precondition in self.preconditions.clone() {
@@ -203,20 +204,20 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the UID of the first member's PVC, creating the PVC if it is missing. In that case, any leftover
     /// restorer pod is deleted first, because its work was lost with the old PVC.
-    async fn claim_to_restore_to(&mut self, claim: &Object) -> Result<Option<String>, Halt> {
+    async fn prepare_restore_pvc(&mut self, claim: &Object) -> Result<Option<String>, Halt> {
         if let Some(existing) = self.claim(0).await? {
             return Ok(Some(existing.uid));
         }
         let restorer = restorer(self.names);
-        if let Some(uid) = self.delete_job(&restorer).await? {
+        if let Some(uid) = self.delete_helper_pod(&restorer).await? {
             self.gone(&restorer, &uid).await?;
         }
-        self.claim_exists(claim).await?;
+        self.ensure_first_pvc(claim).await?;
         Ok(self.claim(0).await?.map(|created| created.uid))
     }
 
     /// Creates the first member's PVC, unless it exists.
-    pub(super) async fn claim_exists(&mut self, claim: &Object) -> Result<(), Halt> {
+    pub(super) async fn ensure_first_pvc(&mut self, claim: &Object) -> Result<(), Halt> {
         self.repeated(SOON, async |run| {
             if run.claim(0).await?.is_some() {
                 return Ok(Ok(()));
@@ -237,7 +238,7 @@ impl<W: World> Run<'_, W> {
         let claim = self.claim(0).await?;
         if claim.as_ref().is_none_or(|claim| Some(&claim.uid) != claim_uid.as_ref()) {
             let name = self.names.claim(0).name;
-            self.delete_job(&restorer(self.names)).await?;
+            self.delete_helper_pod(&restorer(self.names)).await?;
             return Err(Halt::because(format!(
                 "PVC `{name}` was deleted while the snapshot was restored to it"
             )));

@@ -13,7 +13,7 @@ use crate::value::member::DataHash;
 
 impl<W: World> Run<'_, W> {
     /// Fails if two voters are proven to hold different data. Voters that cannot be compared pass.
-    pub(super) async fn same_data(&mut self) -> Result<(), Halt> {
+    pub(super) async fn require_same_data(&mut self) -> Result<(), Halt> {
         let membership = self.list().await?;
         let voters = self.voters(&membership);
         let statuses = join_all(voters.iter().map(async |voter| self.world.status(*voter).await)).await;
@@ -49,11 +49,11 @@ mod tests {
     use crate::engine::execute::fake::Fake;
 
     #[test]
-    fn members_that_differ_stop_the_step_unless_they_cannot_be_compared() {
+    fn different_hashes_fail_the_check_only_at_the_same_compaction_revision() {
         let compare = |hash: DataHash| {
             let fake = Fake::of(3);
             fake.state().hashes.insert(2, hash);
-            fake.run(async |run| run.same_data().await)
+            fake.run(async |run| run.require_same_data().await)
         };
         assert!(compare(DataHash::default()).is_ok());
         assert!(compare(DataHash { hash: 7, compacted: 3 }).is_ok());

@@ -21,7 +21,7 @@ impl<W: World> Run<'_, W> {
     /// Saves a snapshot and records it in the journal. The planner decides whether an earlier snapshot is enough,
     /// so this always saves a new one.
     pub(super) async fn snapshot(&mut self) -> Result<(), Halt> {
-        let saved = self.save().await?;
+        let saved = self.save_from_healthy_voter().await?;
         (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
         if let Some(run) = &mut self.journal.run {
             run.snapshot = Some(saved);
@@ -54,7 +54,7 @@ impl<W: World> Run<'_, W> {
 
     /// Tries each healthy voter in turn until one sends a snapshot that a quorum confirms. If they all fail with
     /// transient errors, retries for a while.
-    async fn save(&mut self) -> Result<Snapshot, Halt> {
+    async fn save_from_healthy_voter(&mut self) -> Result<Snapshot, Halt> {
         let saved = self.until(Deadline::Refusals, SECOND, async |run| {
             let mut reason = "no voter is healthy".to_owned();
             for via in run.senders().await? {
@@ -94,7 +94,7 @@ mod tests {
     use crate::engine::execute::fake::Fake;
 
     #[test]
-    fn survivors_are_saved_a_second_apart_and_the_one_that_got_furthest_counts() {
+    fn survivor_snapshots_are_a_second_apart_and_the_newest_is_recorded() {
         let fake = Fake::of(7);
         fake.state().statuses.get_mut(&4).unwrap().raft_applied_index += 1;
         let began = fake.state().now;
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn a_planned_snapshot_is_saved_though_the_journal_has_one() {
+    fn new_snapshot_is_saved_even_if_the_journal_has_one() {
         let fake = Fake::of(3);
         for _ in 0..2 {
             fake.run(async |run| run.snapshot().await).unwrap();
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_asked_of_a_member_that_is_not_corrupt_though_each_repeats_the_alarm() {
+    fn snapshot_skips_the_member_with_a_corrupt_alarm() {
         let fake = Fake::of(3);
         fake.raise(1, "CORRUPT");
         fake.run(async |run| run.snapshot().await).unwrap();

@@ -45,7 +45,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails unless every member's pod was started with peer TLS on or off, as `tls` specifies. Members without a pod
     /// are ignored.
-    pub(super) async fn peers_speak(&mut self, tls: bool) -> Result<(), Halt> {
+    pub(super) async fn require_peer_tls_setting(&mut self, tls: bool) -> Result<(), Halt> {
         for member in self.list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
             let pod = self.pod(ordinal).await?;

@@ -29,12 +29,13 @@ impl<W: World> Run<'_, W> {
         step: &Step,
         awaited: &mut Vec<usize>,
     ) -> Result<usize, Halt> {
-        let left: Vec<usize> = (0..step.actions.len()).filter(|index| !self.acted.contains(index)).collect();
-        for index in &left {
+        let remaining: Vec<usize> =
+            (0..step.actions.len()).filter(|index| !self.acted.contains(index)).collect();
+        for index in &remaining {
             let precondition = &step.before[*index];
             // A member whose pod was just deleted may still look healthy. So after the first restart, skip members
             // that have recovered, however healthy the others appear.
-            if (self.acted.is_empty() || !self.is_back(precondition).await)
+            if (self.acted.is_empty() || !self.has_recovered(precondition).await)
                 && self.holds_now(precondition).await?
             {
                 return Ok(*index);
@@ -46,13 +47,13 @@ impl<W: World> Run<'_, W> {
                 awaited.push(index);
             }
         }
-        self.precondition(&step.before[left[0]]).await?;
-        Ok(left[0])
+        self.precondition(&step.before[remaining[0]]).await?;
+        Ok(remaining[0])
     }
 
     /// Returns true if the member named in `precondition` has a Ready pod. Always returns false for a member that is
     /// being restarted because it is unreachable.
-    async fn is_back(&self, precondition: &Precondition) -> bool {
+    async fn has_recovered(&self, precondition: &Precondition) -> bool {
         let Precondition::MayRestart { ordinal, unreachable: false, .. } = precondition else { return false };
         self.world.pod(*ordinal).await.found().is_some_and(|pod| pod.ready)
     }
@@ -67,7 +68,7 @@ mod tests {
     };
 
     #[test]
-    fn a_member_that_has_come_back_restarts_after_those_that_are_still_down() {
+    fn recovered_member_restarts_after_members_that_are_still_down() {
         let fake = Fake::of(3);
         fake.state().statuses.remove(&2);
         fake.state().pods.get_mut(&2).unwrap().ready = false;
@@ -91,7 +92,7 @@ mod tests {
     }
 
     /// Builds a step that restarts three members whose pods have already been recreated.
-    fn all_three(fake: &Fake) -> Step {
+    fn restart_all_step(fake: &Fake) -> Step {
         let (mut before, mut actions, mut after) = (Vec::new(), Vec::new(), Vec::new());
         for ordinal in 0..3 {
             let (name, pod_uid) = (fake.names.member(ordinal), format!("old-{ordinal}"));
@@ -104,17 +105,17 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_was_waited_for_is_not_waited_for_again() {
+    fn completed_restart_waits_are_not_repeated() {
         let fake = Fake::of(3);
-        let ended = fake.run(async |run| run.step(&all_three(&fake), &[]).await);
+        let ended = fake.run(async |run| run.step(&restart_all_step(&fake), &[]).await);
         assert!(ended.is_ok(), "{ended:?}");
     }
 
     #[test]
-    fn each_member_is_looked_at_just_before_its_own_restart() {
+    fn each_member_is_checked_just_before_its_own_restart() {
         let fake = Fake::of(3);
         fake.state().pods.get_mut(&2).unwrap().finalizers.push("example.com/hold".into());
-        let steps = [all_three(&fake)];
+        let steps = [restart_all_step(&fake)];
         let stops = crate::plan::stops::stops(&fake.names, &steps);
         let (ended, acted) = fake.run(async |run| (run.step(&steps[0], &stops).await, run.acted.clone()));
         assert!(format!("{ended:?}").contains("example.com/hold"), "{ended:?}");

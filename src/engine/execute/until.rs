@@ -18,7 +18,7 @@ pub(super) const SOON: Duration = Duration::from_millis(300);
 
 /// How long to tolerate "unhealthy cluster" errors. After each start, etcd returns them until it has been connected
 /// to every peer for five seconds. See `isConnectedFullySince` in etcd's `server/etcdserver/server.go`.
-const HEALTH_INTERVAL: Duration = Duration::from_secs(60);
+const UNHEALTHY_TIMEOUT: Duration = Duration::from_secs(60);
 /// How many times `repeated` retries a call, for example after a write conflict.
 const RETRIES: u32 = 8;
 
@@ -73,13 +73,13 @@ impl<W: World> Run<'_, W> {
                     why
                 }
             };
-            let is_late = match deadline {
+            let has_timed_out = match deadline {
                 Deadline::Step => self.passed(began, self.options.step_timeout),
                 Deadline::Refusals => self.passed(began, self.patience()),
                 Deadline::After(time) => self.passed(began, time),
-                Deadline::Retries(most) => retries >= most,
+                Deadline::Retries(max_retries) => retries >= max_retries,
             };
-            if is_late {
+            if has_timed_out {
                 return Ok(Err(why));
             }
             retries += 1;
@@ -145,7 +145,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns how long to retry a request that etcd temporarily rejects.
     pub(super) fn patience(&self) -> Duration {
-        HEALTH_INTERVAL.min(self.options.step_timeout)
+        UNHEALTHY_TIMEOUT.min(self.options.step_timeout)
     }
 
     /// Whether at least `time` has passed since `began`.

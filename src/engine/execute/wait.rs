@@ -13,10 +13,10 @@ impl<W: World> Run<'_, W> {
     /// Some waits do extra work on each poll: they record the bootstrap PVC, delete an outdated pod that would never
     /// start, fail if a joining member has lost its data, or write a Raft entry to unblock a starting member.
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
-        let mut since = self.world.now();
+        let mut last_nudge_check = self.world.now();
         let holds = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
             if let Wait::Founded { .. } = wait {
-                run.record_bootstrap_claim().await?;
+                run.record_bootstrap_pvc().await?;
             }
             let Some((ordinal, missing)) = run.lacks(wait).await? else { return Ok(Probe::Done(())) };
             if let Wait::Founded { .. } | Wait::Joined { .. } = wait {
@@ -28,7 +28,7 @@ impl<W: World> Run<'_, W> {
             if let Wait::Joined { .. } | Wait::Voting { .. } | Wait::Restarted { .. } | Wait::Back { .. } =
                 wait
             {
-                run.nudge(ordinal, &mut since).await?;
+                run.nudge(ordinal, &mut last_nudge_check).await?;
             }
             let pod = run.describe_pod(ordinal).await;
             run.say(format!("{missing}{pod}"));

@@ -13,13 +13,13 @@ use crate::{
 };
 
 /// How long the clients of a new cluster are kept waiting for the streamer.
-const STREAMER_PATIENCE: Duration = Duration::from_secs(30);
+const STREAMER_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl<W: World> Run<'_, W> {
     /// Fails unless the snapshot to restore can be read in full. This runs before data is deleted, because the
     /// snapshot may then be the only copy.
     pub(super) async fn read_back(&mut self) -> Result<(), Halt> {
-        let file = self.to_restore()?;
+        let file = self.snapshot_to_restore()?;
         self.say("the snapshot to be read back".to_owned());
         let why = match self.moving(async |world| world.read_back(&file).await).await? {
             Err(Failure::Refused(why)) => why,
@@ -62,11 +62,11 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Waits until the streamer is Ready, so that the first writes of clients have a backup. After
-    /// `STREAMER_PATIENCE`, the run continues with a note.
-    pub(super) async fn streamer_started(&mut self) -> Result<(), Halt> {
+    /// `STREAMER_TIMEOUT`, the run continues with a note.
+    pub(super) async fn wait_for_streamer(&mut self) -> Result<(), Halt> {
         let key = self.names.streamer(Kind::Deployment);
         self.say(format!("{} to be Ready", key.name));
-        let is_ready = self.until(Deadline::After(STREAMER_PATIENCE), SECOND, async |run| {
+        let is_ready = self.until(Deadline::After(STREAMER_TIMEOUT), SECOND, async |run| {
             let is_ready = run.look(&key).await?.is_some_and(|deployment| is_rolled_out(&deployment.body));
             Ok(if is_ready { Probe::Done(()) } else { Probe::NotYet(()) })
         });
