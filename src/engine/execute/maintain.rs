@@ -16,11 +16,12 @@ impl<W: World> Run<'_, W> {
     /// Compacts the key history. Checks every voter's free disk space first, so that the history is not discarded if
     /// we already know that defragmentation cannot follow.
     pub(super) async fn compact(&mut self) -> Result<(), Halt> {
-        let (membership, mut unchecked) = (self.list().await?, Vec::new());
+        let membership = self.list().await?;
+        let mut unchecked = Vec::new();
         for ordinal in self.voters(&membership) {
-            unchecked.extend(
-                self.check_ready_to_defragment(ordinal).await?.map(|why| (self.names.member(ordinal), why)),
-            );
+            if let Some(why) = self.check_ready_to_defragment(ordinal).await? {
+                unchecked.push((self.names.member(ordinal), why));
+            }
         }
         if !unchecked.is_empty() {
             self.note(format!(
@@ -44,12 +45,12 @@ impl<W: World> Run<'_, W> {
         let name = self.names.member(ordinal);
         // Defragmenting a member while it sends a snapshot blocks its clients until the transfer finishes.
         self.until_nothing_lacks(async |run| {
-            Ok(match run.world.vitals(ordinal).await.is_ok_and(|vitals| vitals.snapshots > 0) {
-                true => {
-                    Probe::NotYet(format!("{name} to finish sending a snapshot, or for its reader to end"))
-                }
-                false => Probe::Done(()),
-            })
+            if run.world.vitals(ordinal).await.is_ok_and(|vitals| vitals.snapshots > 0) {
+                return Ok(Probe::NotYet(format!(
+                    "{name} to finish sending a snapshot, or for its reader to end"
+                )));
+            }
+            Ok(Probe::Done(()))
         })
         .await?;
         let free = match self.world.free_bytes(ordinal).await {

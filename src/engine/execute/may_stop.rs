@@ -63,13 +63,17 @@ impl<W: World> Run<'_, W> {
         if members.is_empty() {
             return Ok(None);
         }
-        let reading = self.read_voter_statuses(members.iter().any(|(stop, ..)| stop.others_serve)).await?;
+        let needs_links = members.iter().any(|(stop, ..)| stop.others_serve);
+        let reading = self.read_voter_statuses(needs_links).await?;
         let returning = members.iter().find(|(stop, ..)| stop.needs_a_pod());
         let admission =
             OptionFuture::from(returning.map(|(stop, ..)| self.world.successor(stop.ordinal))).await;
         let keys = [self.names.server_secret(), self.names.peer_secret(), self.names.operator_secret()];
-        let secrets =
-            join_all(keys.iter().filter(|_| returning.is_some()).map(|key| self.world.secret(key))).await;
+        let secrets = if returning.is_some() {
+            join_all(keys.iter().map(|key| self.world.secret(key))).await
+        } else {
+            Vec::new()
+        };
         let secret_at = |index: usize| Some((&keys[index], secrets.get(index)?.found()?));
         let uses_tls = returning.is_some_and(|(_, pod, _)| !pod.plain.contains(&Side::Client));
         let misfit = secret_at(0)
@@ -88,9 +92,10 @@ impl<W: World> Run<'_, W> {
             now: self.world.now(),
         };
         Ok(members.iter().find_map(|(stop, pod, claim)| {
-            (evidence.pod, evidence.claim) = (Some(pod), claim.as_ref());
-            let first = obstacles(stop, &evidence).into_iter().next();
-            first.filter(|_| evidence.serves()).map(|obstacle| (stop.name.as_str(), obstacle))
+            evidence.pod = Some(pod);
+            evidence.claim = claim.as_ref();
+            let obstacle = obstacles(stop, &evidence).into_iter().next()?;
+            if evidence.serves() { Some((stop.name.as_str(), obstacle)) } else { None }
         }))
     }
 
@@ -103,13 +108,15 @@ impl<W: World> Run<'_, W> {
         let alarms = self.raised().await.unwrap_or_default();
         let mut reading = self.reading(&membership, alarms).await;
         let ordinal = |name: &String| self.names.ordinal_named(name);
-        let asked = links::answering(&reading)
-            .filter(|_| needs_links)
-            .filter_map(|(name, _)| Some((name, ordinal(name)?)));
-        let vitals = asked.map(async |(name, ordinal)| {
-            (name.clone(), self.world.vitals(ordinal).await.map_err(|failure| failure.to_string()))
-        });
-        reading.vitals = join_all(vitals).await.into_iter().collect();
+        reading.vitals = if needs_links {
+            let voters = links::answering(&reading).filter_map(|(name, _)| Some((name, ordinal(name)?)));
+            let vitals = voters.map(async |(name, ordinal)| {
+                (name.clone(), self.world.vitals(ordinal).await.map_err(|failure| failure.to_string()))
+            });
+            join_all(vitals).await.into_iter().collect()
+        } else {
+            Default::default()
+        };
         for name in links::witnesses(&reading) {
             if let (Some(ordinal), Some(Ok(vitals))) = (ordinal(&name), reading.vitals.get_mut(&name)) {
                 vitals.unreached = self.world.unreached(ordinal).await;

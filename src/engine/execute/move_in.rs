@@ -165,7 +165,9 @@ impl<W: World> Run<'_, W> {
             match saved.await? {
                 Ok((saved, has_snapshot)) => {
                     self.waiting_pod = waiting;
-                    self.waiting_pod.iter_mut().for_each(|pod| pod.has_snapshot = has_snapshot);
+                    if let Some(pod) = &mut self.waiting_pod {
+                        pod.has_snapshot = has_snapshot;
+                    }
                     return Ok(saved);
                 }
                 Err(Failure::NotNow(why) | Failure::Unknown(why)) if attempts < MAX_ATTEMPTS => {
@@ -224,23 +226,20 @@ impl<W: World> Run<'_, W> {
         }
         let is_unchanged = self.until_nothing_lacks_every(SOON, async |run| {
             let running = run.world.source_running().await?;
-            Ok(if running.is_empty() {
-                Probe::Done(true)
-            } else if run
-                .world
-                .source_position(fence.cluster_id)
-                .await
-                .is_ok_and(|position| position != copied.position)
-            {
-                Probe::Done(false)
-            } else {
-                Probe::NotYet(format!("the source to stop at {}", running.join(", ")))
-            })
+            if running.is_empty() {
+                return Ok(Probe::Done(true));
+            }
+            let position = run.world.source_position(fence.cluster_id).await;
+            if position.is_ok_and(|position| position != copied.position) {
+                return Ok(Probe::Done(false));
+            }
+            Ok(Probe::NotYet(format!("the source to stop at {}", running.join(", "))))
         });
         if !is_unchanged.await? {
             return Ok(false);
         }
-        self.record_move(fence, Phase::Stopped, Some(copied)).await.map(|()| true)
+        self.record_move(fence, Phase::Stopped, Some(copied)).await?;
+        Ok(true)
     }
 
     /// Abandons a move by lifting the fence, so that the source accepts writes again. The copy is discarded first,

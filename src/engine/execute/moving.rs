@@ -16,7 +16,8 @@ impl<W: World> Run<'_, W> {
     ) -> Result<Result<T, Failure>, Halt> {
         let Run { world, stop, events, number, said, .. } = self;
         // Without the box, the run's future is nested too deeply to compile in crates that use this library.
-        let (mut call, number) = (Box::pin(call(world)), *number);
+        let mut call = Box::pin(call(world));
+        let number = *number;
         // An abort needs no waker, because `watched` polls this future every second during a transfer.
         let until_stopped = poll_fn(|context| {
             if stop.is_immediate() {

@@ -147,7 +147,9 @@ mod tests {
         let step = Step::new("restart", vec![Action::RestartTogether { ordinals: vec![0] }]);
         let report_for = |terminating: bool, reason: Option<&str>| {
             if let Some(pod) = fake.state().pods.get_mut(&0) {
-                (pod.ready, pod.terminating, pod.trouble) = (false, terminating, reason.map(trouble));
+                pod.ready = false;
+                pod.terminating = terminating;
+                pod.trouble = reason.map(trouble);
             }
             fake.run(async |run| {
                 run.acted.push(0);

@@ -69,7 +69,8 @@ impl<W: World> Run<'_, W> {
         else {
             return Ok(());
         };
-        let (id, urls) = (learner.id, learner.peer_urls.join(", "));
+        let id = learner.id;
+        let urls = learner.peer_urls.join(", ");
         Err(Halt::because(format!(
             "member {id} at {urls} is already a learner, and etcd allows only one learner at a time"
         )))
@@ -178,7 +179,8 @@ impl<W: World> Run<'_, W> {
                 if doubt == Doubt::Unrecorded && self.try_list(None).await?.is_ok() {
                     continue;
                 }
-                let (holder, name) = (self.names.holder(*ordinal), self.names.member(*ordinal));
+                let holder = self.names.holder(*ordinal);
+                let name = self.names.member(*ordinal);
                 return Err(Halt::because(format!(
                     "{holder} {doubt}: {name} would come back without its data"
                 )));

@@ -64,7 +64,10 @@ impl<W: World> Run<'_, W> {
         // `forget_cluster` has recorded it in the journal.
         let lacks_snapshot = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
         let recorded = self.journal.run.as_ref().and_then(|run| run.intended.put_back.clone());
-        let keys = &recorded.filter(|_| lacks_snapshot).unwrap_or_else(|| planned.clone());
+        let keys = match &recorded {
+            Some(recorded) if lacks_snapshot => recorded,
+            _ => planned,
+        };
         let list = async |run: &mut Self| {
             let via = run.pick_request_target().await?;
             run.say("the list of keys".to_owned());
@@ -83,7 +86,9 @@ impl<W: World> Run<'_, W> {
         if keys.prefix.0.is_empty() {
             self.clear_missing_keys().await?;
         }
-        self.journal.run.iter_mut().for_each(|run| run.intended.keys_are_back = true);
+        if let Some(run) = &mut self.journal.run {
+            run.intended.keys_are_back = true;
+        }
         self.write_journal().await
     }
 
@@ -119,8 +124,11 @@ impl<W: World> Run<'_, W> {
                 Err(why) => return Ok(Probe::NotYet(why)),
             };
             for (write, is_written) in progress.remaining.drain(from..).zip(answers) {
-                progress.written += usize::from(is_written);
-                progress.changed.extend((!is_written).then_some(write.key));
+                if is_written {
+                    progress.written += 1;
+                } else {
+                    progress.changed.push(write.key);
+                }
             }
         }
         Ok(Probe::Done(()))

@@ -244,9 +244,10 @@ fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
             journal.history.insert(0, history_entry(last));
         }
         // Count repairs and user runs separately, so that frequent repairs cannot push user runs out of the history.
-        let mut seen = [0; 2];
+        let mut user_runs = 0;
+        let mut repairs = 0;
         journal.history.retain(|run| {
-            let kind_count = &mut seen[usize::from(run.repairs.is_empty())];
+            let kind_count = if run.repairs.is_empty() { &mut user_runs } else { &mut repairs };
             *kind_count += 1;
             *kind_count <= HISTORY_LIMIT
         });
@@ -296,7 +297,8 @@ mod tests {
     };
 
     fn run(digest: &str, seconds: i64) -> journal::Run {
-        let (digest, started_at) = (digest.to_owned(), Timestamp::constant(seconds, 0));
+        let digest = digest.to_owned();
+        let started_at = Timestamp::constant(seconds, 0);
         let begun = Fake::of(1).state().journal.run.clone().unwrap();
         journal::Run { digest, started_at, steps: StepCount { all: 3, done: 1 }, ..begun }
     }
@@ -348,7 +350,8 @@ mod tests {
             (None, Some(2), "reported"),
             (None, None, "applied"),
         ] {
-            let (earlier, version) = (earlier.map(str::to_owned), Some("applied".into()));
+            let earlier = earlier.map(str::to_owned);
+            let version = Some("applied".into());
             let journal = Journal { from_version: earlier, version, ..Journal::default() };
             assert_eq!(from_version(&journal, healthy.map(etcd).as_ref()).unwrap(), expected);
         }

@@ -134,7 +134,8 @@ impl<W: World> Run<'_, W> {
     /// cannot be queried once they have stopped. The caller writes the journal.
     async fn record_voters(&mut self, etcd: &Etcd) -> Result<(), Halt> {
         if self.journal.cluster_id.is_none() && self.journal.founding.is_some() {
-            (self.journal.cluster_id, self.journal.moving) = (Some(etcd.cluster_id), None);
+            self.journal.cluster_id = Some(etcd.cluster_id);
+            self.journal.moving = None;
         }
         if self.journal.cluster_id != Some(etcd.cluster_id) || self.names.data_in_pods {
             return Ok(());
@@ -146,11 +147,11 @@ impl<W: World> Run<'_, W> {
             }
             // We only know that a PVC holds the data if its member is healthy. If any voter cannot be verified, add
             // none of them, because a partial list would misrepresent the cluster.
-            let ordinal =
-                self.names.ordinal_named(&member.name).filter(|_| etcd.healthy.contains(&member.name));
-            let (Some(ordinal), Some(peer_url)) = (ordinal, member.peer_urls.first().cloned()) else {
+            let Some(ordinal) = self.names.ordinal_named(&member.name) else { return Ok(()) };
+            if !etcd.healthy.contains(&member.name) {
                 return Ok(());
-            };
+            }
+            let Some(peer_url) = member.peer_urls.first().cloned() else { return Ok(()) };
             let Some(claim) = self.claim(ordinal).await? else { return Ok(()) };
             voters.push((
                 member.name.clone(),

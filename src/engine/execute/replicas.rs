@@ -31,7 +31,9 @@ impl<W: World> Run<'_, W> {
         body: &Object,
         live: Option<&Object>,
     ) -> Result<(), Halt> {
-        live.map_or(Ok(()), |live| self.require_planned_replicas(live))?;
+        if let Some(live) = live {
+            self.require_planned_replicas(live)?;
+        }
         if let (None, Some(wanted)) = (live, replicas(body))
             && self.journal.cluster_id.is_some()
         {
@@ -177,8 +179,7 @@ impl<W: World> Run<'_, W> {
 
 /// The replicas of a StatefulSet; `None` for any other object, or if they are not set.
 fn replicas(object: &Object) -> Option<usize> {
-    let set = Some(object).filter(|object| object.key.kind == Kind::StatefulSet)?;
-    set.replicas()
+    if object.key.kind == Kind::StatefulSet { object.replicas() } else { None }
 }
 
 #[cfg(test)]

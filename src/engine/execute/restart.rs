@@ -291,7 +291,8 @@ mod tests {
             |state| drop(state.claims.remove(&1)),
             |state| {
                 let claim = state.claims.get_mut(&1).unwrap();
-                (claim.uid, claim.cluster_id) = ("other".into(), None);
+                claim.uid = "other".into();
+                claim.cluster_id = None;
             },
         ];
         for change in changes {

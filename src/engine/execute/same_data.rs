@@ -31,7 +31,8 @@ impl<W: World> Run<'_, W> {
             |left: &DataHash, right: &DataHash| left.compacted == right.compacted && left.hash != right.hash;
         for (voter, hash) in &known {
             if let Some((other_voter, _)) = known.iter().find(|(_, other_hash)| differ(hash, other_hash)) {
-                let (name, other_name) = (self.names.member(*voter), self.names.member(*other_voter));
+                let name = self.names.member(*voter);
+                let other_name = self.names.member(*other_voter);
                 return Err(Halt::because(format!(
                     "{name} and {other_name} hold different data up to revision {revision}, and a snapshot covers \
                      only one member: save both with `etcdctl-stack connect FILE --member {name} -- etcdctl snapshot save \

@@ -14,7 +14,8 @@ use crate::plan::{Precondition, Step};
 pub(super) fn are_in(step: &Step) -> bool {
     let restarts = step.actions.len();
     restarts > 1
-        && [step.before.len(), step.after.len()] == [restarts; 2]
+        && step.before.len() == restarts
+        && step.after.len() == restarts
         && step.before.iter().all(|precondition| matches!(precondition, Precondition::MayRestart { .. }))
 }
 
@@ -93,10 +94,14 @@ mod tests {
 
     /// Builds a step that restarts three members whose pods have already been recreated.
     fn restart_all_step(fake: &Fake) -> Step {
-        let (mut before, mut actions, mut after) = (Vec::new(), Vec::new(), Vec::new());
+        let mut before = Vec::new();
+        let mut actions = Vec::new();
+        let mut after = Vec::new();
         for ordinal in 0..3 {
-            let (name, pod_uid) = (fake.names.member(ordinal), format!("old-{ordinal}"));
-            let (peer_url, why) = (fake.names.peer_url(ordinal), RestartReason::Asked);
+            let name = fake.names.member(ordinal);
+            let pod_uid = format!("old-{ordinal}");
+            let peer_url = fake.names.peer_url(ordinal);
+            let why = RestartReason::Asked;
             before.push(Precondition::MayRestart { ordinal, full: false, unreachable: false });
             after.push(Wait::Restarted { ordinal, peer_url, pod_uid: pod_uid.clone() });
             actions.push(Action::Restart { ordinal, name, pod_uid, why, hand_over: Vec::new() });

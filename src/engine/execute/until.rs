@@ -62,7 +62,8 @@ impl<W: World> Run<'_, W> {
         pause: Duration,
         mut probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, Why>, Halt>,
     ) -> Result<Result<T, Why>, Halt> {
-        let (mut began, mut retries) = (self.world.now(), 0);
+        let mut began = self.world.now();
+        let mut retries = 0;
         loop {
             let why = match probe(self).await? {
                 Probe::Done(value) => return Ok(Ok(value)),

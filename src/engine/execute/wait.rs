@@ -35,7 +35,8 @@ impl<W: World> Run<'_, W> {
             Ok(Probe::NotYet((ordinal, missing)))
         });
         let Err((ordinal, missing)) = holds.await? else { return Ok(()) };
-        let (name, seconds) = (self.names.member(ordinal), self.options.step_timeout.as_secs());
+        let name = self.names.member(ordinal);
+        let seconds = self.options.step_timeout.as_secs();
         Err(self.gave_up(ordinal, format!("timed out on {name}: waited {seconds} s for {missing}")).await)
     }
 }

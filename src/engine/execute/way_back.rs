@@ -28,14 +28,16 @@ impl<W: World> Run<'_, W> {
         let mut details = vec!["no data was deleted".to_owned()];
         let is_saved =
             self.journal.run.iter().flat_map(|run| &run.snapshot).any(|saved| saved.path == file.path);
-        details.extend((is_saved && self.names.data_in_pods).then(|| {
+        if is_saved && self.names.data_in_pods {
             let again = Command::plan(Intent {
                 restore: Some(Restore::Survivors),
                 abandon: true,
                 ..Intent::default()
             });
-            format!("to do without the bucket, set ESTACK_SNAPSHOT_DIR to a folder, and run {again}")
-        }));
+            details.push(format!(
+                "to do without the bucket, set ESTACK_SNAPSHOT_DIR to a folder, and run {again}"
+            ));
+        }
         Err(Halt::Stopped { reason: format!("the snapshot cannot be read back: {why}"), details })
     }
 
@@ -46,10 +48,8 @@ impl<W: World> Run<'_, W> {
     /// more question later, which does not justify failing a restore.
     pub(super) async fn record_choice(&mut self) -> Result<(), Halt> {
         let source = self.journal.run.as_ref().and_then(|run| {
-            let saved = run
-                .snapshot
-                .as_ref()
-                .filter(|_| run.intended.restore.as_ref().is_some_and(|restore| restore.is_recovery()));
+            let is_recovery = run.intended.restore.as_ref().is_some_and(|restore| restore.is_recovery());
+            let saved = if is_recovery { run.snapshot.as_ref() } else { None };
             source(&run.intended).or(saved.map(|saved| saved.path.as_str())).map(str::to_owned)
         });
         let via = self.answered.unwrap_or(0);

@@ -30,7 +30,9 @@ impl<W: World> Run<'_, W> {
                 Lookup::Absent => true,
                 Lookup::Failed(_) => false,
             };
-            lost.extend(is_lost.then_some(name));
+            if is_lost {
+                lost.push(name);
+            }
         }
         if lost.is_empty() || recorded.len() - lost.len() >= quorum(recorded.len()) {
             return Ok(());
