@@ -25,7 +25,7 @@ impl<W: World> Run<'_, W> {
         }
         if !unchecked.is_empty() {
             self.note(format!(
-                "room for a second copy of the database was not checked: {}",
+                "could not check the free disk space needed for defragmentation: {}",
                 each_once(unchecked)
             ));
         }
@@ -47,7 +47,7 @@ impl<W: World> Run<'_, W> {
         self.until_nothing_lacks(async |run| {
             if run.world.vitals(ordinal).await.is_ok_and(|vitals| vitals.snapshots > 0) {
                 return Ok(Probe::NotYet(format!(
-                    "{name} to finish sending a snapshot, or for its reader to end"
+                    "{name} to finish sending a snapshot, or for the client to disconnect"
                 )));
             }
             Ok(Probe::Done(()))

@@ -99,7 +99,7 @@ impl<W: World> Run<'_, W> {
         let began = self.world.now();
         let pod = self.moving(async |world| world.try_source(cluster_id, pod).await).await??;
         let seconds = self.world.now().duration_since(began).as_secs();
-        self.note(format!("the trial took {seconds} s. Writes should pause for less than that, plus the time to stop the source"));
+        self.note(format!("the trial restore took {seconds} s. Writes should pause for less than that, plus the time to stop the source"));
         self.ensure_first_pvc(claim).await?;
         self.start_receiver(&pod).await
     }
@@ -171,7 +171,7 @@ impl<W: World> Run<'_, W> {
                     return Ok(saved);
                 }
                 Err(Failure::NotNow(why) | Failure::Unknown(why)) if attempts < MAX_ATTEMPTS => {
-                    self.note(format!("the snapshot is tried again: {why}"));
+                    self.note(format!("retrying the snapshot: {why}"));
                     self.pause(SECOND).await?;
                 }
                 Err(failure) => return Err(failure.into()),
@@ -190,7 +190,8 @@ impl<W: World> Run<'_, W> {
             // way to find out.
             self.record_move(self.recorded_move()?.fence, Phase::Fenced, None).await?;
             self.note(
-                "the copy no longer has all of the source, which has to run and be copied again".to_owned(),
+                "the copy is outdated or missing; the source must be running so that it can be copied again"
+                    .to_owned(),
             );
             self.block_source_writes().await?;
             self.copy_source(claim, pod).await?;
@@ -286,7 +287,7 @@ impl<W: World> Run<'_, W> {
         let Ok(hash) = or_later(self.world.hash(0, 0).await)? else { return Ok(true) };
         if hash.compacted != copied.hash.compacted {
             self.note(
-                "the hashes cannot be compared after a compaction; the snapshot's checksum was right"
+                "the hashes cannot be compared after a compaction; the snapshot's checksum is valid"
                     .to_owned(),
             );
         } else if hash != copied.hash {

@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
                 Action::RestartTogether { ordinals } => ordinals.as_slice(),
                 Action::Defragment { ordinal, name, .. } if self.world.status(*ordinal).await.is_err() => {
                     notes.push(format!(
-                        "{name} may still be defragmenting, and serves nothing until it is done"
+                        "{name} may still be defragmenting, and is unavailable until it finishes"
                     ));
                     continue;
                 }
@@ -107,7 +107,7 @@ impl<W: World> Run<'_, W> {
             .filter_map(Lookup::found)
             .find(|pod| pod.trouble.as_ref().is_some_and(lacks_image))?;
         Some(format!(
-            "{} cannot get its image. If the stack file or a shared file names the wrong one, correct or revert \
+            "{} cannot pull its image. If the stack file or a shared file names the wrong one, correct or revert \
              that file before you apply again",
             pod.name
         ))

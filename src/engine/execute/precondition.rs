@@ -103,8 +103,8 @@ impl<W: World> Run<'_, W> {
         };
         if self.may_serve().await {
             return stopped(
-                "the cluster seems to serve again",
-                &format!("{} drops the recovery", Command::abandon()),
+                "the cluster appears to be serving clients again",
+                &format!("run {} to cancel the recovery", Command::abandon()),
             );
         }
         // Volumes are read again after the members have stopped, but data in a pod is lost with the pod.

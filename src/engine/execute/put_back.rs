@@ -166,7 +166,7 @@ impl WriteProgress {
         let named: Vec<String> =
             self.changed.iter().take(MAX_LISTED_KEYS).map(|key| format!("`{key}`")).collect();
         format!(
-            "{written}, and left {} that a client or an earlier attempt has changed since revision {}: {}{}",
+            "{written}, and skipped {} that a client or an earlier attempt has changed since revision {}: {}{}",
             self.changed.len(),
             keys.planned_at,
             named.join(", "),

@@ -88,13 +88,12 @@ impl<W: World> Run<'_, W> {
                 return Ok(());
             }
             Some(Wanting::Nothing) => format!("no volume has a usable database; {snapshot}"),
-            Some(Wanting::Older(best)) => format!("the best database has revision {best}, but {snapshot}"),
+            Some(Wanting::Older(best)) => {
+                format!("the newest database found has revision {best}, but {snapshot}")
+            }
         };
         let help = newest.map(|newest| {
-            format!(
-                "`etcdctl-stack status FILE` prints the command that goes back to {}",
-                quoted(&newest.path)
-            )
+            format!("`etcdctl-stack status FILE` prints the command to restore {}", quoted(&newest.path))
         });
         Err(Halt::Stopped { reason, details: help.into_iter().collect() })
     }
@@ -108,7 +107,7 @@ impl<W: World> Run<'_, W> {
         Halt::Stopped {
             reason: format!("the volume of {name} could not be read: {reason}"),
             details: vec![format!(
-                "nothing is known of its data; only if that volume is gone for good, delete PVC {claim} and pod {name}, and apply again"
+                "that volume may have the newest data; only if it is permanently lost, delete PVC {claim} and pod {name}, and apply again"
             )],
         }
     }

@@ -137,7 +137,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn not_adopted(&mut self, replicas: usize) -> Result<super::awaited::Missing, Halt> {
         let key = self.names.stateful_set();
         let Some(live) = self.look(&key).await? else {
-            return Err(Halt::because(format!("`{key}` is gone again")));
+            return Err(Halt::because(format!("`{key}` was deleted after it was recreated")));
         };
         if !self.template().await?.settled {
             return Ok(Some((0, self.controller_to_see())));

@@ -126,7 +126,7 @@ impl<W: World> Run<'_, W> {
         };
         Err(Halt::Stopped {
             reason: format!("{} {what}", key.name),
-            details: vec!["no member was stopped; `apply` brings the snapshot in again".to_owned()],
+            details: vec!["no member was stopped; run `apply` to transfer the snapshot again".to_owned()],
         })
     }
 
@@ -141,7 +141,7 @@ impl<W: World> Run<'_, W> {
             (Some(Source::Snapshot { sha256, path, .. }), _) | (_, Some(Snapshot { sha256, path, .. })) => {
                 Ok(SnapshotFile { sha256, path })
             }
-            _ => Err(Halt::because("no snapshot was saved to restore")),
+            _ => Err(Halt::because("there is no saved snapshot to restore")),
         }
     }
 

@@ -35,7 +35,7 @@ impl<W: World> Run<'_, W> {
                 ..Intent::default()
             });
             details.push(format!(
-                "to do without the bucket, set ESTACK_SNAPSHOT_DIR to a folder, and run {again}"
+                "to recover without the bucket, set ESTACK_SNAPSHOT_DIR to a folder, and run {again}"
             ));
         }
         Err(Halt::Stopped { reason: format!("the snapshot cannot be read back: {why}"), details })
@@ -55,7 +55,7 @@ impl<W: World> Run<'_, W> {
         let via = self.answered.unwrap_or(0);
         match self.world.record_choice(via, source).await {
             Err(lost @ Failure::LockLost(_)) => return Err(lost.into()),
-            Err(why) => self.note(format!("later advice may still offer the data that was given up, because the choice was not recorded: {why}")),
+            Err(why) => self.note(format!("could not record which data you chose, so later advice may suggest restoring the data you discarded: {why}")),
             Ok(()) => {}
         }
         Ok(())
@@ -71,10 +71,7 @@ impl<W: World> Run<'_, W> {
             Ok(if is_ready { Probe::Done(()) } else { Probe::NotYet(()) })
         });
         if is_ready.await?.is_err() {
-            self.note(format!(
-                "{} is not Ready yet; until it is, what clients write has no backup",
-                key.name
-            ));
+            self.note(format!("{} is not Ready yet; until it is, new writes are not backed up", key.name));
         }
         Ok(())
     }
