@@ -19,7 +19,7 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
         &desired.names.namespace,
         live.journal.found().is_some_and(|journal| journal.unfinished().is_some()),
     );
-    let is_new = is_due(desired, live, plan)
+    let configures_backup = is_due(desired, live, plan)
         && live.failed_backup_test.is_none()
         && !is_resumed
         && plan.intended.restore.is_none();
@@ -35,8 +35,12 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
             format!("PVC `{name}` in `backup.claim` does not exist"),
             &format!("create it in namespace {namespace}"),
         );
-        if is_new { plan.blocked.push(missing) } else { plan.warnings.push(missing.into_warning()) }
-    } else if is_new {
+        if configures_backup {
+            plan.blocked.push(missing)
+        } else {
+            plan.warnings.push(missing.into_warning())
+        }
+    } else if configures_backup {
         let guard = if desired.stack.guard_saves_snapshots() {
             ". The guard keeps it mounted, so it must be ReadWriteMany"
         } else {

@@ -34,17 +34,20 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     let Some(recorded) = journal.and_then(|journal| journal.place.as_ref()) else {
         let Some(set) = live.object(&desired.names.stateful_set()) else {
             if has_unrecorded_cluster(desired, live) {
-                return other_own_folder(desired, own_folder(&live.journal.found()?.place.as_ref()?.folder));
+                return check_data_folder(
+                    desired,
+                    parse_data_folder(&live.journal.found()?.place.as_ref()?.folder),
+                );
             }
-            let marked_claim = live.claims.found()?.iter().find(|claim| claim.cluster_id.is_some())?;
-            return other_own_folder(desired, marked_claim.own_folder.as_deref());
+            let annotated_pvc = live.claims.found()?.iter().find(|claim| claim.cluster_id.is_some())?;
+            return check_data_folder(desired, annotated_pvc.own_folder.as_deref());
         };
         let etcd = set.etcd()?;
         let flag_prefix = format!("--data-dir={DATA_MOUNT}/");
         let path = items(&etcd["args"]).find_map(|argument| argument.as_str()?.strip_prefix(&flag_prefix));
-        return other_own_folder(desired, path.and_then(own_folder));
+        return check_data_folder(desired, path.and_then(parse_data_folder));
     };
-    let mut blocked = other_place(desired, recorded, journal?.folder.as_ref())?;
+    let mut blocked = check_recorded_location(desired, recorded, journal?.folder.as_ref())?;
     if !live.has_records() {
         blocked.reason += &format!(", according to the annotation `{VOLUME_RECORD}` of their PVCs");
     }
@@ -53,10 +56,14 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
 
 /// Compares the stack file with the data location in the journal. `active` is the data directory in use, and is only
 /// set if the stack has been restored.
-fn other_place(desired: &Desired, recorded: &DataPlace, active: Option<&String>) -> Option<Blocked> {
+fn check_recorded_location(
+    desired: &Desired,
+    recorded: &DataPlace,
+    active: Option<&String>,
+) -> Option<Blocked> {
     let wanted = desired.names.data_place();
-    if let Some(reason) =
-        other_own_folder(desired, own_folder(&recorded.folder)).filter(|_| recorded.claim == wanted.claim)
+    if let Some(reason) = check_data_folder(desired, parse_data_folder(&recorded.folder))
+        .filter(|_| recorded.claim == wanted.claim)
     {
         return Some(reason);
     }
@@ -86,30 +93,30 @@ fn other_place(desired: &Desired, recorded: &DataPlace, active: Option<&String>)
         },
         _ => return None,
     };
-    Some(cannot_change(key, &place, old))
+    Some(immutable_key_error(key, &place, old))
 }
 
 /// Extracts the value of `cluster.data_folder` from the members' data path. Returns `None` if the path has no
 /// per-member subdirectory.
-fn own_folder(path: &str) -> Option<&str> {
+fn parse_data_folder(path: &str) -> Option<&str> {
     path.split_once("/$(POD_NAME)/").map(|(own, _)| own)
 }
 
 /// Blocks the plan if `cluster.data_folder` differs from `actual`, the value that the members use.
-fn other_own_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> {
+fn check_data_folder(desired: &Desired, actual: Option<&str>) -> Option<Blocked> {
     (actual != desired.names.own_folder.as_deref()).then(|| match actual {
-        Some(own) => cannot_change(
+        Some(own) => immutable_key_error(
             "cluster.data_folder",
             &format!("below the folder `{own}`"),
             Some(format!("\"{own}\"")),
         ),
-        None => cannot_change("cluster.data_folder", "in the same place on every volume", None),
+        None => immutable_key_error("cluster.data_folder", "in the same place on every volume", None),
     })
 }
 
 /// Builds the error for a change to the immutable `key`. `place` describes where the data is. `old` is the key's
 /// previous value, or `None` if it was not set.
-fn cannot_change(key: &str, place: &str, old: Option<String>) -> Blocked {
+fn immutable_key_error(key: &str, place: &str, old: Option<String>) -> Blocked {
     let undo = old.map_or_else(|| format!("remove `{key}`"), |old| format!("set `{key}` back to {old}"));
     Blocked::because(
         Code::Immutable,

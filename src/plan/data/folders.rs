@@ -46,7 +46,7 @@ fn reconciled(desired: &Desired, live: &Live) -> Reconciled {
 }
 
 /// The first member's PVC. `None` if it was not found, or if members have no volumes.
-fn first_claim<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> {
+fn first_member_pvc<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> {
     if desired.names.data_in_pods { None } else { live.claim(&desired.names.claim(0).name) }
 }
 
@@ -63,11 +63,11 @@ pub(super) fn record(desired: &Desired, live: &Live) -> Result<VolumeRecord, Str
 /// Returns true if the members were switched away from the data directory that last served clients, and no run made
 /// that switch.
 pub(super) fn is_unapproved(desired: &Desired, live: &Live) -> bool {
-    let has_choice = live
+    let can_switch_back = live
         .journal
         .found()
         .is_some_and(|journal| journal.previous().is_some() && journal.unfinished_restore().is_none());
-    has_choice && reconciled(desired, live).record.served.excludes(&data_folder(desired, live))
+    can_switch_back && reconciled(desired, live).record.served.excludes(&data_folder(desired, live))
 }
 
 /// Returns true if another data directory may have newer writes than the active one.
@@ -81,7 +81,7 @@ pub(super) fn may_be_outdated(desired: &Desired, live: &Live) -> bool {
 pub fn has_unrecorded_cluster(desired: &Desired, live: &Live) -> bool {
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
     founding
-        .zip(first_claim(desired, live))
+        .zip(first_member_pvc(desired, live))
         .is_some_and(|(founding, claim)| founding.claim_uid.as_ref().is_none_or(|uid| *uid == claim.uid))
 }
 
@@ -92,12 +92,12 @@ pub fn has_unrecorded_cluster(desired: &Desired, live: &Live) -> bool {
 pub fn is_replaced(desired: &Desired, live: &Live) -> bool {
     let has_served = !record(desired, live).is_ok_and(|record| record.served.is_nothing());
     // Moves and restores into a new stack create the first PVC themselves.
-    let has_created = |journal: &Journal| {
+    let has_created_pvc = |journal: &Journal| {
         journal.moving.is_some() || journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some())
     };
     let is_explained =
-        |claim: &Claim| claim.record.is_some() || live.journal.found().is_some_and(has_created);
+        |claim: &Claim| claim.record.is_some() || live.journal.found().is_some_and(has_created_pvc);
     has_served
         || !matches!(recorded_cluster(desired, live), Ok(None))
-        || first_claim(desired, live).is_some_and(|claim| !is_explained(claim))
+        || first_member_pvc(desired, live).is_some_and(|claim| !is_explained(claim))
 }

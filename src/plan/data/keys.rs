@@ -33,7 +33,7 @@ use crate::{
 };
 
 /// How many bytes a database needs for each key, besides the key and its value.
-const IN_DATABASE: u64 = 64;
+const OVERHEAD_BYTES_PER_KEY: u64 = 64;
 
 /// Returns true if `--restore` writes keys into the running cluster instead of replacing the members' databases.
 pub fn means_keys(names: &Names, prefix: Option<&Key>) -> bool {
@@ -48,22 +48,23 @@ pub fn is_asked(desired: &Desired, intent: &Intent) -> bool {
 
 /// Returns the key restore requested by the command line or by an unfinished run, and whether that run has already
 /// written the keys. Repeating the unfinished run's command keeps its `planned_at`.
-fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option<PutBack>, bool) {
+fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option<PutBack>, bool) {
     let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
-    let (begun, is_done) =
+    let (unfinished, is_done) =
         (run.and_then(|run| run.put_back.clone()), run.is_some_and(|run| run.keys_are_back));
-    let Some(asked) = as_typed(desired, observed, intent).filter(|_| is_asked(desired, intent)) else {
-        return (begun, is_done);
+    let Some(request) = request_from_flags(desired, observed, intent).filter(|_| is_asked(desired, intent))
+    else {
+        return (unfinished, is_done);
     };
     // Repeating the command must not restore keys that clients have deleted since the first attempt.
-    let is_same = |begun: &PutBack| {
-        (&begun.prefix, begun.overwrite, begun.origin.typed().1)
-            == (&asked.prefix, asked.overwrite, asked.origin.typed().1)
-            && intent.planned_at.is_none_or(|typed| typed == begun.planned_at)
+    let is_same = |unfinished: &PutBack| {
+        (&unfinished.prefix, unfinished.overwrite, unfinished.origin.typed().1)
+            == (&request.prefix, request.overwrite, request.origin.typed().1)
+            && intent.planned_at.is_none_or(|typed| typed == unfinished.planned_at)
     };
-    match begun.filter(is_same) {
-        Some(begun) => (Some(PutBack { origin: asked.origin, ..begun }), is_done),
-        None => (Some(asked), false),
+    match unfinished.filter(is_same) {
+        Some(unfinished) => (Some(PutBack { origin: request.origin, ..unfinished }), is_done),
+        None => (Some(request), false),
     }
 }
 
@@ -71,7 +72,7 @@ fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option
 ///
 /// `--planned-at` defaults to the highest revision that a member reports. Without `--prefix`, all keys are
 /// overwritten.
-fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<PutBack> {
+fn request_from_flags(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<PutBack> {
     let cluster_id = recorded_cluster(desired, &observed.live).ok().flatten();
     let current_revision = match &observed.members {
         Members::Read(reading) if cluster_id.is_some() => {
@@ -93,13 +94,15 @@ fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<P
 ///
 /// The boolean is true if the comparison only previews the effect of a full restore, so no keys will be written.
 pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<(PutBack, bool)> {
-    let (asked, is_shown) = match requested(desired, observed, intent) {
+    let (request, is_preview) = match requested_key_restore(desired, observed, intent) {
         _ if intent.end.is_some() => return None,
-        _ if intent.show_keys && !is_asked(desired, intent) => (as_typed(desired, observed, intent)?, true),
-        (asked, is_done) => (asked.filter(|_| !is_done)?, false),
+        _ if intent.show_keys && !is_asked(desired, intent) => {
+            (request_from_flags(desired, observed, intent)?, true)
+        }
+        (request, is_done) => (request.filter(|_| !is_done)?, false),
     };
     let has_quorum = matches!(&observed.members, Members::Read(reading) if reading.linearizable);
-    (has_quorum || asked.cluster_id.is_none()).then_some((asked, is_shown))
+    (has_quorum || request.cluster_id.is_none()).then_some((request, is_preview))
 }
 
 /// Stores the requested key restore in `intended`, and rejects invalid combinations of flags.
@@ -109,7 +112,7 @@ pub fn resolve(
     intent: &Intent,
     intended: &mut Intended,
 ) -> Option<Blocked> {
-    (intended.put_back, intended.keys_are_back) = requested(desired, observed, intent);
+    (intended.put_back, intended.keys_are_back) = requested_key_restore(desired, observed, intent);
     let (reason, help) = match &intent.restore {
         _ if is_asked(desired, intent) => return None,
         Some(Restore::Revision(_)) => {
@@ -124,7 +127,7 @@ pub fn resolve(
         ),
         _ => return None,
     };
-    Some(cannot(reason, help))
+    Some(cannot_restore(reason, help))
 }
 
 /// The steps, blocking problems and warnings that a key restore adds to a plan.
@@ -138,49 +141,51 @@ pub struct Planned {
 /// Plans the step that restores the keys, or explains why they cannot be restored. There is no step if no key needs
 /// writing. A step that resets or deletes keys needs `--allow-rollback`.
 ///
-/// If `saves` is true, the plan saves a snapshot first, unless this run creates the cluster.
-pub fn plan(given: Given<'_>, saves: bool) -> Planned {
+/// If `needs_snapshot` is true, the plan saves a snapshot first, unless this run creates the cluster.
+pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
     let Given { observed, intended, .. } = given;
-    let Some(asked) = intended.put_back.as_ref().filter(|_| !intended.keys_are_back) else {
+    let Some(request) = intended.put_back.as_ref().filter(|_| !intended.keys_are_back) else {
         return Planned::default();
     };
     let changes = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
-    if let Some(reason) = refused(given, asked).or_else(|| too_large(given, changes?)) {
+    if let Some(reason) = check_preconditions(given, request).or_else(|| check_size_limits(given, changes?)) {
         return Planned { blocked: vec![reason], ..Planned::default() };
     }
-    let mut warnings = changes.map(left_alone).unwrap_or_default();
+    let mut warnings = changes.map(skipped_key_warnings).unwrap_or_default();
     if changes.is_some_and(|changes| changes.writes() == 0) {
         return Planned { warnings, ..Planned::default() };
     }
     let resets = changes.is_some_and(|changes| changes.reset + changes.delete > 0);
-    let action = Action::PutKeysBack { keys: asked.clone(), max_request: limits_in_force(given).1 };
-    let step = Step::new(title(asked, changes), vec![action]).costing(resets.then_some(Cost::Rollback));
-    warnings.push(match asked.cluster_id {
+    let action = Action::PutKeysBack { keys: request.clone(), max_request: effective_limits(given).1 };
+    let step =
+        Step::new(step_title(request, changes), vec![action]).costing(resets.then_some(Cost::Rollback));
+    warnings.push(match request.cluster_id {
         Some(_) => "keys come back up to 100 at a time, not atomically; watchers see ordinary puts, with new revisions",
         None => "the keys get new, low revisions: restart every client that watched the earlier cluster",
     }.to_owned());
-    let first = (saves && asked.cluster_id.is_some()).then(Step::snapshot);
+    let first = (needs_snapshot && request.cluster_id.is_some()).then(Step::snapshot);
     Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
 }
 
 /// Builds the step's title. If the keys were not compared, `changes` is `None` and the title has no key counts.
-fn title(asked: &PutBack, changes: Option<&KeyChanges>) -> String {
+fn step_title(request: &PutBack, changes: Option<&KeyChanges>) -> String {
     let (back, deleted) =
         changes.map_or((None, 0), |changes| (Some(changes.create + changes.reset), changes.delete));
     let back = back.map_or("the keys".to_owned(), |back| count(back, "key"));
     let deleted =
         if deleted > 0 { format!(" and delete {}", count(deleted, "newer key")) } else { String::new() };
-    let from = match &asked.origin {
+    let from = match &request.origin {
         Origin::Revision(revision) => format!("revision {revision}"),
         Origin::Snapshot { path, .. } => path.rsplit('/').next().unwrap_or_default().to_owned(),
     };
-    let except =
-        asked.cluster_id.map(|_| format!(", except those that change after revision {}", asked.planned_at));
-    format!("put back {back}{} from {from}{deleted}{}", asked.prefix.under(), except.unwrap_or_default())
+    let except = request
+        .cluster_id
+        .map(|_| format!(", except those that change after revision {}", request.planned_at));
+    format!("put back {back}{} from {from}{deleted}{}", request.prefix.under(), except.unwrap_or_default())
 }
 
 /// Warns about keys that the plan skips, and warns if there are no keys to write.
-fn left_alone(changes: &KeyChanges) -> Vec<String> {
+fn skipped_key_warnings(changes: &KeyChanges) -> Vec<String> {
     let stay = format!(
         "left alone, because they were written since: {}. `--overwrite` resets or deletes them",
         count(changes.stay, "key")
@@ -192,7 +197,7 @@ fn left_alone(changes: &KeyChanges) -> Vec<String> {
     warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
 }
 
-/// With `--show-keys`, describes how many keys a full restore recreates, resets and deletes, or why they could not be
+/// With `--keys`, describes how many keys a full restore recreates, resets and deletes, or why they could not be
 /// compared. A failed comparison does not block the plan.
 pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<String> {
     let why = match observed.live.keys.as_ref().filter(|_| intent.show_keys) {
@@ -208,20 +213,20 @@ pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) ->
     intent.show_keys.then(|| format!("the keys were not compared: {why}"))
 }
 
-fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
+fn cannot_restore(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotRestore, reason, help)
 }
 
 /// Checks the preconditions for restoring keys, such as a quorum and a recent enough etcd, and returns the first that
-/// fails. `too_large` checks the size limits.
-fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
+/// fails. `check_size_limits` checks the size limits.
+fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let oldest = roster
         .reading
         .and_then(|reading| reading.versions().into_iter().min())
         .unwrap_or(desired.stack.version);
     let is_stopped = given.bootstrapped && observed.members == Members::NotRunning;
-    if is_stopped || asked.cluster_id.is_some() && !roster.has_quorum() {
+    if is_stopped || request.cluster_id.is_some() && !roster.has_quorum() {
         let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
         let help = if run.is_some_and(|run| run.intended.put_back.is_some()) {
             format!(
@@ -231,58 +236,64 @@ fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
         } else {
             "`status` says how to bring the cluster back first".to_owned()
         };
-        return Some(cannot("keys can only be put back while the cluster has a quorum", help));
+        return Some(cannot_restore("keys can only be put back while the cluster has a quorum", help));
     }
-    if asked.cluster_id.is_none()
+    if request.cluster_id.is_none()
         && given.bootstrapped
         && given.observed.live.journal.found().is_none_or(|journal| journal.founding.is_none())
     {
-        return Some(cannot(
+        return Some(cannot_restore(
             "a cluster cannot be adopted and restored in one plan",
             "adopt it first, then restore",
         ));
     }
-    if asked.cluster_id.is_none() && observed.live.is_restored() && !desired.names.data_in_pods {
+    if request.cluster_id.is_none() && observed.live.is_restored() && !desired.names.data_in_pods {
         let help = "finish that first: `status` says how";
-        return Some(cannot("keys cannot be put back into restored data that has not started yet", help));
+        return Some(cannot_restore(
+            "keys cannot be put back into restored data that has not started yet",
+            help,
+        ));
     }
     // A move creates the client Service early, and a plan restores keys as soon as that Service exists.
     if !given.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) {
         let help = format!("first create the cluster with {}", Command::apply(Intent::default()));
-        return Some(cannot("keys cannot be put back into a stack that only a move has prepared", help));
+        return Some(cannot_restore(
+            "keys cannot be put back into a stack that only a move has prepared",
+            help,
+        ));
     }
     if oldest < WATCHES_FROM {
         let reason = format!(
             "putting keys back needs etcd {WATCHES_FROM} or newer: {oldest} may hide a delete from this tool"
         );
-        return Some(cannot(reason, "first upgrade with `cluster.version`"));
+        return Some(cannot_restore(reason, "first upgrade with `cluster.version`"));
     }
-    if matches!(asked.origin, Origin::Revision(revision) if revision > asked.planned_at)
-        && asked.cluster_id.is_some()
+    if matches!(request.origin, Origin::Revision(revision) if revision > request.planned_at)
+        && request.cluster_id.is_some()
     {
         let reason = format!(
             "`{}` is in the future: the keys are compared with revision {}",
-            asked.origin.typed().0,
-            asked.planned_at
+            request.origin.typed().0,
+            request.planned_at
         );
-        return Some(cannot(reason, "`etcdctl-stack changes FILE` lists the revisions"));
+        return Some(cannot_restore(reason, "`etcdctl-stack changes FILE` lists the revisions"));
     }
     match &observed.live.keys {
         Some(Ok(_)) => None,
-        Some(Err(why)) => Some(not_compared(given, asked, why)),
-        None => {
-            asked.cluster_id.map(|_| cannot("a recording has no keys to compare", "plan without `--against`"))
-        }
+        Some(Err(why)) => Some(comparison_error(given, request, why)),
+        None => request
+            .cluster_id
+            .map(|_| cannot_restore("a recording has no keys to compare", "plan without `--against`")),
     }
 }
 
 /// Explains why the keys could not be compared. If etcd has compacted a required revision, the help gives a new
 /// `plan` command, which uses the unfinished run's snapshot where possible.
-fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked {
-    let PutBack { prefix, overwrite, origin, planned_at, .. } = asked;
+fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> Blocked {
+    let PutBack { prefix, overwrite, origin, planned_at, .. } = request;
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
-    let run = run.filter(|run| run.intended.put_back.as_ref() == Some(asked));
-    let again = |from: &str| {
+    let run = run.filter(|run| run.intended.put_back.as_ref() == Some(request));
+    let plan_again = |from: &str| {
         let prefix = Some(prefix.clone()).filter(|prefix| !prefix.0.is_empty());
         Command::plan(Intent {
             restore: Some(Restore::unread(from.to_owned())),
@@ -299,32 +310,35 @@ fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked
         _ => origin.typed().0,
     };
     match why {
-        NotCompared::PlannedAtInFuture => {
-            cannot(format!("the cluster has not reached revision {planned_at}"), "leave out `--planned-at`")
-        }
-        NotCompared::PlannedAtCompacted => cannot(
+        NotCompared::PlannedAtInFuture => cannot_restore(
+            format!("the cluster has not reached revision {planned_at}"),
+            "leave out `--planned-at`",
+        ),
+        NotCompared::PlannedAtCompacted => cannot_restore(
             format!(
                 "etcd has compacted revision {planned_at}, so nothing shows which keys have changed since the plan"
             ),
-            format!("plan again: {}", again(&from)),
+            format!("plan again: {}", plan_again(&from)),
         ),
         NotCompared::Compacted { oldest, log } => {
             let log = log.as_ref().map(|log| format!(", and {log}")).unwrap_or_default();
             let help = match saved {
-                Some(_) => format!("the snapshot of the unfinished run has it: {}", again(&from)),
+                Some(_) => format!("the snapshot of the unfinished run has it: {}", plan_again(&from)),
                 None => format!(
                     "the oldest revision that etcd has is `@{oldest}`. For older keys, name a snapshot: {}",
-                    again("latest")
+                    plan_again("latest")
                 ),
             };
-            cannot(format!("etcd has compacted `{}`{log}", origin.typed().0), help)
+            cannot_restore(format!("etcd has compacted `{}`{log}", origin.typed().0), help)
         }
         NotCompared::Failed(why, help) => {
             let help =
                 help.clone().unwrap_or("`etcdctl-stack backups FILE` lists what can be restored".to_owned());
-            cannot(format!("the old keys cannot be read: {why}"), help)
+            cannot_restore(format!("the old keys cannot be read: {why}"), help)
         }
-        NotCompared::NoAnswer(why) => cannot(format!("the keys cannot be read now: {why}"), "plan again"),
+        NotCompared::NoAnswer(why) => {
+            cannot_restore(format!("the keys cannot be read now: {why}"), "plan again")
+        }
     }
 }
 
@@ -332,7 +346,7 @@ fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked
 ///
 /// Each is the smaller of the running value and the stack file's value, because the keys are written before any
 /// member restarts with higher limits.
-fn limits_in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, u64) {
+fn effective_limits(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, u64) {
     let (etcd, set) = (&desired.stack.etcd, observed.live.object(&desired.names.stateful_set()));
     let quotas = roster.members().filter_map(Known::answer).filter_map(|status| running_quota(status, set));
     let request = set.and_then(|set| option(set.etcd()?, "max-request-bytes")?.parse().ok());
@@ -341,8 +355,8 @@ fn limits_in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, 
 
 /// Blocks the plan if the keys exceed this tool's size limit, etcd's request size limit or the database quota.
 /// Hitting either of etcd's limits would leave the keys partly restored.
-fn too_large(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
-    let (roster, (quota, max_request)) = (given.roster, limits_in_force(given));
+fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
+    let (roster, (quota, max_request)) = (given.roster, effective_limits(given));
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
     if limit::OLD_KEYS.admit(changes.old_bytes).is_err() {
         let reason = format!(
@@ -366,7 +380,7 @@ fn too_large(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
     }
     let in_use =
         roster.members().filter_map(Known::answer).map(|status| status.db_size_in_use.unsigned_abs()).max();
-    let needs = in_use.unwrap_or(0) + changes.bytes + IN_DATABASE * changes.writes() as u64;
+    let needs = in_use.unwrap_or(0) + changes.bytes + OVERHEAD_BYTES_PER_KEY * changes.writes() as u64;
     let is_full =
         roster.reading.is_some_and(|reading| reading.alarms.iter().any(|alarm| alarm.is_of_space()));
     if needs < quota && !is_full {

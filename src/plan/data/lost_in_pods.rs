@@ -28,27 +28,27 @@ use crate::{
 /// file. Members beyond that size are skipped, because they are being removed anyway.
 pub fn lost<'a>(roster: &'a Roster<'a>, wanted: usize) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
     let highest = roster.highest_listed();
-    roster.members().take(wanted).filter(move |known| Some(known.ordinal) <= highest).filter_map(|known| {
-        let claim_uid = known.record.map(|record| record.claim_uid.clone());
-        let is_gone = match known.listed {
-            Some(_) => known.has_started() && !known.has_data_in_pod(),
+    roster.members().take(wanted).filter(move |member| Some(member.ordinal) <= highest).filter_map(|member| {
+        let claim_uid = member.record.map(|record| record.claim_uid.clone());
+        let is_gone = match member.listed {
+            Some(_) => member.has_started() && !member.has_data_in_pod(),
             // A run that was replacing the member was interrupted, or someone removed the member.
-            None => known.record.is_some(),
+            None => member.record.is_some(),
         };
-        is_gone.then(|| (known, Replaced { id: known.id(), started: true, claim_uid }))
+        is_gone.then(|| (member, Replaced { id: member.id(), started: true, claim_uid }))
     })
 }
 
 /// When a plan creates a cluster without volumes, warns how many lost pods it takes to lose all data.
 pub fn warning(given: Given<'_>) -> Option<String> {
     let members = usize::from(given.desired.stack.members);
-    let fatal = members - quorum(members) + 1;
+    let fatal_losses = members - quorum(members) + 1;
     let is_guarded = given.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::LostPod));
     let when = if is_guarded { "with the help of the guard" } else { "with the next `apply`" };
     (given.desired.names.data_in_pods && !given.bootstrapped).then(|| {
         format!(
             "members keep their data in their pods: one that loses its pod gets the data back from the others \
-             {when}, and if {fatal} of {members} are lost before that, all data is lost"
+             {when}, and if {fatal_losses} of {members} are lost before that, all data is lost"
         )
     })
 }
@@ -56,13 +56,19 @@ pub fn warning(given: Given<'_>) -> Option<String> {
 /// Blocks deleting the pods while an unresponsive member's pod may hold the newest data. Returns `None` if a quorum
 /// of voters responds, because one of them has every acknowledged write.
 pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
-    let answers =
+    let responding_voters =
         roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter).count();
-    let is_unread = |known: &&Known<'_>| {
-        known.has_data_in_pod() && known.answer().is_none() && known.pod.is_some_and(|pod| !pod.terminating)
+    let may_have_unsaved_data = |member: &&Known<'_>| {
+        member.has_data_in_pod()
+            && member.answer().is_none()
+            && member.pod.is_some_and(|pod| !pod.terminating)
     };
     // Any quorum includes a member that has every acknowledged write.
-    let name = &roster.members().find(is_unread).filter(|_| answers < quorum(roster.voters()))?.name;
+    let name = &roster
+        .members()
+        .find(may_have_unsaved_data)
+        .filter(|_| responding_voters < quorum(roster.voters()))?
+        .name;
     Some(Blocked::because(
         Code::CannotRecover,
         format!("{name} does not answer, and its pod may have newer data than any other copy"),
@@ -94,26 +100,28 @@ pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> Stri
 pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let roster = given.roster;
     // If the journal was deleted, only the pods show who the members are.
-    let are_unrecorded = roster.members().all(|known| known.record.is_none())
+    let are_unrecorded = roster.members().all(|member| member.record.is_none())
         && matches!(recorded_cluster(given.desired, &given.observed.live), Ok(Some(_)));
     // Learners and removed members may have all the data, but they cannot vote.
-    let votes = |known: &&Known<'_>| match roster.reading {
-        Some(_) => known.is_voter(),
-        None if are_unrecorded => known.pod.is_some(),
-        None => known.record.is_some(),
+    let votes = |member: &&Known<'_>| match roster.reading {
+        Some(_) => member.is_voter(),
+        None if are_unrecorded => member.pod.is_some(),
+        None => member.record.is_some(),
     };
     let (with_data, lost): (Vec<_>, Vec<_>) =
-        roster.members().filter(votes).partition(|known| known.has_data_in_pod());
+        roster.members().filter(votes).partition(|member| member.has_data_in_pod());
     let (voters, needed) = (with_data.len() + lost.len(), quorum(with_data.len() + lost.len()));
     if !given.desired.names.data_in_pods || roster.has_quorum() || voters == 0 || with_data.len() >= needed {
         return None;
     }
-    let names: Vec<&str> = lost.iter().map(|known| known.name.as_str()).collect();
+    let names: Vec<&str> = lost.iter().map(|member| member.name.as_str()).collect();
     let help = match roster.newest_voter() {
-        Some(known) if let Some(more) = way_back::has_more(given, known.answer()?.revision) => more.help?,
-        Some(known) => format!(
+        Some(member) if let Some(newer_backup) = way_back::has_more(given, member.answer()?.revision) => {
+            newer_backup.help?
+        }
+        Some(member) => format!(
             "keep the pod of {}: {} saves its data, and starts a new cluster with the keys",
-            known.name,
+            member.name,
             Command::recover()
         ),
         None => starting_over(given),

@@ -17,14 +17,16 @@ pub fn origin(desired: &Desired, live: &Live) -> Option<String> {
     if live.object(&desired.names.client_service()).is_some() {
         return None;
     }
-    annotated(desired, live).map(str::to_owned).or_else(|| Some(begun(live)?.origin.typed().0))
+    snapshot_from_annotation(desired, live)
+        .map(str::to_owned)
+        .or_else(|| Some(unfinished_key_restore(live)?.origin.typed().0))
 }
 
-fn annotated<'a>(desired: &Desired, live: &'a Live) -> Option<&'a str> {
+fn snapshot_from_annotation<'a>(desired: &Desired, live: &'a Live) -> Option<&'a str> {
     live.object(&desired.names.peer_service())?.annotation(MISSING_KEYS)
 }
 
-fn begun(live: &Live) -> Option<&PutBack> {
+fn unfinished_key_restore(live: &Live) -> Option<&PutBack> {
     live.journal.found().and_then(Journal::keys_for_new_cluster)
 }
 
@@ -32,17 +34,19 @@ fn begun(live: &Live) -> Option<&PutBack> {
 pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Command> {
     let origin = origin(desired, live)?;
     // The annotation always refers to a whole snapshot, so resuming a `--prefix` run would leave keys missing.
-    let begun = begun(live).filter(|keys| keys.prefix.0.is_empty() || annotated(desired, live).is_none());
-    let brings_them = |keys: &PutBack| match begun {
-        Some(begun) => {
-            keys.origin.typed().1 == begun.origin.typed().1 && begun.prefix.0.starts_with(&keys.prefix.0)
+    let unfinished = unfinished_key_restore(live)
+        .filter(|keys| keys.prefix.0.is_empty() || snapshot_from_annotation(desired, live).is_none());
+    let restores_missing_keys = |keys: &PutBack| match unfinished {
+        Some(unfinished) => {
+            keys.origin.typed().1 == unfinished.origin.typed().1
+                && unfinished.prefix.0.starts_with(&keys.prefix.0)
         }
         None => keys.origin.typed().0 == origin && keys.prefix.0.is_empty(),
     };
-    if intended.restore.is_some() || intended.put_back.as_ref().is_some_and(brings_them) {
+    if intended.restore.is_some() || intended.put_back.as_ref().is_some_and(restores_missing_keys) {
         return None;
     }
-    Some(if begun.is_some() { Command::apply(Intent::default()) } else { Command::restore(&origin) })
+    Some(if unfinished.is_some() { Command::apply(Intent::default()) } else { Command::restore(&origin) })
 }
 
 /// Warns if a plan lets clients connect without first restoring the missing keys.

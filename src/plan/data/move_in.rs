@@ -16,7 +16,7 @@
 
 use super::{
     folders,
-    restore::{in_use, over_quota, unusable},
+    restore::{active_folder, check_database_quota, check_snapshot_compatibility},
 };
 use crate::{
     desired::{Desired, moving_pod},
@@ -36,51 +36,58 @@ mod unfinished;
 
 pub use unfinished::{CopyWrites, Stage, Unfinished, back_to_source};
 
-fn moving(live: &Live) -> Option<&Moving> {
+fn recorded_move(live: &Live) -> Option<&Moving> {
     live.journal.found()?.moving.as_ref()
 }
 
 /// Returns the move's phase from the journal, or `Open` if there is no move.
-fn phase(live: &Live) -> Phase {
-    moving(live).map_or(Phase::Open, |moving| moving.phase)
+fn recorded_phase(live: &Live) -> Phase {
+    recorded_move(live).map_or(Phase::Open, |moving| moving.phase)
 }
 
 /// Returns true if the journal's unfinished run is a move. The source may be fenced even if this returns false,
 /// because the journal records the fence separately from the run.
-fn is_begun(live: &Live) -> bool {
+fn has_unfinished_move_run(live: &Live) -> bool {
     live.journal.found().and_then(Journal::unfinished).is_some_and(|run| run.intended.moves_in().is_some())
 }
 
 /// Returns true if the user passed `--move-in`, or if the plan resumes an interrupted move.
-fn is_wanted(live: &Live, intent: &Intent) -> bool {
-    intent.restore.as_ref().map_or(is_begun(live) && !intent.abandon, |asked| *asked == Restore::Moved)
+fn is_move_requested(live: &Live, intent: &Intent) -> bool {
+    intent
+        .restore
+        .as_ref()
+        .map_or(has_unfinished_move_run(live) && !intent.abandon, |asked| *asked == Restore::Moved)
 }
 
 /// Returns true if the plan needs to query the source cluster, because a move is requested or may have fenced it.
 /// Returns false once the stack has its own cluster ID, and for plans that destroy or release the stack.
 pub fn is_about_source(live: &Live, intent: &Intent) -> bool {
     let is_over = live.journal.found().is_some_and(|journal| journal.cluster_id.is_some());
-    !is_over && intent.end.is_none() && (is_wanted(live, intent) || phase(live) > Phase::Open)
+    !is_over
+        && intent.end.is_none()
+        && (is_move_requested(live, intent) || recorded_phase(live) > Phase::Open)
 }
 
-fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
+fn cannot_move(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotMove, reason, help)
 }
 
 /// Returns the source cluster's status, or an error that explains how to connect to it.
-fn source(live: &Live) -> Result<&SourceReading, Blocked> {
+fn require_source_status(live: &Live) -> Result<&SourceReading, Blocked> {
     let help = "if `etcdctl endpoint status` fails too, start the source or correct the variables: ETCDCTL_ENDPOINTS with \
                 every member, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, and ETCDCTL_USER with the role root";
-    let read =
-        live.source.as_ref().ok_or_else(|| cannot("the source was not asked", "plan against the cluster"))?;
+    let read = live
+        .source
+        .as_ref()
+        .ok_or_else(|| cannot_move("the source was not asked", "plan against the cluster"))?;
     let otherwise = ". If it is gone for good, `--restore` the newest file of `moved/` in your snapshot folder into \
                      a stack with another name; that lacks any later change";
-    let help = [help, if phase(live) > Phase::Open { otherwise } else { "" }].concat();
-    read.as_ref().map_err(|why| cannot(format!("the source cannot be read: {why}"), help))
+    let help = [help, if recorded_phase(live) > Phase::Open { otherwise } else { "" }].concat();
+    read.as_ref().map_err(|why| cannot_move(format!("the source cannot be read: {why}"), help))
 }
 
 /// The command that begins or finishes a move.
-fn finish() -> Command {
+fn move_in_command() -> Command {
     Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
 }
 
@@ -92,25 +99,25 @@ fn finish() -> Command {
 pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Result<Step, Blocked>> {
     let live = &observed.live;
     let Some(unfinished) = Unfinished::of(desired, observed) else {
-        return before_the_fence(desired, live, intent);
+        return plan_unfenced_move(desired, live, intent);
     };
-    if is_wanted(live, intent) && !matches!(unfinished.stage, Stage::CopyLost(_)) {
-        return may_continue(desired, live, unfinished).err().map(Err);
+    if is_move_requested(live, intent) && !matches!(unfinished.stage, Stage::CopyLost(_)) {
+        return require_resumable_move(desired, live, unfinished).err().map(Err);
     }
     Some(match unfinished.stage {
-        Stage::CopyLost(_) => Err(cannot(unfinished.describe(), unfinished.way_on())),
-        Stage::Serves => Err(cannot(
+        Stage::CopyLost(_) => Err(cannot_move(unfinished.describe(), unfinished.way_on())),
+        Stage::Serves => Err(cannot_move(
             "the move can no longer be given up: this stack accepts writes, which its source lacks",
             unfinished.way_on(),
         )),
-        Stage::Stopped | Stage::MayServe => Err(cannot(
+        Stage::Stopped | Stage::MayServe => Err(cannot_move(
             "a move is unfinished, and its source was stopped",
             format!("{}. {}", unfinished.way_on(), unfinished.way_back()),
         )),
         Stage::BeforeTheStop if intent.restore.is_some() || intent.scope.is_some() => {
-            Err(cannot("a move is unfinished", unfinished.way_on()))
+            Err(cannot_move("a move is unfinished", unfinished.way_on()))
         }
-        Stage::BeforeTheStop => source(live).map(|_| {
+        Stage::BeforeTheStop => require_source_status(live).map(|_| {
             let title =
                 "lift the fence: the source accepts writes again. This stack's objects and its PVC stay";
             Step::new(title, vec![Action::GiveSourceBack])
@@ -120,15 +127,15 @@ pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
 
 /// Implements `instead` when the journal records no fence. Either the source has not been fenced yet, or the new
 /// cluster already exists and an ordinary plan can finish the run.
-fn before_the_fence(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
-    let has_data = in_use(desired, live).is_some();
-    if has_data && is_begun(live) {
+fn plan_unfenced_move(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
+    let has_data = active_folder(desired, live).is_some();
+    if has_data && has_unfinished_move_run(live) {
         None
-    } else if is_wanted(live, intent) {
-        may_begin(desired, live, has_data).err().map(Err)
+    } else if is_move_requested(live, intent) {
+        require_ready_to_move(desired, live, has_data).err().map(Err)
     } else {
         let title = "give up the move; the source was not fenced";
-        (is_begun(live) && intent.restore.is_none())
+        (has_unfinished_move_run(live) && intent.restore.is_none())
             .then(|| Ok(Step::new(title, vec![Action::GiveSourceBack])))
     }
 }
@@ -137,27 +144,31 @@ fn before_the_fence(desired: &Desired, live: &Live, intent: &Intent) -> Option<R
 /// created. The source must be safe to move, and its data must be compatible with the stack file.
 ///
 /// `has_data` is true if the stack has ever had a cluster.
-fn may_begin(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> {
-    let is_ours = moving(live).is_some() || is_begun(live);
-    if has_data || !is_ours && live.claims.found().is_some_and(|claims| !claims.is_empty()) {
+fn require_ready_to_move(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> {
+    let has_started_move = recorded_move(live).is_some() || has_unfinished_move_run(live);
+    if has_data || !has_started_move && live.claims.found().is_some_and(|claims| !claims.is_empty()) {
         let reason = format!("stack `{}` already has a cluster or PVCs", desired.stack.name);
-        return Err(cannot(reason, "move into a stack with another name, or leave out `--move-in`"));
+        return Err(cannot_move(reason, "move into a stack with another name, or leave out `--move-in`"));
     }
     if desired.names.data_in_pods {
-        return Err(cannot("members without volumes cannot keep revisions", "remove `storage.kind`")
+        return Err(cannot_move("members without volumes cannot keep revisions", "remove `storage.kind`")
             .about("storage.kind"));
     }
-    let (source, begun) =
-        (source(live)?, moving(live).filter(|moving| moving.phase > Phase::Open || is_begun(live)));
+    let (source, begun) = (
+        require_source_status(live)?,
+        recorded_move(live).filter(|moving| moving.phase > Phase::Open || has_unfinished_move_run(live)),
+    );
     match unfit(source, begun.map(|moving| moving.fence)) {
-        Some(Unfit { reason, help }) => Err(cannot(reason, help)),
-        None => has_room_for(desired, source.demands()),
+        Some(Unfit { reason, help }) => Err(cannot_move(reason, help)),
+        None => require_compatible_data(desired, source.demands()),
     }
 }
 
 /// Checks that members with this stack file could start on the source's data, and would have room for writes.
-fn has_room_for(desired: &Desired, Demands { bytes, contents }: Demands) -> Result<(), Blocked> {
-    unusable(desired, contents).or_else(|| over_quota(desired, bytes)).map_or(Ok(()), Err)
+fn require_compatible_data(desired: &Desired, Demands { bytes, contents }: Demands) -> Result<(), Blocked> {
+    check_snapshot_compatibility(desired, contents)
+        .or_else(|| check_database_quota(desired, bytes))
+        .map_or(Ok(()), Err)
 }
 
 /// Checks that a move can resume after fencing the source. The stack file and the `ETCDCTL_` variables may have
@@ -165,42 +176,45 @@ fn has_room_for(desired: &Desired, Demands { bytes, contents }: Demands) -> Resu
 ///
 /// The move is blocked if the source responds after it was confirmed stopped, because the source and the new cluster
 /// must never serve clients at the same time.
-fn may_continue(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> Result<(), Blocked> {
+fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> Result<(), Blocked> {
     let (phase, fence) = (unfinished.moving.phase, unfinished.moving.fence);
     if phase == Phase::Fenced {
-        return may_begin(desired, live, in_use(desired, live).is_some());
+        return require_ready_to_move(desired, live, active_folder(desired, live).is_some());
     }
     if unfinished.stage == Stage::Serves {
         return Ok(());
     }
     // Only the run that recorded the source as stopped may continue without trying to connect to it.
-    if live.source == Some(Err(UNNAMED.to_owned())) && (phase == Phase::Stopping || !is_begun(live)) {
-        return Err(cannot(
+    if live.source == Some(Err(UNNAMED.to_owned()))
+        && (phase == Phase::Stopping || !has_unfinished_move_run(live))
+    {
+        return Err(cannot_move(
             format!("whether the source still runs is unknown: {UNNAMED}"),
             "set the ETCDCTL_ variables as when the move began, even if the source has stopped",
         ));
     }
     if phase == Phase::Stopped && unfinished.source.is_some() {
         let reason = "the source answers again, and its copy is never served beside it";
-        return Err(cannot(reason, format!("{}. {}", unfinished.way_on(), unfinished.way_back())));
+        return Err(cannot_move(reason, format!("{}. {}", unfinished.way_on(), unfinished.way_back())));
     }
     if let (Phase::Stopping, Some(Ok(source))) = (phase, &live.source)
         && let Some(Unfit { reason, help }) = misnamed(source, fence.cluster_id)
     {
-        return Err(cannot(reason, help));
+        return Err(cannot_move(reason, help));
     }
     let recorded = || folders::record(desired, live).ok()?.demands;
     unfinished
         .source
         .map(SourceReading::demands)
         .or_else(recorded)
-        .map_or(Ok(()), |demands| has_room_for(desired, demands))
+        .map_or(Ok(()), |demands| require_compatible_data(desired, demands))
 }
 
 /// Warns if the plan starts members on data copied by an earlier move whose run is no longer in the journal, and the
 /// source does not respond. The source may have accepted writes since it was copied, and we cannot check.
 pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
-    let unfinished = Unfinished::of(desired, observed).filter(|_| !is_begun(&observed.live))?;
+    let unfinished =
+        Unfinished::of(desired, observed).filter(|_| !has_unfinished_move_run(&observed.live))?;
     let is_unchecked = unfinished.moving.phase >= Phase::Stopping && unfinished.source.is_none();
     let (id, revision) = (intended.moves_in()?, unfinished.copied_revision()?);
     (is_unchecked && unfinished.stage != Stage::Serves).then(|| {
@@ -214,8 +228,8 @@ pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intende
 /// Returns the remaining parts of the move that must finish before any member starts, or nothing if the plan is not a
 /// move. A resumed move fences and copies the source again, unless the user has already been asked to stop it.
 pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
-    match intended.moves_in().map(|_| phase(&observed.live)) {
-        Some(Phase::Fenced) if is_begun(&observed.live) => {
+    match intended.moves_in().map(|_| recorded_phase(&observed.live)) {
+        Some(Phase::Fenced) if has_unfinished_move_run(&observed.live) => {
             vec![MovePart::Fence, MovePart::Copy, MovePart::Stop]
         }
         Some(Phase::Open | Phase::Fenced) => {
@@ -249,14 +263,17 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
 /// the source is stopping or stopped and does not respond, only warns that it cannot be compared with the copied
 /// data.
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
-    if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) = (phase(&observed.live), &observed.live.source)
+    if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) =
+        (recorded_phase(&observed.live), &observed.live.source)
     {
         return vec![format!(
             "the source cannot be compared with its copy: {why}. If anyone has disarmed its alarm, start it \
              before you go on, or the writes since then are lost"
         )];
     }
-    let Some((id, source)) = intended.moves_in().zip(source(&observed.live).ok()) else { return Vec::new() };
+    let Some((id, source)) = intended.moves_in().zip(require_source_status(&observed.live).ok()) else {
+        return Vec::new();
+    };
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();
     let (members, size) = (count(source.members.len(), "member"), Quantity::in_mebibytes(source.bytes()));
     let name = if desired.uses_tls() { ", whose name belongs in `tls.server.extra_dns_names`" } else { "" };

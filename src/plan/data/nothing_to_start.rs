@@ -48,10 +48,10 @@ pub fn reason(given: Given<'_>) -> Option<Blocked> {
     } else {
         return None;
     };
-    Some(Blocked::because(code, reason, help(given, journal)))
+    Some(Blocked::because(code, reason, recovery_help(given, journal)))
 }
 
-fn help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) -> String {
+fn recovery_help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) -> String {
     if let Some(intent) = previous::intent(desired, &observed.live) {
         return format!(
             "keep the PVCs and the journal: {} returns to the data that the members had before",

@@ -45,20 +45,21 @@ pub(crate) struct Reconciled {
 /// result.
 pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     let Sources { mut journal, bootstrap_folder, claims } = sources;
-    let annotations = Annotations::of(names, claims);
+    let annotations = PvcAnnotations::of(names, claims);
     let (stored, unreadable) = match stored_record(claims) {
-        Ok(stored) => (stored.filter(|record| !is_superseded(record, &annotations)), None),
+        Ok(stored) => (stored.filter(|record| !is_record_outdated(record, &annotations)), None),
         Err(problem) => (None, Some(problem)),
     };
-    let standing =
-        stored.as_ref().map_or(Standing::JournalIsNewer, |record| compare(&journal, record, &annotations));
+    let freshness = stored
+        .as_ref()
+        .map_or(Freshness::JournalIsNewer, |record| compare_freshness(&journal, record, &annotations));
     let mut record = stored.unwrap_or_default();
-    match standing {
-        Standing::Agree => {}
-        Standing::JournalIsNewer => {
+    match freshness {
+        Freshness::Agree => {}
+        Freshness::JournalIsNewer => {
             record.served = Served::by_journal(&journal, annotations.active_folder(&journal))
         }
-        Standing::RecordIsNewer => {
+        Freshness::RecordIsNewer => {
             let Journal { run, history, inventory, guard, auth, .. } = journal;
             journal = Journal {
                 run,
@@ -70,15 +71,15 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
             };
             accept_inherited_folder(names, &mut journal);
         }
-        Standing::Unknown => record.served.may_include(annotations.active_folder(&journal)),
+        Freshness::Unknown => record.served.may_include(annotations.active_folder(&journal)),
     }
     if let Some(folder) = bootstrap_folder {
         add_unknown_folder(&mut journal, folder, &annotations);
-        follow_bootstrap(&mut journal, &mut record.served, folder);
+        switch_to_configmap_folder(&mut journal, &mut record.served, folder);
     }
     // Every release of this tool updates the journal. So if the journal agrees with the volume record, the PVCs'
     // annotations cannot be newer.
-    if standing != Standing::Agree
+    if freshness != Freshness::Agree
         && let Some(folder) = annotations.cluster_id.and_then(|id| journal.folder_of(id))
         && !is_returning_to(&journal, folder)
     {
@@ -102,7 +103,7 @@ fn stored_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String> {
 }
 
 /// The annotations of the first PVC that has a cluster ID. Runs annotate the PVCs in order, so those are the newest.
-struct Annotations<'a> {
+struct PvcAnnotations<'a> {
     cluster_id: Option<Id>,
     /// The data directory. Only set once the stack has been restored.
     folder: Option<&'a str>,
@@ -110,10 +111,10 @@ struct Annotations<'a> {
     default_folder: &'a str,
 }
 
-impl<'a> Annotations<'a> {
+impl<'a> PvcAnnotations<'a> {
     fn of(names: &'a Names, claims: &'a [Claim]) -> Self {
         let claim = claims.iter().find(|claim| claim.cluster_id.is_some());
-        Annotations {
+        PvcAnnotations {
             cluster_id: claim.and_then(|claim| claim.cluster_id),
             folder: claim.and_then(|claim| claim.folder.as_deref()),
             default_folder: names.data_folder(),
@@ -130,7 +131,7 @@ impl<'a> Annotations<'a> {
 /// Returns true if the PVCs were annotated with a new cluster ID after the volume record was written, as happens in a
 /// restore by an older release. Returns false if the record has no cluster or move, since it could then be the newer
 /// one.
-fn is_superseded(record: &VolumeRecord, annotations: &Annotations<'_>) -> bool {
+fn is_record_outdated(record: &VolumeRecord, annotations: &PvcAnnotations<'_>) -> bool {
     let is_comparable = has_cluster(&record.journal) || record.journal.moving.is_some();
     is_comparable && annotations.cluster_id.is_some_and(|id| !record.journal.knows_cluster(id))
 }
@@ -141,7 +142,7 @@ fn has_cluster(journal: &Journal) -> bool {
 
 /// Which is more recent: the stored journal, or the volume record on the PVCs.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Standing {
+enum Freshness {
     Agree,
     JournalIsNewer,
     RecordIsNewer,
@@ -149,18 +150,22 @@ enum Standing {
     Unknown,
 }
 
-fn compare(journal: &Journal, record: &VolumeRecord, annotations: &Annotations<'_>) -> Standing {
+fn compare_freshness(
+    journal: &Journal,
+    record: &VolumeRecord,
+    annotations: &PvcAnnotations<'_>,
+) -> Freshness {
     if *journal == Journal::default() {
-        return Standing::RecordIsNewer;
+        return Freshness::RecordIsNewer;
     }
     if record.predates_cluster_of(journal) {
-        return Standing::JournalIsNewer;
+        return Freshness::JournalIsNewer;
     }
     // A journal that names no data directory predates every restore, even if the annotations now name a restored one.
     let has_dormant_cluster = journal.cluster_id.is_some_and(|id| record.journal.is_dormant(id));
     let recorded_folder = annotations.active_folder(&record.journal);
     if annotations.active_folder(journal) == recorded_folder && !has_dormant_cluster {
-        return Standing::Agree;
+        return Freshness::Agree;
     }
     // A finished run has switched data directories and annotated the PVCs.
     let is_annotated = journal.cluster_id.is_some() && journal.cluster_id == annotations.cluster_id;
@@ -168,13 +173,13 @@ fn compare(journal: &Journal, record: &VolumeRecord, annotations: &Annotations<'
         && journal.set_aside.contains_key(recorded_folder)
         && journal.unfinished_restore().is_none()
     {
-        return Standing::JournalIsNewer;
+        return Freshness::JournalIsNewer;
     }
     // The volume record includes a restore that is missing from the journal.
     if has_dormant_cluster && !journal.set_aside.contains_key(recorded_folder) {
-        return Standing::RecordIsNewer;
+        return Freshness::RecordIsNewer;
     }
-    Standing::Unknown
+    Freshness::Unknown
 }
 
 /// Clears the recorded data location if `inherited.data_dir` names the restored data directory.
@@ -190,7 +195,7 @@ fn accept_inherited_folder(names: &Names, journal: &mut Journal) {
 
 /// Adds the ConfigMap's directory to the journal, with unknown contents, if the cluster is known to be in another
 /// directory. That happens if a ConfigMap outlives both the journal and the record of a restore.
-fn add_unknown_folder(journal: &mut Journal, folder: &str, annotations: &Annotations<'_>) {
+fn add_unknown_folder(journal: &mut Journal, folder: &str, annotations: &PvcAnnotations<'_>) {
     let active = annotations.active_folder(journal).to_owned();
     // If there was never a restore, the directories can only differ because `inherited.data_dir` has changed.
     let was_restored =
@@ -211,7 +216,7 @@ fn add_unknown_folder(journal: &mut Journal, folder: &str, annotations: &Annotat
 }
 
 /// Makes the cluster in the ConfigMap's directory the current one, because that is the data that members start on.
-fn follow_bootstrap(journal: &mut Journal, served: &mut Served, folder: &str) {
+fn switch_to_configmap_folder(journal: &mut Journal, served: &mut Served, folder: &str) {
     let Some(target) = journal.set_aside.get(folder) else { return };
     let is_switched_by_run = target.is_new || is_returning_to(journal, folder);
     if !is_switched_by_run {

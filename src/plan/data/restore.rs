@@ -59,16 +59,16 @@ pub use lost::{has_lost_restored_volume, is_beyond_repair, may_revive};
 
 use recover::describe_remains;
 pub use recover::{Remains, only_in_logs, recovery_advice, remains, remains_on_request};
-use room::no_room;
+use room::check_volume_capacity;
 pub use room::{lacks_room, room_needed};
 pub use saving::{already_saved, are_exclusive, saves_again, to_rescue};
 use staging::largest_database;
 pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};
 pub use version::{changes_version, old_version};
-use version::{version_for_data, wrong_version};
+use version::{check_restore_version, version_for_data};
 
 /// Marks a volume in `Intended::read` that has the data of another cluster. No real database has revision 0.
-const OF_ANOTHER_CLUSTER: Option<i64> = Some(0);
+const FOREIGN_DATA_REVISION: Option<i64> = Some(0);
 
 /// Stores the requested restore in `intended`, and returns any problems that block it. If the restore is pending,
 /// also removes the operations on the old cluster's members from `intended`.
@@ -81,17 +81,17 @@ pub fn resolve(
 ) -> Vec<Blocked> {
     if intent.restore.is_some() {
         // If the user repeats the restore command, read the volumes again: one of them may have been repaired.
-        intended.read.retain(|_, revision| *revision == OF_ANOTHER_CLUSTER);
+        intended.read.retain(|_, revision| *revision == FOREIGN_DATA_REVISION);
     }
     let mut blocked;
-    (intended.restore, blocked) = requested(desired, live, roster, intent);
+    (intended.restore, blocked) = requested_restore(desired, live, roster, intent);
     // Record which volumes hold another cluster's data. Once the pods are gone, a recovery has no other way to tell.
     if pending(desired, live, intended).is_some_and(|restored| restored.is_recovery()) {
-        let foreign = roster.members().filter(|known| known.is_foreign());
-        intended.read.extend(foreign.map(|known| (known.name.clone(), OF_ANOTHER_CLUSTER)));
+        let foreign = roster.members().filter(|member| member.is_foreign());
+        intended.read.extend(foreign.map(|member| (member.name.clone(), FOREIGN_DATA_REVISION)));
     }
     if pending(desired, live, intended).is_some() {
-        blocked.extend(dropped(intent));
+        blocked.extend(check_conflicting_flags(intent));
         // The other operations apply to members that will not exist in the restored cluster.
         let Intended { rotate, take, adopt, restore, read, reissue, .. } = std::mem::take(intended);
         *intended = Intended { rotate, take, adopt, restore, read, reissue, ..Intended::default() };
@@ -101,48 +101,50 @@ pub fn resolve(
 
 /// Returns the restore requested by the command line or by an unfinished run, and any problems that block it.
 /// Repeating the unfinished run's command resumes that run, and keeps the data that it has already restored.
-fn requested(
+fn requested_restore(
     desired: &Desired,
     live: &Live,
     roster: &Roster<'_>,
     intent: &Intent,
 ) -> (Option<Restored>, Vec<Blocked>) {
     let begun = intent.unfinished_run(live).and_then(|run| run.intended.restore.clone());
-    let returns = begun.as_ref().is_some_and(|begun| matches!(begun.source, Source::Folder(_)));
+    let is_returning = begun.as_ref().is_some_and(|begun| matches!(begun.source, Source::Folder(_)));
     let mut blocked = Vec::new();
     let source = match &intent.restore {
         None | Some(Restore::Revision(_)) => {
             // Until a member has started on the snapshot, check it again, because the stack file may have changed.
-            let is_left = |run: &&Run| {
+            let needs_recheck = |run: &&Run| {
                 pending(desired, live, &run.intended).is_some()
                     || live.journal.found().is_some_and(|journal| journal.cluster_id.is_none())
             };
-            let left =
-                intent.unfinished_run(live).filter(is_left).and_then(|run| run.intended.restore.as_ref());
+            let left = intent
+                .unfinished_run(live)
+                .filter(needs_recheck)
+                .and_then(|run| run.intended.restore.as_ref());
             if let Some(Restored { source: Source::Snapshot { contents, .. }, .. }) = left {
-                blocked.extend(unusable(desired, *contents));
+                blocked.extend(check_snapshot_compatibility(desired, *contents));
             }
             return (begun, blocked);
         }
         Some(Restore::Snapshot { path, sha256, bytes, contents }) => {
-            blocked.extend(unusable(desired, *contents));
+            blocked.extend(check_snapshot_compatibility(desired, *contents));
             let is_down = !roster.has_quorum() && live.object(&desired.names.stateful_set()).is_some();
-            let is_full = || if is_down { None } else { over_quota(desired, *bytes) };
-            blocked.extend(no_room(roster, *bytes).or_else(is_full));
+            let is_full = || if is_down { None } else { check_database_quota(desired, *bytes) };
+            blocked.extend(check_volume_capacity(roster, *bytes).or_else(is_full));
             Source::Snapshot { sha256: sha256.clone(), path: path.clone(), contents: *contents }
         }
         Some(Restore::Survivors) => Source::Survivors,
-        Some(Restore::Moved) => return (moved(live, begun), blocked),
+        Some(Restore::Moved) => return (restore_for_move_in(live, begun), blocked),
         // Resume an interrupted `--restore previous`. If it has already switched directories, "previous" now means
         // the directory that it switched away from, so treating this as a new request would undo it.
-        Some(Restore::Previous) if returns => return (begun, blocked),
+        Some(Restore::Previous) if is_returning => return (begun, blocked),
         Some(Restore::Previous) => match previous::folder(desired, live, roster) {
             Ok(folder) => Source::Folder(folder),
             Err(reason) => return (None, vec![reason]),
         },
     };
     let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
-    let folder = in_use(desired, live);
+    let folder = active_folder(desired, live);
     // Once the members have switched directories, the restore only starts over if the restored data is lost too.
 
     let continues = |begun: &Restored| begun.instead_of == folder || !is_beyond_repair(desired, live, roster);
@@ -159,7 +161,7 @@ fn requested(
 
 /// Returns the restore for `--move-in`. It resumes the unfinished move if there is one. Otherwise its source is the
 /// fenced cluster or, failing that, the cluster at `ETCDCTL_ENDPOINTS`. Returns `None` if no source is known.
-fn moved(live: &Live, begun: Option<Restored>) -> Option<Restored> {
+fn restore_for_move_in(live: &Live, begun: Option<Restored>) -> Option<Restored> {
     begun.filter(|begun| matches!(begun.source, Source::Cluster(_))).or_else(|| {
         let moving = live.journal.found().and_then(|journal| journal.moving.as_ref());
         let fenced = moving.filter(|moving| moving.phase > Phase::Open).map(|moving| moving.fence.cluster_id);
@@ -168,17 +170,17 @@ fn moved(live: &Live, begun: Option<Restored>) -> Option<Restored> {
     })
 }
 
-fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
+fn cannot_restore(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::CannotRestore, reason, help)
 }
 
 /// Blocks a snapshot that is incompatible with the stack's etcd version, or whose auth settings would lock this tool
 /// out. Without this check, the restore would fail after the members had stopped.
-pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
+pub(super) fn check_snapshot_compatibility(desired: &Desired, contents: Contents) -> Option<Blocked> {
     let runs = desired.stack.version;
     // etcd 3.6 and newer start despite an unfinished downgrade, which the restore then cancels.
     if let Some(to) = contents.downgrade.filter(|to| runs.minor == 5 && *to != 5) {
-        return Some(cannot(
+        return Some(cannot_restore(
             format!(
                 "the snapshot was saved during a downgrade to etcd 3.{to}, so {runs} would refuse to start with it"
             ),
@@ -189,13 +191,13 @@ pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked>
     }
     // etcd 3.5 ignores the data format, but a format that is too new for 3.6 would break the next upgrade.
     if let Some(format) = contents.format.filter(|format| *format > runs.minor.max(6)) {
-        return Some(cannot(
+        return Some(cannot_restore(
             format!("the snapshot has the data format of etcd 3.{format}, which is too new for {runs}"),
             format!("choose an older snapshot, or restore this one into a stack that runs etcd 3.{format}"),
         ));
     }
     (contents.has_auth && !can_log_in(desired)).then(|| {
-        cannot(
+        cannot_restore(
             "the snapshot has auth enabled, so members that check no certificates would refuse this tool",
             "under `[tls.client]`, set `mode = \"mutual\"`",
         )
@@ -204,7 +206,7 @@ pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked>
 
 /// Blocks the restore if `bytes` of data plus one maximum-size request would reach `etcd.quota`, because the restored
 /// cluster would reject writes.
-pub(super) fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
+pub(super) fn check_database_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
     let etcd = &desired.stack.etcd;
     let needs = bytes.saturating_add(etcd.max_request);
     (needs >= etcd.quota).then(|| {
@@ -230,7 +232,7 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
         Restore::Survivors => largest_database(roster)?,
         Restore::Previous | Restore::Revision(_) | Restore::Moved => return None,
     };
-    let Blocked { reason, .. } = over_quota(desired, bytes)?;
+    let Blocked { reason, .. } = check_database_quota(desired, bytes)?;
     Some(format!(
         "{reason}. No member can join until there is room, so `apply` may stop at one member. Raise the quota now if \
          `storage.size` allows it; otherwise run {} afterwards",
@@ -240,12 +242,12 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
 
 /// Returns the intended restore, unless the members have already been switched to the restored data directory.
 pub fn pending<'a>(desired: &Desired, live: &Live, intended: &'a Intended) -> Option<&'a Restored> {
-    intended.restore.as_ref().filter(|restored| restored.instead_of == in_use(desired, live))
+    intended.restore.as_ref().filter(|restored| restored.instead_of == active_folder(desired, live))
 }
 
 /// Returns the members' data directory, or `None` if the stack has never had a cluster. A destroyed cluster still
 /// counts if its PVCs were kept.
-pub(super) fn in_use(desired: &Desired, live: &Live) -> Option<String> {
+pub(super) fn active_folder(desired: &Desired, live: &Live) -> Option<String> {
     let was_there = !matches!(recorded_cluster(desired, live), Ok(None));
     let is_there = live.object(&desired.names.bootstrap()).is_some();
     (is_there || was_there || folders::has_unrecorded_cluster(desired, live))
@@ -264,16 +266,16 @@ pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
 /// Explains what a restore does with the data on the members' volumes, and whether it can be undone. Returns `None`
 /// for a move, or if there is no such data.
 ///
-/// `saves` is true if the plan saves a snapshot. `deletes_claims` is true if it deletes PVCs that are too small.
-pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<String> {
+/// `saves_snapshot` is true if the plan saves a snapshot. `deletes_claims` is true if it deletes undersized PVCs.
+pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> Option<String> {
     let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
     let (folder, journal) = (restored.instead_of.as_ref()?, live.journal.found()?);
     if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
         return None;
     }
-    if let Some(known) = roster.members().find(|known| known.claim_is_terminating()) {
-        let name = &known.name;
-        let first = if restored.is_recovery() || saves {
+    if let Some(member) = roster.members().find(|member| member.claim_is_terminating()) {
+        let name = &member.name;
+        let first = if restored.is_recovery() || saves_snapshot {
             "Once a snapshot is saved".to_owned()
         } else {
             format!("This plan saves no snapshot, so first run {}. Then", blocked::saves(name))
@@ -310,7 +312,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
         ),
         Source::Snapshot { .. } if live.claims.found().is_some_and(Vec::is_empty) => return None,
         Source::Snapshot { .. }
-            if roster.members().any(|known| known.record.is_some() && known.cannot_start_again()) =>
+            if roster.members().any(|member| member.record.is_some() && member.cannot_start_again()) =>
         {
             format!(
                 "do not count on undoing this restore, because not every member still has its data. Whatever is left \
@@ -336,11 +338,11 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
 }
 
 /// Rejects a flag that cannot be combined with a restore, so that it is not silently ignored.
-fn dropped(intent: &Intent) -> Option<Blocked> {
+fn check_conflicting_flags(intent: &Intent) -> Option<Blocked> {
     let flag =
         OPERATIONS.iter().find(|operation| operation.waits_for_restore && operation.is_in(intent))?.flag();
     let help = format!("finish the restore first, then apply again with `{flag}`");
-    Some(cannot(format!("`{flag}` cannot be combined with a restore"), help))
+    Some(cannot_restore(format!("`{flag}` cannot be combined with a restore"), help))
 }
 
 /// Returns the problems that prevent the restore from starting. Most would otherwise appear only after the members
@@ -351,51 +353,52 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut blocked = Vec::from_iter(if desired.names.data_in_pods {
         let reason = "the members keep their data in their pods, so there are no volumes to return to";
-        Some(cannot(reason, "name a snapshot with `--restore`"))
+        Some(cannot_restore(reason, "name a snapshot with `--restore`"))
     } else {
         adopt_cluster::half_adopted(desired, live)
     });
-    blocked.extend(wrong_version(given));
+    blocked.extend(check_restore_version(given));
     let (set, has_pods) =
         (desired.names.stateful_set(), live.pods.found().is_some_and(|pods| !pods.is_empty()));
     if live.object(&set).is_none() && has_pods && (roster.has_quorum() || roster.serves_unseen()) {
         let help = "first run `apply` without `--restore`, which creates it again";
-        blocked.push(cannot(format!("`{set}` does not exist, but its pods are running"), help));
+        blocked.push(cannot_restore(format!("`{set}` does not exist, but its pods are running"), help));
     }
     if desired.stack.hibernate {
         let help = "first remove `cluster.hibernate` from the stack file";
-        blocked.push(cannot("the cluster is set to hibernate", help));
+        blocked.push(cannot_restore("the cluster is set to hibernate", help));
     }
     if adopt_cluster::is_recorded_first(given) {
-        blocked.push(cannot(
+        blocked.push(cannot_restore(
             "a cluster cannot be adopted and restored in one plan",
             "adopt it first, then restore",
         ));
     } else if recreate && !larger::may_recreate(given) {
         let help = "change `[storage]` before or after the restore; if the old storage is gone, delete the \
                     StatefulSet and plan again";
-        blocked.push(cannot("a restore cannot also recreate the StatefulSet", help));
+        blocked.push(cannot_restore("a restore cannot also recreate the StatefulSet", help));
     }
-    blocked.extend(larger::still_full(given, recreate));
+    blocked.extend(larger::check_full_volumes(given, recreate));
     // For a recovery without a quorum, the `recover` module checks the nodes.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
     if roster.has_quorum() || !recovers && roster.has_answers() {
-        blocked.extend(on_silent_node(roster).or_else(|| unplaced(given)));
+        blocked.extend(check_nodes_ready(roster).or_else(|| check_pods_scheduled(given)));
     }
     if roster.has_quorum() && lost_authority::is_pending(given) {
         let reason = "the members would refuse the new certificates, so their data could not be saved first";
-        blocked.push(cannot(reason, "first apply with `--allow-new-certificates` alone, then restore"));
+        blocked
+            .push(cannot_restore(reason, "first apply with `--allow-new-certificates` alone, then restore"));
     }
     blocked
 }
 
 /// Blocks a restore while a member's node is NotReady. The kubelet would never confirm that the pod has stopped, and
 /// the other members would stay down while the run waited.
-fn on_silent_node(roster: &Roster<'_>) -> Option<Blocked> {
-    let (name, node) = roster.members().find_map(|known| Some((&known.name, known.silent_node()?)))?;
+fn check_nodes_ready(roster: &Roster<'_>) -> Option<Blocked> {
+    let (name, node) = roster.members().find_map(|member| Some((&member.name, member.silent_node()?)))?;
     let help =
         Blocked::with_last_resort(&format!("bring {node} back"), "it is gone for good", "delete the node");
-    Some(cannot(format!("{name} cannot be stopped, because {node} does not answer"), help))
+    Some(cannot_restore(format!("{name} cannot be stopped, because {node} does not answer"), help))
 }
 
 /// Blocks a restore that would wait for an unscheduled pod. Members start in order, so a member whose volume no node
@@ -403,13 +406,14 @@ fn on_silent_node(roster: &Roster<'_>) -> Option<Blocked> {
 ///
 /// The first member is always checked. With a quorum, so is every other member but the last. Without a quorum, even
 /// one running member is an improvement.
-fn unplaced(given: Given<'_>) -> Option<Blocked> {
+fn check_pods_scheduled(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, roster, .. } = given;
     let needed = if roster.has_quorum() { usize::from(desired.stack.members).max(2) - 1 } else { 1 };
-    let keeps_volume =
-        |known: &&Known<'_>| !known.volume_is_gone() && (roster.has_quorum() || !known.cannot_start_again());
+    let keeps_volume = |member: &&Known<'_>| {
+        !member.volume_is_gone() && (roster.has_quorum() || !member.cannot_start_again())
+    };
     let mut members = roster.members().take(needed).filter(keeps_volume);
-    let name = &members.find_map(|known| known.pod.filter(|pod| pod.node.is_none()))?.name;
+    let name = &members.find_map(|member| member.pod.filter(|pod| pod.node.is_none()))?.name;
     let help = if roster.has_quorum() {
         format!("first get its pod running again, or use {}", Command::replace(name))
     } else {
@@ -419,7 +423,7 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
             "delete its PVC",
         )
     };
-    Some(cannot(format!("{name} has no node, and the restore would wait for it"), help))
+    Some(cannot_restore(format!("{name} has no node, and the restore would wait for it"), help))
 }
 
 /// Returns true if the PVC has nothing in the active data directory, so a member can treat it as empty. This is the

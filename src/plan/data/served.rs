@@ -56,12 +56,12 @@ pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
     if desired.names.data_in_pods || Roster::of(&desired.names, observed).has_quorum() {
         return None;
     }
-    gap_of_active_folder(desired, &observed.live)
+    missing_writes_in_active_folder(desired, &observed.live)
 }
 
 /// Describes the missing writes if the members are already serving older data without the user's approval. This
 /// happens if they restart after someone has restored an old bootstrap ConfigMap.
-fn unapproved_gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
+fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<Gap> {
     let live = &observed.live;
     if !folders::is_unapproved(desired, live) {
         return None;
@@ -69,10 +69,10 @@ fn unapproved_gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
     let roster = Roster::of(&desired.names, observed);
     let is_serving = roster.has_quorum()
         && live.journal.found()?.cluster_id == Some(roster.reading?.membership.cluster_id);
-    if is_serving { gap_of_active_folder(desired, live) } else { None }
+    if is_serving { missing_writes_in_active_folder(desired, live) } else { None }
 }
 
-fn gap_of_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
+fn missing_writes_in_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
     let folder = data_folder(desired, live);
     let record = match record(desired, live) {
         Ok(record) => record,
@@ -85,9 +85,9 @@ fn gap_of_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
         }
     };
     let journal = live.journal.found()?;
-    let left_out = left_out(journal, &record, &folder)?;
+    let left_out = describe_omitted_data(journal, &record, &folder)?;
     Some(Gap {
-        what: format!("{}, and not {left_out}", describe(journal, &record, &folder)),
+        what: format!("{}, and not {left_out}", describe_folder_contents(journal, &record, &folder)),
         way_back: previous::intent(desired, live),
     })
 }
@@ -96,7 +96,7 @@ fn gap_of_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
 /// returning to the earlier data.
 pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
     let live = &observed.live;
-    if let Some(gap) = unapproved_gap(desired, observed) {
+    if let Some(gap) = unapproved_rollback(desired, observed) {
         return Some(gap.of("the members serve"));
     }
     let gap = gap(desired, observed).map(|gap| gap.of("the next start would serve"));
@@ -163,7 +163,7 @@ fn other_served_folders(desired: &Desired, live: &Live) -> String {
 
 /// Describes the data directories, other than `started`, that clients may have used. Returns `None` if there are
 /// none.
-fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<String> {
+fn describe_omitted_data(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<String> {
     let Served { last, since } = &record.served;
     let descriptions = record.served.other_than(started).map(|folder| {
         let verb = match (last.as_deref() == Some(folder), since.is_empty()) {
@@ -171,14 +171,14 @@ fn left_out(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<S
             (true, false) => "were earlier",
             (false, _) => "may have been",
         };
-        format!("{}, which clients {verb} served", describe(journal, record, folder))
+        format!("{}, which clients {verb} served", describe_folder_contents(journal, record, folder))
     });
     let doubt = if since.contains(started) { ". Either may have the newest writes" } else { "" };
     Some(descriptions.reduce(|joined, next| format!("{joined}, or {next}"))? + doubt)
 }
 
 /// Describes a data directory by its cluster ID or, failing that, by the snapshot that was restored into it.
-fn describe(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
+fn describe_folder_contents(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
     let (founding, cluster) = match journal.set_aside.get(folder) {
         Some(dormant) => (&dormant.founding, dormant.cluster_id),
         None => (&journal.founding, journal.cluster_id),
@@ -204,8 +204,8 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
     }
     let is_restoring = restore::pending(desired, live, &plan.intended).is_some();
     let resumes = intent.unfinished_run(live).is_some_and(|run| run.intended.restore.is_some());
-    let of_folder = if is_restoring || resumes { None } else { gap(desired, observed) };
-    let warning = of_folder
+    let missing_writes = if is_restoring || resumes { None } else { gap(desired, observed) };
+    let warning = missing_writes
         .map(|gap| gap.of("this plan starts"))
         .or_else(|| move_in::unchecked_copy(desired, observed, &plan.intended))
         .or_else(|| missing_keys::warning(desired, live, &plan.intended));
@@ -216,14 +216,14 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
         plan.warnings.insert(0, warning);
     }
     if !is_restoring
-        && let Some(gap) = unapproved_gap(desired, observed)
+        && let Some(gap) = unapproved_rollback(desired, observed)
         && let Some(step) = plan.steps.first_mut()
     {
         step.costs.push(Cost::Rollback);
         plan.warnings.insert(0, gap.of("this plan continues with"));
     }
     if is_restoring && gap(desired, observed).is_some() {
-        plan.warnings.extend(replaced_by_restore(plan, desired, live));
+        plan.warnings.extend(omitted_data_warning(plan, desired, live));
     }
 }
 
@@ -244,11 +244,11 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
 
 /// Warns that this restore leaves out data that clients have used. Called when an earlier restore has left the
 /// members pointing at a data directory that may be outdated.
-fn replaced_by_restore(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
+fn omitted_data_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
     let (journal, record) = (live.journal.found()?, record(desired, live).ok()?);
     let started = match &plan.intended.restore.as_ref()?.source {
         Source::Folder(folder) => folder.as_str(),
         _ => "",
     };
-    Some(format!("this plan does not start {}", left_out(journal, &record, started)?))
+    Some(format!("this plan does not start {}", describe_omitted_data(journal, &record, started)?))
 }

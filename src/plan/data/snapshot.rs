@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// How long a resumed run may reuse the snapshot that the interrupted run saved.
-const GOOD_FOR: SignedDuration = SignedDuration::from_hours(24);
+const MAX_SNAPSHOT_AGE: SignedDuration = SignedDuration::from_hours(24);
 
 /// Whether the plan still has to save a snapshot before it deletes members or data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -43,7 +43,8 @@ pub fn saved_by<'a>(live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&
     let run = intent.unfinished_run(live)?;
     // An upgrade across several minor versions saves a snapshot before each, so the saved snapshot may belong to an
     // earlier stage of the upgrade.
-    let saving = action_hashes(&[Step::snapshot()]);
-    (run.actions.iter().filter(|hash| saving.contains(hash)).count() <= 1).then_some(())?;
-    (live.has_snapshot && now.duration_since(run.snapshot.as_ref()?.saved_at) < GOOD_FOR).then_some(run)
+    let snapshot_hashes = action_hashes(&[Step::snapshot()]);
+    (run.actions.iter().filter(|hash| snapshot_hashes.contains(hash)).count() <= 1).then_some(())?;
+    (live.has_snapshot && now.duration_since(run.snapshot.as_ref()?.saved_at) < MAX_SNAPSHOT_AGE)
+        .then_some(run)
 }

@@ -7,9 +7,9 @@ use crate::world::roster::Known;
 
 /// Returns true if the member's PVC has never held etcd data and is not being deleted, so the member can join with
 /// it.
-pub fn is_unused(known: &Known<'_>) -> bool {
-    known.listed.is_none()
-        && known.record.is_none()
-        && known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating)
-        && known.has_found_no_data()
+pub fn is_unused(member: &Known<'_>) -> bool {
+    member.listed.is_none()
+        && member.record.is_none()
+        && member.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating)
+        && member.has_found_no_data()
 }

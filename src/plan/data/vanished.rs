@@ -16,13 +16,13 @@ use crate::{
 /// Returns the backup with the newest writes, if the stack is known not to exist. Ignores backups of an empty
 /// cluster.
 pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
-    let choices = is_absent(desired, live).then(|| way_back::judge(desired, live).choices)?;
+    let choices = is_stack_absent(desired, live).then(|| way_back::judge(desired, live).choices)?;
     choices.into_iter().find(|backup| backup.revision > EMPTY_REVISION)
 }
 
 /// Returns true if the stack has no StatefulSet, no bootstrap in progress and no recorded cluster. Returns false if
 /// any of these could not be read.
-fn is_absent(desired: &Desired, live: &Live) -> bool {
+fn is_stack_absent(desired: &Desired, live: &Live) -> bool {
     let has_begun = live.journal.found().and_then(|journal| journal.founding.as_ref()).is_some();
     live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)
         && live.shows_what_is_left()
@@ -34,7 +34,7 @@ fn is_absent(desired: &Desired, live: &Live) -> bool {
 /// listed. Clients would find a healthy cluster without their keys. Returns `None` if the plan restores data.
 pub fn warning(given: Given<'_>) -> Option<String> {
     let (desired, live) = (given.desired, &given.observed.live);
-    if given.restore.is_some() || given.intended.put_back.is_some() || !is_absent(desired, live) {
+    if given.restore.is_some() || given.intended.put_back.is_some() || !is_stack_absent(desired, live) {
         return None;
     }
     Some(match snapshot(desired, live).and_then(|_| way_back::help(desired, live)) {

@@ -22,7 +22,7 @@ use crate::{
 };
 
 /// The ID of the recorded cluster. `None` if there is none, or if the records are unreadable or disagree.
-fn cluster(desired: &Desired, live: &Live) -> Option<Id> {
+fn recorded_cluster_id(desired: &Desired, live: &Live) -> Option<Id> {
     recorded_cluster(desired, live).ok()?
 }
 
@@ -30,7 +30,7 @@ fn cluster(desired: &Desired, live: &Live) -> Option<Id> {
 /// at which any unfinished restore began saving the members' data.
 pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
     let rescued = live.journal.found().and_then(Journal::rescued_since);
-    Judge::knowing(&live.snapshots, cluster(desired, live), rescued)
+    Judge::knowing(&live.snapshots, recorded_cluster_id(desired, live), rescued)
 }
 
 /// Returns the newest backup of the members' cluster, or `None` if no cluster is recorded or it has no backup.
@@ -39,7 +39,7 @@ pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
 /// backup has the lowest revision.
 pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     judge(desired, live)
-        .of_cluster(cluster(desired, live)?)
+        .of_cluster(recorded_cluster_id(desired, live)?)
         .into_iter()
         .min_by_key(|backup| backup.revision)
         .cloned()
@@ -76,7 +76,7 @@ pub fn help(desired: &Desired, live: &Live) -> Option<String> {
 pub fn beyond_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
     let best = roster.members().filter_map(Known::answer).map(|status| status.revision).max();
     let revision = best.filter(|_| roster.has_quorum()).unwrap_or(i64::MAX);
-    let cluster = cluster(desired, &observed.live).unwrap_or(Id(0));
+    let cluster = recorded_cluster_id(desired, &observed.live).unwrap_or(Id(0));
     judge(desired, &observed.live).beyond(cluster, revision).into_iter().cloned().collect()
 }
 

@@ -18,23 +18,23 @@ use crate::{
 
 /// Returns a warning for each difference from the source. Also warns if the source's certificate was not verified.
 pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<String> {
-    let mut warnings = Vec::from_iter(source.is_unverified.then(|| UNVERIFIED.to_owned()));
+    let mut warnings = Vec::from_iter(source.is_unverified.then(|| UNVERIFIED_TLS_WARNING.to_owned()));
     if let Some(habits) = &source.habits {
-        warnings.extend(locked_out(desired, habits.shows, source.has_auth));
-        warnings.extend(other_authority(desired, live, habits));
-        warnings.extend(member_list(desired));
-        warnings.extend(v2_keys(habits).map(str::to_owned));
-        warnings.extend(limits(desired, habits));
+        warnings.extend(rejected_clients_warning(desired, habits.shows, source.has_auth));
+        warnings.extend(untrusted_ca_warning(desired, live, habits));
+        warnings.extend(internal_addresses_warning(desired));
+        warnings.extend(v2_keys_warning(habits).map(str::to_owned));
+        warnings.extend(lower_limit_warnings(desired, habits));
     }
     warnings
 }
 
-const UNVERIFIED: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, so whoever can intercept the connection to the source \
+const UNVERIFIED_TLS_WARNING: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, so whoever can intercept the connection to the source \
                           can read its password, and choose the data that is moved in";
 
 /// Warns if the stack would reject clients that the source accepts. `shows` is the least secure kind of connection
 /// that the source accepted from this tool. `has_auth` is true if the source has auth enabled.
-fn locked_out(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String> {
+fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String> {
     let accepted = accepted_clients(&desired.stateful_set)?;
     let mode = match shows {
         _ if accepted.contains(&shows) => return None,
@@ -62,7 +62,7 @@ fn locked_out(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String>
 
 /// Warns if the source's clients may not trust the stack's CA. We assume that they trust the CAs in `ETCDCTL_CACERT`.
 /// Returns `None` if the stack does not use TLS, or if the user supplies its CA and it cannot be compared.
-fn other_authority(desired: &Desired, live: &Live, habits: &Habits) -> Option<String> {
+fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Option<String> {
     let authority = certificate_in(live, &desired.names.client_authority());
     let signer =
         certificate_in(live, &desired.names.server_secret()).and_then(|facts| facts.signed_by.as_ref());
@@ -70,9 +70,9 @@ fn other_authority(desired: &Desired, live: &Live, habits: &Habits) -> Option<St
     if !desired.uses_tls() || keys.iter().any(|key| habits.authorities.contains(*key)) {
         None
     } else if lost_authority::has_own_client_authority(desired) {
-        let mend =
+        let fix =
             if habits.shows == Shows::Plain { "" } else { ". `[tls.ca]` keeps the source's CA instead" };
-        Some(lost_authority::what_clients_need(desired) + mend)
+        Some(lost_authority::what_clients_need(desired) + fix)
     } else {
         (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {
             "the CA of this stack is not in ETCDCTL_CACERT. Unless one of those has signed it, the source's clients \
@@ -84,7 +84,7 @@ fn other_authority(desired: &Desired, live: &Live, habits: &Habits) -> Option<St
 
 /// Warns if the Service is for clients outside Kubernetes, but the member list would only have names that resolve
 /// inside. Some clients take their endpoints from that list.
-fn member_list(desired: &Desired) -> Option<String> {
+fn internal_addresses_warning(desired: &Desired) -> Option<String> {
     let service = &desired.stack.service;
     (service.kind != "ClusterIP" && service.advertised.is_none()).then(|| {
         "the member list will only have names inside Kubernetes. If clients outside take their endpoints from that \
@@ -94,7 +94,7 @@ fn member_list(desired: &Desired) -> Option<String> {
 }
 
 /// Warns if the source has or may have keys in the v2 API, which a move leaves behind.
-fn v2_keys(habits: &Habits) -> Option<&'static str> {
+fn v2_keys_warning(habits: &Habits) -> Option<&'static str> {
     match habits.has_v2_keys {
         Some(false) => None,
         Some(true) => Some(
@@ -107,7 +107,7 @@ fn v2_keys(habits: &Habits) -> Option<&'static str> {
 
 /// Warns about each limit that may be higher at the source than in the stack. Always ends with a warning that the
 /// source's other options cannot be read.
-fn limits(desired: &Desired, habits: &Habits) -> Vec<String> {
+fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<String> {
     let (etcd, limits) = (&desired.stack.etcd, desired.stack.etcd.request_limits());
     let (bytes, quota) = (Quantity::from_bytes(limits.bytes), Quantity::from_bytes(etcd.quota));
     // Columns: whether the source's limit is higher (`None` if unknown), a description, and the key to raise.
@@ -118,7 +118,11 @@ fn limits(desired: &Desired, habits: &Habits) -> Vec<String> {
             format!("transactions with more than {} operations", limits.operations),
             "etcd.extra_args.max-txn-ops",
         ),
-        (habits.quota.map(|theirs| theirs > etcd.quota), format!("a database above {quota}"), "etcd.quota"),
+        (
+            habits.quota.map(|source_quota| source_quota > etcd.quota),
+            format!("a database above {quota}"),
+            "etcd.quota",
+        ),
     ];
     let warnings = compared.into_iter().filter_map(|(allows, what, key)| match allows {
         Some(false) => None,

@@ -10,7 +10,7 @@
 //! the source without loss. Once a member could have started, anyone could have disarmed its alarm, so the stage is
 //! `MayServe`. Once that member is seen with a quorum and no alarm, the stage is `Serves`.
 
-use super::finish;
+use super::move_in_command;
 use crate::{
     desired::Desired,
     plan::{Blocked, Command, Ending, Intent, data::folders},
@@ -24,7 +24,7 @@ use crate::{
     },
 };
 
-pub(super) const BY_HAND: &str = "`etcdctl alarm disarm` at the source lifts the fence";
+pub(super) const DISARM_ADVICE: &str = "`etcdctl alarm disarm` at the source lifts the fence";
 
 /// An unfinished move that may have blocked writes to its source cluster.
 #[derive(Clone, Copy)]
@@ -73,8 +73,8 @@ impl CopyWrites {
 /// Explains how to return to the source cluster after the copied data was lost.
 pub fn back_to_source(writes: CopyWrites) -> String {
     format!(
-        "go back to the source: run {}, and start the source; then {BY_HAND}. Note that {}",
-        destroy(),
+        "go back to the source: run {}, and start the source; then {DISARM_ADVICE}. Note that {}",
+        destroy_command(),
         writes.describe_loss()
     )
 }
@@ -201,29 +201,35 @@ impl<'a> Unfinished<'a> {
             Stage::BeforeTheStop => format!(
                 "set the source's ETCDCTL_ variables. Then finish the move with {} and the flags that began it, \
                  or give the source back with {}",
-                finish(),
+                move_in_command(),
                 Command::abandon()
             ),
-            Stage::CopyLost(_) if !self.is_copy_dispensable() => self.back_past_recreated_claim(),
+            Stage::CopyLost(_) if !self.is_copy_dispensable() => self.recreated_pvc_advice(),
             Stage::CopyLost(writes) => back_to_source(writes),
             Stage::Stopped if self.has_source_changed() => {
-                format!("the copy is outdated. {} gives it up, and then {} starts over", destroy(), finish())
+                format!(
+                    "the copy is outdated. {} gives it up, and then {} starts over",
+                    destroy_command(),
+                    move_in_command()
+                )
             }
             Stage::MayServe | Stage::Serves if self.has_source_changed() => format!(
                 "choose, because each side may have writes that the other lacks. To keep this stack's, stop the source \
                  for good, and finish the move with {}. To keep the source's, run {} with `--delete` for every PVC, \
                  and move again",
-                finish(),
-                destroy()
+                move_in_command(),
+                destroy_command()
             ),
             Stage::Stopped | Stage::MayServe | Stage::Serves if self.source.is_some() => {
-                format!("stop the source for good, and finish the move with {}", finish())
+                format!("stop the source for good, and finish the move with {}", move_in_command())
             }
-            Stage::Stopped | Stage::MayServe | Stage::Serves => format!("finish the move with {}", finish()),
+            Stage::Stopped | Stage::MayServe | Stage::Serves => {
+                format!("finish the move with {}", move_in_command())
+            }
         }
     }
 
-    fn back_past_recreated_claim(self) -> String {
+    fn recreated_pvc_advice(self) -> String {
         let named = |claim: &Claim| Named { kind: Kind::PersistentVolumeClaim, name: claim.name.clone() };
         let delete = self.claims.iter().map(named).collect();
         let destroy = Command::apply(Intent {
@@ -238,14 +244,14 @@ impl<'a> Unfinished<'a> {
                 CopyWrites::Possible.describe_loss()
             ),
             "the recreated PVC is empty",
-            &format!("go back to the source. Run {destroy}, and start the source; then {BY_HAND}"),
+            &format!("go back to the source. Run {destroy}, and start the source; then {DISARM_ADVICE}"),
         )
     }
 
     /// Explains how to return to a source cluster that has been stopped.
     pub(super) fn way_back(self) -> String {
         if self.stage == Stage::Stopped {
-            return format!("To go back instead, run {} first; then {BY_HAND}", destroy());
+            return format!("To go back instead, run {} first; then {DISARM_ADVICE}", destroy_command());
         }
         let revision = self.copied_revision().unwrap_or_default();
         format!(
@@ -261,19 +267,19 @@ impl<'a> Unfinished<'a> {
         match (self.stage, ending) {
             (Stage::BeforeTheStop | Stage::Stopped, Ending::Destroy) => format!(
                 "this gives up the move from cluster {id}. Its copy will never be served, and another `--move-in` starts \
-                 over. The source has all data, and stays fenced: once it runs, {BY_HAND}"
+                 over. The source has all data, and stays fenced: once it runs, {DISARM_ADVICE}"
             ),
             (Stage::CopyLost(writes), _) if !self.is_copy_dispensable() => format!(
                 "the move from cluster {id} is only given up once no PVC is left, because {}",
                 writes.describe_loss()
             ),
             (Stage::CopyLost(writes), _) => format!(
-                "this gives up the move from cluster {id}: {}. The source stays fenced: once it runs, {BY_HAND}",
+                "this gives up the move from cluster {id}: {}. The source stays fenced: once it runs, {DISARM_ADVICE}",
                 writes.describe_loss()
             ),
             (Stage::BeforeTheStop, Ending::Release) => {
                 format!(
-                    "the source of the unfinished move, cluster {id}, has all data, and stays fenced: {BY_HAND}"
+                    "the source of the unfinished move, cluster {id}, has all data, and stays fenced: {DISARM_ADVICE}"
                 )
             }
             (Stage::Stopped, Ending::Release) => format!(
@@ -289,6 +295,6 @@ impl<'a> Unfinished<'a> {
     }
 }
 
-fn destroy() -> Command {
+fn destroy_command() -> Command {
     Command::apply(Intent { end: Some(Ending::Destroy), ..Intent::default() })
 }

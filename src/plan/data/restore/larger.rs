@@ -25,7 +25,7 @@ pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
     let is_small = |claim: &Claim| {
         claim.requested < Some(given.desired.stack.storage.size) && !may_grow(&given.observed.live, claim)
     };
-    given.ordinals(|known| recreated && known.claim.is_some_and(is_small))
+    given.ordinals(|member| recreated && member.claim.is_some_and(is_small))
 }
 
 /// Returns true if the restore may also recreate the StatefulSet. This is only allowed when recovering from full
@@ -33,9 +33,9 @@ pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
 /// or it would be deleted without being read.
 pub fn may_recreate(given: Given<'_>) -> bool {
     let (size, small) = (given.desired.stack.storage.size, too_small(given, true));
-    let fits = |known: &Known<'_>| {
-        small.contains(&known.ordinal) && !known.is_stranded()
-            || known.claim.is_none_or(|claim| claim.requested == Some(size))
+    let fits = |member: &Known<'_>| {
+        small.contains(&member.ordinal) && !member.is_stranded()
+            || member.claim.is_none_or(|claim| claim.requested == Some(size))
     };
     // Stopped members have no logs to show that their volumes are full.
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
@@ -46,14 +46,16 @@ pub fn may_recreate(given: Given<'_>) -> bool {
 
 /// Blocks a recovery onto a full volume that cannot be expanded and is not being replaced. Suggests doubling its
 /// size.
-pub fn still_full(given: Given<'_>, recreated: bool) -> Option<Blocked> {
+pub fn check_full_volumes(given: Given<'_>, recreated: bool) -> Option<Blocked> {
     given.restore.filter(|restored| restored.is_recovery())?;
     let small = too_small(given, recreated);
-    let known =
-        given.roster.members().find(|known| known.is_full_for_good() && !small.contains(&known.ordinal))?;
-    let larger = Quantity::in_mebibytes(2 * known.claim?.requested?.bytes());
+    let member = given
+        .roster
+        .members()
+        .find(|member| member.is_full_for_good() && !small.contains(&member.ordinal))?;
+    let larger = Quantity::in_mebibytes(2 * member.claim?.requested?.bytes());
     let reason =
-        format!("the volume of {} is full and cannot grow, so nothing can be restored onto it", known.name);
+        format!("the volume of {} is full and cannot grow, so nothing can be restored onto it", member.name);
     let help = format!("set `storage.size` to \"{larger}\" or more: `--recover` then moves to new volumes");
     Some(Blocked::because(Code::NoRoom, reason, help).about("storage.size"))
 }

@@ -17,24 +17,26 @@ use crate::{
 };
 
 /// Returns the voters recorded in the journal. If the journal was deleted, uses etcd's member list. If no member
-/// responds either, estimates their number with `likely_size`.
+/// responds either, estimates their number with `estimate_cluster_size`.
 pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec<&'a Known<'a>> {
-    let recorded: Vec<&Known<'_>> = roster.members().filter(|known| known.record.is_some()).collect();
+    let recorded: Vec<&Known<'_>> = roster.members().filter(|member| member.record.is_some()).collect();
     // A journal rebuilt from the volume record has a cluster ID, but no members and no UID for the bootstrap PVC.
-    let is_founded_here = live.journal.found().is_some_and(|journal| {
+    let has_recorded_bootstrap = live.journal.found().is_some_and(|journal| {
         let founding = journal.founding.as_ref();
         founding.is_some_and(|founding| founding.claim_uid.is_some() || journal.cluster_id.is_none())
     });
-    let is_marked = roster.members().any(|known| known.claim.is_some_and(|claim| claim.cluster_id.is_some()))
+    let has_cluster_annotation = roster
+        .members()
+        .any(|member| member.claim.is_some_and(|claim| claim.cluster_id.is_some()))
         || live.object(&desired.names.stateful_set()).is_some_and(|set| set.annotation(CLUSTER_ID).is_some());
     // Members of an adopted cluster are only recorded once they have volumes.
-    let is_half_adopted = roster.members().any(|known| known.pod.is_some_and(|pod| pod.mounts_no_claim));
-    if !recorded.is_empty() || is_founded_here || !is_marked || is_half_adopted {
+    let is_half_adopted = roster.members().any(|member| member.pod.is_some_and(|pod| pod.mounts_no_claim));
+    if !recorded.is_empty() || has_recorded_bootstrap || !has_cluster_annotation || is_half_adopted {
         return recorded;
     }
-    let is_voter = |known: &&Known<'_>| match roster.reading {
-        Some(_) => known.is_voter(),
-        None => known.pod.is_some() || known.ordinal < likely_size(desired, live, roster),
+    let is_voter = |member: &&Known<'_>| match roster.reading {
+        Some(_) => member.is_voter(),
+        None => member.pod.is_some() || member.ordinal < estimate_cluster_size(desired, live, roster),
     };
     roster.members().filter(is_voter).collect()
 }
@@ -44,20 +46,20 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
 ///
 /// With no replicas, counts up to the highest ordinal that has a PVC, because the stack file may ask for members that
 /// never joined. Underestimating is safe: the members just fail to reach quorum.
-fn likely_size(desired: &Desired, live: &Live, roster: &Roster<'_>) -> usize {
+fn estimate_cluster_size(desired: &Desired, live: &Live, roster: &Roster<'_>) -> usize {
     let started = live.object(&desired.names.stateful_set()).map_or(0, replicas);
     if started > 0 {
         return started;
     }
     let wanted = usize::from(desired.stack.members);
-    let with_claims = roster.members().filter(|known| known.claim.is_some());
-    with_claims.map(|known| known.ordinal + 1).max().unwrap_or(wanted).min(wanted)
+    let with_claims = roster.members().filter(|member| member.claim.is_some());
+    with_claims.map(|member| member.ordinal + 1).max().unwrap_or(wanted).min(wanted)
 }
 
 /// Returns true if so many voters are permanently down that the rest cannot form a quorum. Returns false if no voters
 /// are known.
 pub fn is_mostly_lost(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
-    are_too_few(desired, live, roster, |known| known.cannot_serve_again())
+    has_too_few_voters(desired, live, roster, |member| member.cannot_serve_again())
 }
 
 /// Returns true if the cluster in the active data directory can never serve clients again.
@@ -83,25 +85,30 @@ pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
         && is_only_volume
         && !Claim::has_volume(claims, uid)
         && !is_recreated
-        && !roster.members().any(|known| known.answer().is_some_and(|status| status.role == Role::Voter))
+        && !roster.members().any(|member| member.answer().is_some_and(|status| status.role == Role::Voter))
 }
 
 /// Returns true if enough voters still have their data to elect a leader as soon as the fault clears. Such a cluster
 /// could accept more writes while a recovery reads its data.
 pub fn may_revive(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
-    !are_too_few(desired, live, roster, |known| known.cannot_start_again())
+    !has_too_few_voters(desired, live, roster, |member| member.cannot_start_again())
 }
 
 /// Returns true if the voters that are neither lost (according to `is_lost`) nor removed cannot form a quorum.
 /// Returns false if no voters are known.
-fn are_too_few(desired: &Desired, live: &Live, roster: &Roster<'_>, is_lost: fn(&Known<'_>) -> bool) -> bool {
+fn has_too_few_voters(
+    desired: &Desired,
+    live: &Live,
+    roster: &Roster<'_>,
+    is_lost: fn(&Known<'_>) -> bool,
+) -> bool {
     let all_voters = voters(desired, live, roster);
     // Without a quorum, the member list may be stale and omit a recently added member. So an unlisted member only
     // counts as removed if its process also keeps exiting, which is what removed members do.
-    let is_removed = |known: &Known<'_>| {
-        let exits = known.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
-        roster.reading.is_some() && known.listed.is_none() && exits
+    let is_removed = |member: &Known<'_>| {
+        let exits = member.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
+        roster.reading.is_some() && member.listed.is_none() && exits
     };
-    let left = all_voters.iter().filter(|known| !is_lost(known) && !is_removed(known));
+    let left = all_voters.iter().filter(|member| !is_lost(member) && !is_removed(member));
     !all_voters.is_empty() && left.count() < quorum(all_voters.len())
 }

@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    OF_ANOTHER_CLUSTER,
+    FOREIGN_DATA_REVISION,
     lost::{is_mostly_lost, may_revive, voters},
     pending, stalled,
 };
@@ -49,72 +49,81 @@ pub struct Remains {
 /// Returns the recoverable data of a cluster that has permanently lost quorum. The error explains why a recovery is
 /// impossible or unnecessary.
 pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
-    remains_of(given, false)
+    find_recoverable_data(given, false)
 }
 
 /// Returns the recoverable data when the user passes `--recover`. Unlike `remains`, this also accepts a cluster that
 /// might still regain quorum, once it has been down for two minutes.
 pub fn remains_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
-    remains_of(given, stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now))
+    find_recoverable_data(
+        given,
+        stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now),
+    )
 }
 
-/// Finds the members to snapshot and the volumes to read. `is_given_up` allows recovering a cluster that might still
+/// Finds the members to snapshot and the volumes to read. `has_waited` allows recovering a cluster that might still
 /// regain quorum.
 ///
 /// Fails if a recovery would be premature, a required volume is unreachable, stopping the members would delete
 /// unsaved data, a backup is newer, or no data is left. Backups are only compared after every volume has been read,
 /// because an unread volume may be newer than all of them.
-fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
+fn find_recoverable_data(given: Given<'_>, has_waited: bool) -> Result<Remains, Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let all_voters = voters(desired, live, roster);
-    if let Some(reason) = too_early(given, &all_voters, is_given_up) {
+    if let Some(reason) = check_recovery_is_needed(given, &all_voters, has_waited) {
         return Err(reason);
     }
     let stops_first = may_revive(desired, live, roster);
-    let answers = |known: &Known<'_>| known.answer().is_some() && !lost_authority::locks_us_out(intended);
-    let answering: Vec<&Known<'_>> = all_voters.iter().copied().filter(|known| answers(known)).collect();
-    let to_read = all_voters.iter().copied().filter(|known| stops_first || !answers(known));
-    let may_have_data = |known: &&Known<'_>| {
+    let answers = |member: &Known<'_>| member.answer().is_some() && !lost_authority::locks_us_out(intended);
+    let answering: Vec<&Known<'_>> = all_voters.iter().copied().filter(|member| answers(member)).collect();
+    let to_read = all_voters.iter().copied().filter(|member| stops_first || !answers(member));
+    let may_have_data = |member: &&Known<'_>| {
         // A new pod cannot mount a PVC that is being deleted.
-        known.may_hold_data()
-            && !known.claim_is_terminating()
-            && intended.read.get(&known.name).is_none_or(|revision| *revision > OF_ANOTHER_CLUSTER)
+        member.may_hold_data()
+            && !member.claim_is_terminating()
+            && intended.read.get(&member.name).is_none_or(|revision| *revision > FOREIGN_DATA_REVISION)
     };
     let (stranded, volumes): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
-        to_read.filter(may_have_data).partition(|known| known.is_stranded());
+        to_read.filter(may_have_data).partition(|member| member.is_stranded());
     // The first member's volume is always needed, because the recovered data is restored onto it.
     let is_needed =
-        stranded.iter().any(|known| known.ordinal == 0) || answering.is_empty() && volumes.is_empty();
-    if is_needed && let Some(help) = help_for_stranded(&stranded) {
-        let reason = format!("the volume of {} is out of reach", names(&stranded));
+        stranded.iter().any(|member| member.ordinal == 0) || answering.is_empty() && volumes.is_empty();
+    if is_needed && let Some(help) = unreachable_volume_help(&stranded) {
+        let reason = format!("the volume of {} is out of reach", join_names(&stranded));
         return Err(Blocked::because(Code::CannotRecover, reason, help));
     }
     // Stopping a member whose PVC is terminating would delete its data before anything has been saved.
     if stops_first
         && answering.is_empty()
         && !volumes.is_empty()
-        && let Some(reason) = kept_by_pods(given, &all_voters, true)
+        && let Some(reason) = check_terminating_pvcs(given, &all_voters, true)
     {
         return Err(reason);
     }
-    let ordinals = |members: &[&Known<'_>]| members.iter().map(|known| known.ordinal).collect();
+    let ordinals = |members: &[&Known<'_>]| members.iter().map(|member| member.ordinal).collect();
     let remains = Remains { answering: ordinals(&answering), volumes: ordinals(&volumes), stops_first };
-    if volumes.iter().any(|known| !intended.read.contains_key(&known.name)) {
+    if volumes.iter().any(|member| !intended.read.contains_key(&member.name)) {
         return Ok(remains);
     }
-    let answered_revisions = answering.iter().filter_map(|known| Some(known.answer()?.revision));
-    let best =
-        answered_revisions.chain(intended.read.values().flatten().copied()).chain(rescued(given)).max();
+    let answered_revisions = answering.iter().filter_map(|member| Some(member.answer()?.revision));
+    let best = answered_revisions
+        .chain(intended.read.values().flatten().copied())
+        .chain(saved_snapshot_revision(given))
+        .max();
     match best.and_then(|best| way_back::has_more(given, best)) {
         Some(reason) => Err(reason),
-        _ if answering.is_empty() && volumes.is_empty() => Err(data_gone(given, &all_voters)),
+        _ if answering.is_empty() && volumes.is_empty() => Err(data_gone_error(given, &all_voters)),
         _ => Ok(remains),
     }
 }
 
 /// Blocks a recovery that could lose writes unnecessarily: the cluster's state is unknown, it has a quorum, a member
 /// may still be running on a NotReady node, or enough members have their volumes to regain quorum.
-fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> Option<Blocked> {
+fn check_recovery_is_needed(
+    given: Given<'_>,
+    all_voters: &[&Known<'_>],
+    has_waited: bool,
+) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     let run = live.journal.found().and_then(Journal::unfinished);
@@ -133,7 +142,8 @@ fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> 
             help.to_owned(),
         );
     }
-    if let Some((pod, node)) = all_voters.iter().find_map(|known| Some((&known.name, known.unseen_on()?))) {
+    if let Some((pod, node)) = all_voters.iter().find_map(|member| Some((&member.name, member.unseen_on()?)))
+    {
         return not_yet(
             format!("{pod} is on {node}, which does not answer, so the member may still be running there"),
             Blocked::with_last_resort(
@@ -145,7 +155,7 @@ fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> 
     }
     if all_voters.len() < quorum(roster.voters()) {
         let member =
-            roster.members().find(|known| known.answer().is_some()).map_or("NAME", |known| &known.name);
+            roster.members().find(|member| member.answer().is_some()).map_or("NAME", |member| &member.name);
         let help = format!(
             "save a snapshot from a member that still answers: run {}, then use {}",
             saves(member),
@@ -155,44 +165,50 @@ fn too_early(given: Given<'_>, all_voters: &[&Known<'_>], is_given_up: bool) -> 
     }
     // Stopped members have no logs to show that they cannot start.
     let begun = run.and_then(|run| pending(desired, live, &run.intended));
-    if is_given_up
+    if has_waited
         || is_mostly_lost(desired, live, roster)
         || begun.is_some_and(Restored::is_recovery) && is_scaled_to_zero(desired, live)
     {
         return None;
     }
     let left: Vec<&Known<'_>> =
-        all_voters.iter().copied().filter(|known| !known.cannot_start_again()).collect();
-    if help_for_stranded(&left).is_none()
+        all_voters.iter().copied().filter(|member| !member.cannot_start_again()).collect();
+    if unreachable_volume_help(&left).is_none()
         && let Some(reason) = stalled::too_early(given)
     {
         return Some(reason);
     }
     let (reason, first) = match all_voters.len() {
         1 => (
-            format!("{}, the only member, still has its volume", names(&left)),
+            format!("{}, the only member, still has its volume", join_names(&left)),
             "bring its pod back: once it runs".to_owned(),
         ),
         count => (
-            format!("{} of {count} members still have their volumes: {}", left.len(), names(&left)),
+            format!("{} of {count} members still have their volumes: {}", left.len(), join_names(&left)),
             format!("bring their pods back: once {} of them run", quorum(count)),
         ),
     };
-    let stranded = help_for_stranded(&left).map(|how| format!(". {how}")).unwrap_or_default();
+    let stranded = unreachable_volume_help(&left).map(|how| format!(". {how}")).unwrap_or_default();
     not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
 }
 
 /// Blocks the recovery if a member's PVC is being deleted. No other pod can mount that PVC, and its data is deleted
 /// as soon as the member's pod stops. If `has_other_volumes` is true, the help offers to recover from those instead.
-fn kept_by_pods(given: Given<'_>, all_voters: &[&Known<'_>], has_other_volumes: bool) -> Option<Blocked> {
-    let is_kept_by_its_pod = |known: &&Known<'_>| {
-        known.pod.is_some_and(|pod| !pod.terminating) && known.may_hold_data() && known.claim_is_terminating()
+fn check_terminating_pvcs(
+    given: Given<'_>,
+    all_voters: &[&Known<'_>],
+    has_other_volumes: bool,
+) -> Option<Blocked> {
+    let is_kept_by_its_pod = |member: &&Known<'_>| {
+        member.pod.is_some_and(|pod| !pod.terminating)
+            && member.may_hold_data()
+            && member.claim_is_terminating()
     };
     let kept: Vec<&Known<'_>> = all_voters.iter().copied().filter(is_kept_by_its_pod).collect();
     kept.first()?;
     let mut help = "keep its pod, because the data is deleted with it. Follow \"Copying a member's database\" in docs/runbooks.md".to_owned();
     if has_other_volumes {
-        let pods: Vec<&str> = kept.iter().map(|known| known.name.as_str()).collect();
+        let pods: Vec<&str> = kept.iter().map(|member| member.name.as_str()).collect();
         let give_up = format!(
             "give that data up with `kubectl -n {} delete pod {}`, and recover from the other volumes",
             given.desired.names.namespace,
@@ -202,23 +218,23 @@ fn kept_by_pods(given: Given<'_>, all_voters: &[&Known<'_>], has_other_volumes: 
     }
     let reason = format!(
         "no member answers, and the PVC of {} is being deleted, so no other pod can read it",
-        names(&kept)
+        join_names(&kept)
     );
     Some(Blocked::because(Code::ClaimLost, reason, help))
 }
 
 /// Builds the error for a cluster that has no data left to recover. The help points to the best alternative: a pod
 /// that still mounts its volume, an interrupted run's snapshot, or a backup.
-fn data_gone(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
+fn data_gone_error(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
-    if let Some(reason) = kept_by_pods(given, all_voters, false) {
+    if let Some(reason) = check_terminating_pvcs(given, all_voters, false) {
         return reason;
     }
     let reason = match all_voters {
         [only] => format!("{}, the only member, has lost its data", only.name),
-        _ => format!("all {} members have lost their data ({})", all_voters.len(), names(all_voters)),
+        _ => format!("all {} members have lost their data ({})", all_voters.len(), join_names(all_voters)),
     };
-    let help = where_saved(given).or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
+    let help = saved_snapshot_help(given).or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
         format!(
             "{}. If you have one elsewhere, go back to it with {}",
             live.snapshots.describe_none(),
@@ -229,19 +245,19 @@ fn data_gone(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
 }
 
 /// The revision of the snapshot that an interrupted recovery has saved; `None` if there is none.
-fn rescued(given: Given<'_>) -> Option<i64> {
+fn saved_snapshot_revision(given: Given<'_>) -> Option<i64> {
     let run = given.observed.live.journal.found()?.unfinished()?;
     pending(given.desired, &given.observed.live, &run.intended).filter(|begun| begun.is_recovery())?;
     Some(run.snapshot.as_ref()?.revision)
 }
 
-fn names(members: &[&Known<'_>]) -> String {
-    members.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
+fn join_names(members: &[&Known<'_>]) -> String {
+    members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns advice about any of these members' volumes that no node can reach, or `None` if all are reachable.
-fn help_for_stranded(among: &[&Known<'_>]) -> Option<String> {
-    let claims = claims_of(among.iter().copied().filter(|known| known.is_stranded()));
+fn unreachable_volume_help(members: &[&Known<'_>]) -> Option<String> {
+    let claims = claims_of(members.iter().copied().filter(|member| member.is_stranded()));
     (!claims.is_empty()).then(|| {
         format!(
             "No node can use the volume of {}. Delete the PVC only if the volume is gone for \
@@ -253,7 +269,7 @@ fn help_for_stranded(among: &[&Known<'_>]) -> Option<String> {
 
 /// If an interrupted restore saved a snapshot of the members' data, says who saved it, where it is, and how to
 /// restore it.
-fn where_saved(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>) -> Option<String> {
+fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let restored = pending(desired, live, &run.intended)?;
     let path = &run.snapshot.as_ref()?.path;
@@ -274,18 +290,19 @@ fn where_saved(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>
 /// out. Each part begins with its own punctuation, so that the text can be appended to a sentence.
 pub(super) fn describe_remains(given: Given<'_>) -> String {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
-    let revision = |known: &Known<'_>| {
-        let revision = known
+    let revision = |member: &Known<'_>| {
+        let revision = member
             .answer()
             .map(|status| status.revision)
-            .or(*intended.read.get(&known.name).unwrap_or(&None))?;
-        (Some(revision) != OF_ANOTHER_CLUSTER).then(|| format!("; {} is at revision {revision}", known.name))
+            .or(*intended.read.get(&member.name).unwrap_or(&None))?;
+        (Some(revision) != FOREIGN_DATA_REVISION)
+            .then(|| format!("; {} is at revision {revision}", member.name))
     };
     let snapshot = way_back::of_members(desired, live)
         .map(|backup| format!("; {} has {backup}", backup.as_the_newest()));
-    let stranded: Vec<&Known<'_>> = roster.members().filter(|known| known.is_stranded()).collect();
+    let stranded: Vec<&Known<'_>> = roster.members().filter(|member| member.is_stranded()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
-        format!("; no node can reach the volume of {}, which may have newer data", names(&stranded))
+        format!("; no node can reach the volume of {}, which may have newer data", join_names(&stranded))
     });
     roster
         .members()
@@ -299,10 +316,10 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
 /// Reports how many Raft entries a recovery loses because they are only in the write-ahead logs, which it does not
 /// replay. Returns `None` if a member responds, or if no member has logged that its database is behind.
 pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
-    let behind = |known: &Known<'_>| known.evidence()?.database_behind;
+    let behind = |member: &Known<'_>| member.evidence()?.database_behind;
     let (databases, logs): (Vec<u64>, Vec<u64>) = roster.members().filter_map(behind).unzip();
     let (database, log) = (databases.into_iter().max()?, logs.into_iter().max()?);
-    let has_others = roster.members().any(|known| known.may_hold_data() && behind(known).is_none());
+    let has_others = roster.members().any(|member| member.may_hold_data() && behind(member).is_none());
     (!roster.has_answers()).then(|| {
         format!(
             "{} newest database ends at Raft entry {database}, and the write-ahead logs reach entry {log} or more. Logs are not replayed, \
@@ -326,17 +343,17 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
         Ok(remains) => remains,
     };
     let lost: Vec<&Known<'_>> =
-        voters(desired, live, roster).into_iter().filter(|known| known.cannot_start_again()).collect();
+        voters(desired, live, roster).into_iter().filter(|member| member.cannot_start_again()).collect();
     let what = match lost.len() {
         // No member is lost: a recovery has only stopped the members, and is now being abandoned.
         0 => return None,
-        _ if lost.iter().any(|known| known.may_hold_data()) => "cannot start again",
+        _ if lost.iter().any(|member| member.may_hold_data()) => "cannot start again",
         1 => "has lost its data for good",
         _ => "have lost their data for good",
     };
-    let list = |ordinals: &BTreeSet<usize>, between: &str| {
+    let list = |ordinals: &BTreeSet<usize>, separator: &str| {
         let names: Vec<String> = ordinals.iter().map(|ordinal| desired.names.member(*ordinal)).collect();
-        Some(names.join(between)).filter(|names| !names.is_empty())
+        Some(names.join(separator)).filter(|names| !names.is_empty())
     };
     let stay =
         list(&answering, " or ").map(|names| format!("do not restart {names}, which would stop answering"));
@@ -346,7 +363,7 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     let first: Vec<String> = stay.into_iter().chain(keep).collect();
     Some(Blocked::because(
         Code::NoQuorum,
-        format!("the cluster has no quorum, because {} {what}", names(&lost)),
+        format!("the cluster has no quorum, because {} {what}", join_names(&lost)),
         format!("{}. {} saves what is left, and restores it", first.join("; "), Command::recover()),
     ))
 }

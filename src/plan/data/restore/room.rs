@@ -6,7 +6,7 @@
 //! For example, a snapshot of 500 MB needs 628 MB. If a kubelet has measured 600 MB free, the plan only warns,
 //! because the member frees enough by stopping. With 550 MB free, the plan is blocked if the cluster has a quorum.
 
-use super::{staging::size, version::needs_etcdutl};
+use super::{staging::snapshot_bytes, version::needs_etcdutl};
 use crate::{
     plan::{Blocked, Code, Intent, model::given::Given},
     value::quantity::Quantity,
@@ -18,11 +18,11 @@ use crate::{
 };
 
 /// The size of the WAL file that etcd preallocates. A member frees this space when it stops.
-const NEXT_FILE: u64 = NEW_LOG / 2;
+const PREALLOCATED_WAL_BYTES: u64 = NEW_LOG / 2;
 
 /// Blocks the restore if a snapshot of `bytes` plus the first member's database exceeds the capacity of that member's
 /// volume. This works even if free space was not measured. Returns `None` if the capacity is unknown.
-pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
+pub(super) fn check_volume_capacity(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let first = roster.at(0)?;
     let capacity = first.claim?.capacity?;
     let database_bytes = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
@@ -41,13 +41,16 @@ pub(super) fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
 /// Blocks the restore if a kubelet reports too little free space on a volume, even counting what the member frees by
 /// stopping. Only applies with a quorum, because a cluster that is down has nothing to lose by trying.
 pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
-    let (known, free) = too_full(given, size(intent).saturating_add(NEW_LOG - NEXT_FILE))
-        .filter(|_| given.roster.has_quorum())?;
+    let (member, free) = first_member_short_of_space(
+        given,
+        snapshot_bytes(intent).saturating_add(NEW_LOG - PREALLOCATED_WAL_BYTES),
+    )
+    .filter(|_| given.roster.has_quorum())?;
     let reason = format!(
         "the volume of {} (PVC {}) has {free} free, but the restore needs {}",
-        known.name,
-        known.claim?.name,
-        amount(intent)
+        member.name,
+        member.claim?.name,
+        describe_required_space(intent)
     );
     let help = "free space there, or first apply a larger `storage.size`; the kubelet measures it every 1 to 2 minutes";
     Some(Blocked::because(Code::NoRoom, reason, help))
@@ -58,7 +61,7 @@ pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
 pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
     let claim = given.roster.at(0)?.claim.filter(|_| needs_etcdutl(given))?;
     let free = &given.observed.live.free_bytes;
-    let unmeasured = |known: &Known<'_>| match free.get(&known.name) {
+    let unmeasured = |member: &Known<'_>| match free.get(&member.name) {
         Some(Ok(_)) => None,
         Some(Err(why)) => Some(format!(" ({why})")),
         None => Some(String::new()),
@@ -73,34 +76,38 @@ pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
         .is_some_and(|journal| journal.set_aside.values().any(is_on_claim));
     let earlier =
         if holds_more { ". The volumes still hold data from before an earlier restore" } else { "" };
-    let verdict =
-        match (too_full(given, size(intent).saturating_add(NEW_LOG)), staying(given).find_map(unmeasured)) {
-            (Some((known, free)), _) => {
-                format!("That of {} has only {free}, besides what its member frees by stopping", known.name)
-            }
-            (None, Some(why)) => format!("Check that yourself, because it was not measured{why}{earlier}"),
-            (None, None) => "The kubelets have measured that much".to_owned(),
-        };
-    Some(format!("on each member's volume, the restore needs {}. {verdict}", amount(intent)))
+    let verdict = match (
+        first_member_short_of_space(given, snapshot_bytes(intent).saturating_add(NEW_LOG)),
+        remaining_members_with_pvcs(given).find_map(unmeasured),
+    ) {
+        (Some((member, free)), _) => {
+            format!("That of {} has only {free}, besides what its member frees by stopping", member.name)
+        }
+        (None, Some(why)) => format!("Check that yourself, because it was not measured{why}{earlier}"),
+        (None, None) => "The kubelets have measured that much".to_owned(),
+    };
+    Some(format!("on each member's volume, the restore needs {}. {verdict}", describe_required_space(intent)))
 }
 
 /// Returns the members that have a PVC and are not being removed by a scale-down.
-fn staying<'a>(Given { desired, roster, .. }: Given<'a>) -> impl Iterator<Item = &'a Known<'a>> {
-    roster.members().take(desired.stack.members.into()).filter(|known| known.claim.is_some())
+fn remaining_members_with_pvcs<'a>(
+    Given { desired, roster, .. }: Given<'a>,
+) -> impl Iterator<Item = &'a Known<'a>> {
+    roster.members().take(desired.stack.members.into()).filter(|member| member.claim.is_some())
 }
 
 /// Finds the first member with less than `needs` bytes free, and returns it with its free space in whole MiB. Ignores
 /// members that are being removed. Returns `None` if the restore writes no new data directory.
-fn too_full<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity)> {
-    staying(given).filter(|_| needs_etcdutl(given)).find_map(|known| {
-        let free = *given.observed.live.free_bytes.get(&known.name)?.as_ref().ok()?;
-        (free < needs).then(|| (known, Quantity::in_mebibytes(free >> 20 << 20)))
+fn first_member_short_of_space<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity)> {
+    remaining_members_with_pvcs(given).filter(|_| needs_etcdutl(given)).find_map(|member| {
+        let free = *given.observed.live.free_bytes.get(&member.name)?.as_ref().ok()?;
+        (free < needs).then(|| (member, Quantity::in_mebibytes(free >> 20 << 20)))
     })
 }
 
 /// Describes the disk space that the restore needs. Gives a total only if the snapshot's size is known.
-fn amount(intent: &Intent) -> String {
-    match size(intent) {
+fn describe_required_space(intent: &Intent) -> String {
+    match snapshot_bytes(intent) {
         0 => {
             format!("room for a copy of the database, and {} for etcd's log", Quantity::in_mebibytes(NEW_LOG))
         }

@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    OF_ANOTHER_CLUSTER, pending,
+    FOREIGN_DATA_REVISION, pending,
     recover::{Remains, remains_on_request},
 };
 use crate::{
@@ -38,14 +38,14 @@ use crate::{
 pub fn to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
     let Given { roster, intended, .. } = given;
     // A learner refuses to send a snapshot.
-    let can_send = |known: &&Known<'_>| known.answer().is_some_and(|status| status.role == Role::Voter);
+    let can_send = |member: &&Known<'_>| member.answer().is_some_and(|status| status.role == Role::Voter);
     match source {
-        Source::Survivors => unsaved(given),
+        Source::Survivors => unsaved_recovery_data(given),
         _ if !is_owed || roster.has_quorum() || lost_authority::locks_us_out(intended) => {
             Ok(Remains::default())
         }
         _ => {
-            let answering = roster.members().filter(can_send).map(|known| known.ordinal).collect();
+            let answering = roster.members().filter(can_send).map(|member| member.ordinal).collect();
             Ok(Remains { answering, ..Remains::default() })
         }
     }
@@ -57,9 +57,9 @@ pub fn are_exclusive(roster: &Roster<'_>, volumes: &BTreeSet<usize>) -> bool {
 }
 
 /// Whether an interrupted restore has to save another snapshot, because its members were not stopped yet and
-/// clients may have written since. A recovery has its own rule, `unsaved`.
+/// clients may have written since. A recovery has its own rule, `unsaved_recovery_data`.
 pub fn saves_again(desired: &Desired, live: &Live) -> bool {
-    interrupted(desired, live).is_some_and(|(begun, _)| !begun.is_recovery())
+    interrupted_restore_with_snapshot(desired, live).is_some_and(|(begun, _)| !begun.is_recovery())
         && !is_scaled_to_zero(desired, live)
 }
 
@@ -70,7 +70,7 @@ pub fn saves_again(desired: &Desired, live: &Live) -> bool {
 /// another.
 pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
     let (desired, live) = (given.desired, &given.observed.live);
-    let (begun, saved) = interrupted(desired, live)?;
+    let (begun, saved) = interrupted_restore_with_snapshot(desired, live)?;
     let counts =
         if given.restore?.is_recovery() { begun.is_recovery() } else { is_scaled_to_zero(desired, live) };
     counts.then_some(saved)
@@ -81,7 +81,7 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
 /// read twice.
 ///
 /// If the members are already stopped, the only error that still blocks the resumed recovery is a newer backup.
-fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
+fn unsaved_recovery_data(given: Given<'_>) -> Result<Remains, Blocked> {
     let Given { desired, observed, roster, intended, .. } = given;
     let (Some(saved), false) = (already_saved(given), roster.has_quorum()) else {
         return remains_on_request(given);
@@ -100,14 +100,17 @@ fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
     }
     // Stopped members do not prove that the volumes were read, as someone else may have stopped them. Use the
     // journal.
-    if intended.read.values().any(|revision| *revision != OF_ANOTHER_CLUSTER) {
+    if intended.read.values().any(|revision| *revision != FOREIGN_DATA_REVISION) {
         volumes.clear();
     }
     Ok(Remains { answering, volumes, stops_first })
 }
 
 /// The restore of an interrupted run and the snapshot that it saved, if this machine has the file.
-fn interrupted<'a>(desired: &Desired, live: &'a Live) -> Option<(&'a Restored, &'a Snapshot)> {
+fn interrupted_restore_with_snapshot<'a>(
+    desired: &Desired,
+    live: &'a Live,
+) -> Option<(&'a Restored, &'a Snapshot)> {
     let run = live.journal.found()?.unfinished()?;
     if live.has_snapshot { pending(desired, live, &run.intended).zip(run.snapshot.as_ref()) } else { None }
 }

@@ -27,9 +27,9 @@ use crate::{
 };
 
 /// How many seconds it takes for one pod to stop, and for two to start.
-const RESTARTING: u64 = 8;
+const POD_RESTART_SECONDS: u64 = 8;
 /// The combined speed of restoring a snapshot with etcdutl and loading it in etcd, on a 125 MB/s disk.
-const RATE: u64 = 50 << 20;
+const RESTORE_BYTES_PER_SECOND: u64 = 50 << 20;
 
 /// How a snapshot gets to the first member.
 #[derive(Clone, Debug, Default)]
@@ -53,15 +53,16 @@ impl Delivery {
         } else {
             None
         };
-        Delivery { staged, bytes: size(intent) }
+        Delivery { staged, bytes: snapshot_bytes(intent) }
     }
 
     /// Describes the expected downtime, as in "about 30 s". Returns `None` if the snapshot's size is unknown.
     pub fn downtime(&self) -> Option<String> {
-        let time = match (self.bytes > 0).then_some(RESTARTING + self.bytes / RATE)? {
-            seconds @ ..=90 => format!("{} s", seconds.next_multiple_of(5)),
-            seconds => format!("{} min", seconds.div_ceil(60)),
-        };
+        let time =
+            match (self.bytes > 0).then_some(POD_RESTART_SECONDS + self.bytes / RESTORE_BYTES_PER_SECOND)? {
+                seconds @ ..=90 => format!("{} s", seconds.next_multiple_of(5)),
+                seconds => format!("{} min", seconds.div_ceil(60)),
+            };
         let sending = if self.staged.is_some() { "" } else { ", plus the time to send the snapshot" };
         Some(format!("about {time}{sending}"))
     }
@@ -83,14 +84,14 @@ impl Delivery {
             _ => None,
         };
         let staged = self.staged.clone().map(|pod| with_disk(pod, self.bytes));
-        let beside = staged.iter().cloned().chain(staged.as_ref().and_then(holder_claim));
-        if let Some((key, message)) = beside.into_iter().find_map(|object| rejection(&object.key)) {
+        let staging_objects = staged.iter().cloned().chain(staged.as_ref().and_then(holder_claim));
+        if let Some((key, message)) = staging_objects.into_iter().find_map(|object| rejection(&object.key)) {
             let refused = admission_help::refused(&key, message);
             if !admission_help::is_about_room(message) {
                 return Some(refused);
             }
             return Some(Blocked {
-                help: Some(format!("{}. {STOP_FIRST}", self.help_for_room(message))),
+                help: Some(format!("{}. {STOP_FIRST_HINT}", self.resource_limit_help(message))),
                 ..refused
             });
         }
@@ -103,7 +104,7 @@ impl Delivery {
         }
         let refused = admission_help::refused(&key, message);
         Some(if is_disk {
-            Blocked::because(Code::PodRefused, refused.reason, self.help_for_room(message))
+            Blocked::because(Code::PodRefused, refused.reason, self.resource_limit_help(message))
         } else {
             refused
         })
@@ -111,7 +112,7 @@ impl Delivery {
 
     /// Returns the help for a pod or PVC rejected by a ResourceQuota or LimitRange. `message` is the API server's
     /// error.
-    fn help_for_room(&self, message: &str) -> String {
+    fn resource_limit_help(&self, message: &str) -> String {
         let what = if admission_help::is_quota_exceeded(message) { "quota" } else { "LimitRange" };
         if message.contains("storage") && self.bytes > 0 {
             format!(
@@ -124,7 +125,7 @@ impl Delivery {
     }
 }
 
-const STOP_FIRST: &str = "Or add `--stop-first`, which needs half the disk and takes the members' place, but \
+const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk and takes the members' place, but \
                           keeps the cluster down while the snapshot is sent";
 
 /// Returns the objects to dry-run: the pods that restore or save snapshots, and the staging pod's PVC. Each requests
@@ -132,7 +133,7 @@ const STOP_FIRST: &str = "Or add `--stop-first`, which needs half the disk and t
 pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
     let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent, None));
-    let staged = staged.map(|pod| with_disk(pod, size(intent)));
+    let staged = staged.map(|pod| with_disk(pod, snapshot_bytes(intent)));
     let claim = staged.as_ref().and_then(holder_claim);
     // The staged pod either restores the snapshot itself, or keeps it on a volume that the restoring pod reads.
     let restoring = match &staged {
@@ -150,7 +151,7 @@ pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<
     let needs_pod =
         matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors | Restore::Moved))
             && !keys::is_asked(desired, intent);
-    needs_pod.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), size(intent)))
+    needs_pod.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), snapshot_bytes(intent)))
 }
 
 /// Returns the restore pod for a recovery, with enough disk space for the largest database that a member reports.
@@ -169,7 +170,7 @@ pub fn largest_database(roster: &Roster<'_>) -> Option<u64> {
 }
 
 /// The size of the snapshot to restore; 0 if it is not known.
-pub(super) fn size(intent: &Intent) -> u64 {
+pub(super) fn snapshot_bytes(intent: &Intent) -> u64 {
     if let Some(Restore::Snapshot { bytes, .. }) = intent.restore { bytes } else { 0 }
 }
 
@@ -178,9 +179,9 @@ pub(super) fn size(intent: &Intent) -> u64 {
 /// cannot reach the first member's volume.
 fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&str>) -> Option<Object> {
     let (stack, names) = (&desired.stack, &desired.names);
-    let runs = live.object(&names.stateful_set()).is_some_and(|set| replicas(set) > 0)
+    let has_ready_members = live.object(&names.stateful_set()).is_some_and(|set| replicas(set) > 0)
         && live.pods.found().is_some_and(|pods| pods.iter().any(|pod| pod.ready));
-    if !runs || intent.stop_first || intent.restore == Some(Restore::Survivors) {
+    if !has_ready_members || intent.stop_first || intent.restore == Some(Restore::Survivors) {
         return None;
     }
     let has_node = live.pod(&names.member(0)).is_some_and(|pod| pod.node.is_some());

@@ -14,22 +14,22 @@ use crate::{
 
 /// How long the members must be down before `--recover` is allowed. This leaves time for an election, a restart or a
 /// Secret update.
-const A_WHILE: SignedDuration = SignedDuration::from_mins(2);
+const MIN_DOWNTIME_BEFORE_RECOVERY: SignedDuration = SignedDuration::from_mins(2);
 
 /// Returns the earliest time at which a cluster without a quorum may be recovered. Returns `None` if a member may be
 /// serving clients, if there are no pods, or if we cannot tell when a pod went down. A pod that is Ready but not
 /// serving counts as down since its creation.
 pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
-    if roster.members().any(|known| known.may_serve_unseen()) {
+    if roster.members().any(|member| member.may_serve_unseen()) {
         return None;
     }
-    let pods = roster.members().filter_map(|known| known.pod);
+    let pods = roster.members().filter_map(|member| member.pod);
     Some(
         pods.map(|pod| if pod.ready { pod.created } else { pod.unready_since })
             .collect::<Option<Vec<_>>>()?
             .into_iter()
             .max()?
-            + A_WHILE,
+            + MIN_DOWNTIME_BEFORE_RECOVERY,
     )
 }
 
@@ -42,7 +42,7 @@ pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
         Some(from) => (
             format!(
                 "the members have only been down since {}, and may still come back",
-                time(from - A_WHILE)
+                time(from - MIN_DOWNTIME_BEFORE_RECOVERY)
             ),
             format!(
                 "`status` shows what keeps them down. If that lasts until {}, `--recover` is allowed",
@@ -50,16 +50,16 @@ pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
             ),
         ),
         None => {
-            let known = roster.members().find(|known| known.may_serve_unseen())?;
-            let why = match known.pod.is_some_and(|pod| pod.ready) {
+            let member = roster.members().find(|member| member.may_serve_unseen())?;
+            let why = match member.pod.is_some_and(|pod| pod.ready) {
                 true => "its pod is Ready",
                 false => "neither its node nor its log can be read",
             };
-            let help = match known.answer() {
+            let help = match member.answer() {
                 Some(_) => "without a quorum, its probe soon fails: run `status` again in a minute",
                 None => "first fix what keeps this tool from asking the members: `status` shows it",
             };
-            (format!("{} may be serving clients: {why}", known.name), help.to_owned())
+            (format!("{} may be serving clients: {why}", member.name), help.to_owned())
         }
     };
     Some(Blocked::because(Code::CannotRecover, reason, help))

@@ -36,7 +36,7 @@ pub(super) fn version_for_data(
     reading: Option<&EtcdReading>,
 ) -> Option<Version> {
     let reported = reading.map(EtcdReading::versions).unwrap_or_default();
-    let (replaced, configured) = (being_replaced(desired, live), configured_version(desired, live));
+    let (replaced, configured) = (version_of_replaced_data(desired, live), configured_version(desired, live));
     let wanted = reported.iter().copied().find(|version| version.minor == desired.stack.version.minor);
     let chosen = wanted.or(replaced).or(reported.first().copied()).or(configured)?;
     // The patch version is part of the plan's digest, so it should not depend on which members respond.
@@ -54,7 +54,7 @@ fn replaces_lost_data(desired: &Desired, live: &Live, roster: &Roster<'_>, sourc
 
 /// Returns the version from before an unfinished upgrade or downgrade, if the stack file reverts to it and no member
 /// responds. We cannot tell whether that version can still read the data until the members start.
-fn untried(given: Given<'_>) -> Option<Version> {
+fn untested_rollback_version(given: Given<'_>) -> Option<Version> {
     given
         .observed
         .live
@@ -64,7 +64,7 @@ fn untried(given: Given<'_>) -> Option<Version> {
 
 /// Returns the old data's etcd version, as recorded by an unfinished restore. Returns `None` once that restore has
 /// switched data directories.
-fn being_replaced(desired: &Desired, live: &Live) -> Option<Version> {
+fn version_of_replaced_data(desired: &Desired, live: &Live) -> Option<Version> {
     live.journal.found()?.version_being_replaced(&data_folder(desired, live))?.parse().ok()
 }
 
@@ -75,8 +75,8 @@ pub fn old_version(given: Given<'_>) -> Option<Version> {
     match given.restore {
         Some(restored) => restored.old_version.as_deref()?.parse().ok(),
         None => {
-            being_replaced(desired, live)?;
-            untried(given).or_else(|| version_for_data(desired, live, given.roster.reading))
+            version_of_replaced_data(desired, live)?;
+            untested_rollback_version(given).or_else(|| version_for_data(desired, live, given.roster.reading))
         }
     }
 }
@@ -84,7 +84,7 @@ pub fn old_version(given: Given<'_>) -> Option<Version> {
 /// Returns the version that the stack file specified when the unfinished restore began. Returns `None` once that
 /// restore has switched data directories.
 fn version_at_start(desired: &Desired, live: &Live) -> Option<Version> {
-    being_replaced(desired, live)?;
+    version_of_replaced_data(desired, live)?;
     live.journal.found()?.version.as_deref()?.parse().ok()
 }
 
@@ -96,14 +96,15 @@ pub fn changes_version(given: Given<'_>) -> bool {
     // because stopped members have no logs to show that their data is lost.
     let was_allowed = matches!(source, Source::Snapshot { .. })
         && version_at_start(desired, live).is_some_and(|began| began.minor == wanted.minor);
-    let is_allowed =
-        moves_on_to_3_5(given) || was_allowed || replaces_lost_data(desired, live, given.roster, source);
+    let is_allowed = upgrades_to_3_5_for_restore(given)
+        || was_allowed
+        || replaces_lost_data(desired, live, given.roster, source);
     is_allowed && wanted.supported() && old_version(given).is_some_and(|old| old.minor != wanted.minor)
 }
 
 /// Whether a snapshot is restored with etcd 3.5 because the members' own version cannot do that.
 /// The restored cluster does not use their data, so no upgrade steps are needed.
-fn moves_on_to_3_5(given: Given<'_>) -> bool {
+fn upgrades_to_3_5_for_restore(given: Given<'_>) -> bool {
     let is_old = old_version(given).is_some_and(Version::is_before_3_5);
     needs_etcdutl(given) && given.desired.stack.version.minor == 5 && is_old
 }
@@ -115,31 +116,31 @@ pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
 }
 
 /// Blocks the restore if it cannot use the etcd version in the stack file, and says which version to set.
-pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
+pub(super) fn check_restore_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
-    let runs = old_version(given).unwrap_or(wanted);
+    let current = old_version(given).unwrap_or(wanted);
     let (reason, help) = match () {
         () if changes_version(given) => return None,
-        () if needs_etcdutl(given) && runs.is_before_3_5() => (
-            format!("etcd {runs} has no `etcdutl`, so the restored cluster has to run 3.5"),
+        () if needs_etcdutl(given) && current.is_before_3_5() => (
+            format!("etcd {current} has no `etcdutl`, so the restored cluster has to run 3.5"),
             format!(
                 "set `cluster.version` to \"{}\", and remove any old `repository`, `tag` or `digest` under `[image]`",
                 Version::newest("3.5")?
             ),
         ),
-        () if runs.minor != wanted.minor && can_go_back(given) => (
+        () if current.minor != wanted.minor && can_roll_back_version(given) => (
             format!(
-                "the upgrade or downgrade to etcd {runs} is unfinished and no member answers, so {wanted} may no \
+                "the upgrade or downgrade to etcd {current} is unfinished and no member answers, so {wanted} may no \
                  longer be able to read the data"
             ),
             format!(
-                "to restore now, set `cluster.version` to \"{runs}\". To try {wanted} first, apply with `--abandon` \
+                "to restore now, set `cluster.version` to \"{current}\". To try {wanted} first, apply with `--abandon` \
                  and without `--restore`, then restore once the members are running"
             ),
         ),
-        () if runs.minor != wanted.minor => (
-            format!("a restore cannot also change etcd from {runs} to {wanted}"),
-            format!("first set `cluster.version` to \"{runs}\", and change it after the restore"),
+        () if current.minor != wanted.minor => (
+            format!("a restore cannot also change etcd from {current} to {wanted}"),
+            format!("first set `cluster.version` to \"{current}\", and change it after the restore"),
         ),
         () => return None,
     };
@@ -148,11 +149,11 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
 
 /// Returns true if a plan without `--restore` could roll back the unfinished upgrade or downgrade. If so, the error
 /// suggests trying that first.
-fn can_go_back(given: Given<'_>) -> bool {
+fn can_roll_back_version(given: Given<'_>) -> bool {
     // A cluster that needs a recovery has too few members left to start on either version.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
     // Stopped members keep their version, unless a restore stopped them.
     let is_stopped = given.observed.members == Members::NotRunning
-        && being_replaced(given.desired, &given.observed.live).is_none();
-    untried(given).is_some() && !recovers && !is_stopped
+        && version_of_replaced_data(given.desired, &given.observed.live).is_none();
+    untested_rollback_version(given).is_some() && !recovers && !is_stopped
 }
