@@ -448,7 +448,7 @@ impl Comparison {
             self.block(
                 Code::OtherDataFolder,
                 format!(
-                    "the write-ahead log would move from `{live}` to `{wanted}`, where no member has one"
+                    "the write-ahead log would move from `{live}` to `{wanted}`, so members would not find their logs"
                 ),
                 "undo the change to `inherited.wal_dir`",
             );

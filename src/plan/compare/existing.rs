@@ -112,7 +112,7 @@ fn require_suitable_usage(
     let is_ours = *key == given.desired.names.operator_secret();
     match facts.usage {
         usage if sides.contains(&Side::Peer) && usage != Usage::ServerAndClient => unusable(
-            "members use the certificate as servers and as clients, but it is only for one of them",
+            "members act as both TLS servers and TLS clients, but the certificate does not allow both uses",
             "issue it with the usages `server auth` and `client auth`",
         ),
         Usage::Server if is_ours && given.desired.checks_certificates() => unusable(
@@ -164,8 +164,8 @@ pub fn open_peer_port(desired: &Desired) -> Option<String> {
     };
     (desired.accepts_other_peers() && desired.stack.network.is_none()).then(|| {
         format!(
-            "the peer port accepts every certificate from the CA of `Secret/{}`. If that also signs for \
-             others, they can pose as members: to keep them out, {advice}",
+            "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also signs for \
+             other workloads, they can pose as members: to keep them out, {advice}",
             provided.secret
         )
     })

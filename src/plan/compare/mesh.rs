@@ -37,7 +37,7 @@ impl Comparison {
                 .blocked
                 .push(Blocked::because(Code::Sidecar, reason, sidecar_help(given, mesh)).about("tls.peer")),
             None => self.warnings.push(format!(
-                "labels ask for a sidecar in each new pod, and with it {reason}. To prevent that, {}",
+                "labels request a sidecar for each new pod. If it is injected, {reason}. To prevent that, {}",
                 sidecar_help(given, mesh)
             )),
         }
@@ -48,7 +48,7 @@ impl Comparison {
         if !desired.stack.pod.sidecars_in_jobs && self.changes.iter().any(is_job) {
             self.warnings.push(format!(
                 "the pods of CronJobs run outside the mesh: if {} requires its own mutual TLS, exempt port {} of \
-                 the members, or set `pod.sidecars_in_jobs = true` if its sidecars are native ones",
+                 the members, or set `pod.sidecars_in_jobs = true` if the mesh uses native sidecars",
                 mesh.name, desired.stack.ports.client
             ));
         }

@@ -35,7 +35,7 @@ impl Comparison {
         {
             // OpenShift admits the dry run using the caller's permissions, which the StatefulSet's pods will not have.
             self.warnings.push(format!(
-                "OpenShift rejects pods that run as user {}, unless their service account is allowed to choose: \
+                "OpenShift rejects pods that run as user {}, unless their service account may use that ID: \
                  set `platform_ids = true` under `[pod]`, without `run_as_user` and `fs_group`",
                 wanted.run_as_user
             ));

@@ -69,7 +69,7 @@ impl Comparison {
                 Code::Upgrade,
                 format!(
                     "the members run etcd {runs}, and {wanted} is more than one minor version away: etcd can \
-                     only change by one at a time"
+                     only change by one minor version at a time"
                 ),
                 &next.map_or_else(String::new, |next| {
                     format!("first set `cluster.version` to \"{next}\" and apply, then to \"{wanted}\"")

@@ -74,7 +74,7 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
         }
         all.extend(existing.roles.difference(&user.roles).map(|role| {
             format!(
-                "the user {} loses its role {}: to keep that, add it to the user in `auth.users`",
+                "the user {} loses its role {}: to keep the role, add it to the user in `auth.users`",
                 backquoted(name),
                 backquoted(role)
             )
@@ -85,7 +85,7 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
         let lost = had
             .filter(|(keys, access)| permissions.get(keys).is_none_or(|kept| kept.with(**access) != *kept));
         all.extend(lost.map(|(keys, access)| {
-            format!("the role {} loses its permission `{access} {}`: to keep that, add it to the role in `auth.roles`", backquoted(name), inert(&keys.to_string()))
+            format!("the role {} loses its permission `{access} {}`: to keep the permission, add it to the role in `auth.roles`", backquoted(name), inert(&keys.to_string()))
         }));
     }
     all
@@ -97,6 +97,8 @@ fn replaced_password_warnings<'a>(desired: &'a Desired, incoming: &'a Auth) -> i
     let wanted = desired.stack.auth.iter().flat_map(|auth| &auth.users);
     wanted.filter(|(name, _)| incoming.users.contains_key(*name)).filter_map(|(name, user)| {
         let secret = user.password_secret.as_ref()?;
-        Some(format!("the user `{name}` gets the password in `Secret/{secret}` in place of its own"))
+        Some(format!(
+            "the user `{name}` gets the password in `Secret/{secret}` instead of its current password"
+        ))
     })
 }

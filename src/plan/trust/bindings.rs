@@ -196,7 +196,7 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
         if !live.passwords.get(name).is_some_and(Lookup::is_absent) {
             let namespace = &desired.names.namespace;
             plan.warnings.push(format!(
-                "a generated password stays, until you run `kubectl -n {namespace} delete secret {name}`"
+                "a generated password is kept until you run `kubectl -n {namespace} delete secret {name}`"
             ));
         }
     }
@@ -221,7 +221,7 @@ fn steps_to_empty_copies(plan: &mut Plan, old: impl Iterator<Item = Binding>, li
                 );
             }
             Err(why) => {
-                plan.warnings.push(format!("{why}. It is no longer this stack's, and stays as it is"))
+                plan.warnings.push(format!("{why}. This stack no longer manages it, and leaves it unchanged"))
             }
         }
     }
@@ -319,7 +319,8 @@ fn premature_ca_retirement(
         Blocked::because(
             Code::ClientsHaveNotMoved,
             format!("`--retire-ca client` could cut off the clients of `{key}`, which is not known to have the new CA"),
-            "apply the stack without it until that Secret is current, restart its clients, and then retire the old CA",
+            "apply the stack without `--retire-ca` to update that Secret, restart its clients, \
+             and then retire the old CA",
         )
     })
 }
@@ -351,7 +352,7 @@ fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -
         !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
     (desired.stack.guard.is_some() && binding.is_copy() && is_new).then(|| {
         format!(
-            "the guard needs permission to renew `{}`: unless it has that, run {}",
+            "the guard needs permission to renew `{}`: if you have not granted it yet, run {}",
             binding.object.key,
             rbac_commands(desired, binding, "")
         )

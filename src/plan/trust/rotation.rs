@@ -139,8 +139,8 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
             None => blocked.push(Blocked::because(
                 Code::NoAuthority,
                 format!("`{key}` holds no CA that could be replaced"),
-                "leave out `--rotate-ca`: before the first apply there is none, and with `[tls.existing]` another \
-                 program keeps it",
+                "leave out `--rotate-ca`: no CA exists before the first apply, and with `[tls.existing]` another \
+                 tool manages the CA",
             )),
         }
     }
@@ -157,7 +157,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
                 Code::ClientsHaveNotMoved,
                 "`--retire-ca client` would cut off clients: not all of them have a certificate \
                  from the new CA yet",
-                "apply the stack without it, restart the clients, and then retire the old CA",
+                "apply the stack without `--retire-ca`, restart the clients, and then retire the old CA",
             )),
             _ => blocked.push(Blocked::because(
                 Code::NothingToRetire,
