@@ -1,4 +1,4 @@
-//! Plain values that all other modules share. They read no file, no clock and no network.
+//! Plain data types that all other modules share. Nothing here accesses files, the clock or the network.
 
 pub mod access;
 pub mod binding;

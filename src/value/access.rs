@@ -1,6 +1,6 @@
-//! etcd's own users and roles as values, and what can be changed about them.
+//! etcd's users, roles and permissions, and the changes that can be made to them.
 //!
-//! There is no password here: a user names the Secret that holds it.
+//! These types never contain a password, only the name of the Secret that stores it.
 
 use std::{
     borrow::Cow,
@@ -12,29 +12,29 @@ use std::{
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
-/// The user that may do everything, and its role. The operator's certificate is for this
-/// user. etcd checks no permissions before both exist.
+/// The name of etcd's superuser and of its role. Both must exist before auth can be enabled. The operator's client
+/// certificate is issued for this user.
 pub const ROOT: &str = "root";
 
-/// Who may do what: as a stack file wants it, or as etcd has it.
+/// An etcd auth configuration, either requested by a stack file or read from etcd.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Auth {
     /// Whether etcd checks permissions.
     pub enabled: bool,
-    /// The roles, and what each may do with which keys. Nothing is listed for [`ROOT`].
+    /// The permissions of each role, by role name. No permissions are listed for [`ROOT`].
     pub roles: BTreeMap<String, BTreeMap<Keys, Access>>,
-    /// The users.
+    /// The users, by name.
     pub users: BTreeMap<String, User>,
 }
 
-/// A user.
+/// An etcd user.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct User {
-    /// Its roles.
+    /// The roles granted to the user.
     pub roles: BTreeSet<String>,
-    /// The Secret with its password, if it has one. etcd does not tell whether it does.
+    /// The Secret that stores the user's password, if any. etcd does not report whether a user has a password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_secret: Option<String>,
 }
@@ -52,7 +52,7 @@ pub enum Access {
 }
 
 impl Access {
-    /// What someone with both may do.
+    /// Returns the union of two access levels.
     pub fn with(self, other: Access) -> Access {
         if self == other { self } else { Access::Readwrite }
     }
@@ -68,8 +68,7 @@ impl fmt::Display for Access {
     }
 }
 
-/// A range of keys, as etcd has it. Printed as `key a`, `prefix a/`, `keys from a to b`,
-/// `keys from a` or `all keys`.
+/// An etcd key range. Printed as `key a`, `prefix a/`, `keys from a to b`, `keys from a` or `all keys`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Keys {
     /// The first key.
@@ -79,28 +78,28 @@ pub struct Keys {
     pub end: Vec<u8>,
 }
 
-/// Stands for the end of all keys.
+/// The range end that etcd interprets as "no upper bound".
 const NO_END: &[u8] = b"\0";
 
 impl Keys {
-    /// A single key.
+    /// Returns the range that contains only `key`.
     pub fn one(key: &str) -> Self {
         Keys { start: key.into(), end: Vec::new() }
     }
 
-    /// Every key that begins with this; all keys if it is empty.
+    /// Returns the range of keys that start with `prefix`. An empty prefix matches all keys.
     pub fn prefix(prefix: &str) -> Self {
         let start = if prefix.is_empty() { NO_END.to_vec() } else { prefix.into() };
         Keys { end: end_of_prefix(prefix.as_bytes()), start }
     }
 
-    /// From the first key up to the second, which is not included.
+    /// Returns the half-open range `from..to`.
     pub fn between(from: &str, to: &str) -> Self {
         Keys { end: to.into(), ..Keys::prefix(from) }
     }
 }
 
-/// The first key that no longer begins with this.
+/// Returns the exclusive end of the range of keys that start with `prefix`.
 fn end_of_prefix(prefix: &[u8]) -> Vec<u8> {
     let last = prefix.iter().rposition(|byte| *byte < u8::MAX);
     last.map_or_else(|| NO_END.to_vec(), |last| [&prefix[..last], &[prefix[last] + 1]].concat())
@@ -140,7 +139,7 @@ impl FromStr for Keys {
     }
 }
 
-/// Bytes as a word. White space and what is not text become `\x20`.
+/// Formats a key as a single word. Whitespace, control characters, backslashes and invalid UTF-8 become `\xNN`.
 fn printed(bytes: &[u8]) -> String {
     let escaped = |bytes: &[u8]| bytes.iter().map(|byte| format!("\\x{byte:02x}")).collect::<String>();
     let is_plain = |c: char| !(c == '\\' || c.is_whitespace() || c.is_control());
@@ -157,7 +156,7 @@ fn printed(bytes: &[u8]) -> String {
     text
 }
 
-/// The bytes of a printed word.
+/// Decodes the `\xNN` escapes in a printed key.
 fn read(word: &str) -> Result<Vec<u8>, String> {
     let mut parts = word.split("\\x");
     let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
@@ -266,7 +265,7 @@ pub enum Change {
 }
 
 impl Change {
-    /// The Secret whose password it sets, if any.
+    /// If the change sets a password, returns the name of the Secret to read it from.
     pub fn password_secret(&self) -> Option<&str> {
         match self {
             Change::AddUser { password_secret, .. } => password_secret.as_deref(),
@@ -276,7 +275,7 @@ impl Change {
     }
 }
 
-/// What it does, imperative.
+/// Describes the change in the imperative, such as `add role reader`.
 impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -306,7 +305,7 @@ pub struct SecretVersion {
 }
 
 impl SecretVersion {
-    /// For a user whose password came with a snapshot, if it has one at all.
+    /// The placeholder for a user that was restored from a snapshot, and whose password is therefore unknown.
     pub const UNKNOWN: Self = SecretVersion { uid: String::new(), version: String::new() };
 }
 

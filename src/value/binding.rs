@@ -1,4 +1,6 @@
-//! The one Secret that an application mounts, with the key names of <https://servicebinding.io>.
+//! Binding Secrets, which contain everything that an application needs to connect to etcd as one user.
+//!
+//! The key names follow <https://servicebinding.io>.
 
 use std::collections::BTreeMap;
 
@@ -7,21 +9,21 @@ use serde::{Deserialize, Serialize};
 
 use super::object::{Kind, Object, ObjectKey};
 
-/// On a user's Secret: where its copy is, as `NAMESPACE/NAME`. This is how a copy is found once the stack file
-/// no longer names it.
+/// The annotation on a user's Secret that points to its copy in another namespace, as `NAMESPACE/NAME`. It lets us find
+/// the copy after the stack file stops mentioning it.
 pub(crate) const COPY: &str = "etcdctl-stack/copy";
-/// On a copy: the stack that may write it, as `NAMESPACE/NAME`.
+/// The annotation on a copied Secret that names the stack allowed to write it, as `NAMESPACE/NAME`.
 pub(crate) const COPY_OF: &str = "etcdctl-stack/copy-of";
 
-/// The key with the Service's name and the cluster's domain. Earlier releases did not write it.
+/// The Secret key for the Service's fully qualified domain name. Earlier releases did not write this key.
 pub(crate) const FULL_HOST: &str = "full_host";
-/// The key with the URL of that name. Earlier releases did not write it.
+/// The Secret key for the URL with the fully qualified domain name. Earlier releases did not write this key.
 pub(crate) const FULL_URI: &str = "full_uri";
 
-/// The keys with the CAs, the certificate and its private key.
+/// The Secret keys for the CA bundle, the certificate and the private key.
 pub(crate) const OF_CERTIFICATE: [&str; 3] = ["ca.crt", "tls.crt", "tls.key"];
 
-/// Its keys beside those of a certificate.
+/// All keys of a binding Secret, apart from the three TLS keys.
 pub(crate) const KEYS: [&str; 9] =
     ["type", "provider", "host", "port", "uri", FULL_HOST, FULL_URI, "username", "password"];
 
@@ -52,32 +54,32 @@ pub enum Binds {
     Nothing,
 }
 
-/// Such a Secret as it was found.
+/// The observed state of a binding Secret.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bound {
-    /// Whether it exists.
+    /// Whether the Secret exists.
     pub exists: bool,
-    /// Whether it names this stack.
+    /// Whether the Secret belongs to this stack.
     pub is_ours: bool,
-    /// Whether it has data that this stack has not written.
+    /// Whether the Secret contains data but does not belong to this stack.
     pub is_taken: bool,
-    /// Whether it has everything that would be written.
+    /// Whether the Secret already contains everything that we would write.
     pub is_current: bool,
-    /// Whether it has a password for this user.
+    /// Whether the Secret contains a password for this user.
     pub has_password: bool,
-    /// The key of the CA that has signed its certificate.
+    /// The public key hash of the CA that signed the Secret's certificate.
     pub signed_by: Option<String>,
-    /// Why the API server would refuse to write it.
+    /// Why the API server would reject a write to the Secret.
     pub refusal: Option<String>,
 }
 
 impl Binding {
-    /// Whether it is in another namespace.
+    /// Returns true if the binding is written to a copy of the user's Secret in another namespace.
     pub(crate) fn is_copy(&self) -> bool {
         self.object.key != self.original
     }
 
-    /// What writing it does, imperative.
+    /// Describes the write in the imperative, for use in a plan.
     pub(crate) fn describe(&self, binds: Binds) -> String {
         match (binds, &self.password) {
             (Binds::Password, Some(key)) => format!("store a password in {key}"),
@@ -87,7 +89,7 @@ impl Binding {
     }
 }
 
-/// The Secret that a user's Secret names as its copy.
+/// Returns the copy that the `COPY` annotation on a user's Secret points to, if the annotation is valid.
 pub(crate) fn copy_of(original: &Object) -> Option<ObjectKey> {
     let (namespace, name) = original.annotation(COPY)?.split_once('/')?;
     let is_name = |text: &str| {

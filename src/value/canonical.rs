@@ -1,11 +1,12 @@
-//! JSON that is the same bytes for the same value: keys sorted, no spaces that
-//! nobody asked for. The model holds no floats, whose spelling would differ.
+//! Canonical JSON: keys are sorted and whitespace is fixed, so equal values serialize to the same bytes.
+//!
+//! Floats could be formatted in several ways, but the data that we serialize contains none.
 
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 
-/// A schema with the keys that say what kind of document it is at the top.
+/// Moves `$schema`, `title` and `description` to the top of a JSON Schema.
 pub fn head_first(schema: Value) -> Value {
     let Value::Object(mut rest) = schema else { return schema };
     let head: Vec<(String, Value)> =
@@ -13,20 +14,19 @@ pub fn head_first(schema: Value) -> Value {
     Value::Object(head.into_iter().chain(rest).collect())
 }
 
-/// The value with the keys of every object sorted.
+/// Returns a copy of `value` with the keys of every object sorted.
 pub fn canonical(value: &Value) -> Value {
     let mut sorted = value.clone();
     sorted.sort_all_objects();
     sorted
 }
 
-/// SHA-256 of the value as canonical JSON without spaces, 64 hexadecimal
-/// digits.
+/// Returns the hex-encoded SHA-256 of the value's compact, canonical JSON.
 pub fn sha256(value: &Value) -> String {
     hex(&Sha256::digest(serde_json::to_vec(&Sorted(value)).expect("a value is JSON")))
 }
 
-/// Serializes like [`canonical`], without a copy.
+/// Serializes a value with sorted keys, like [`canonical`], but without cloning it.
 struct Sorted<'a>(&'a Value);
 
 impl Serialize for Sorted<'_> {
@@ -43,21 +43,21 @@ impl Serialize for Sorted<'_> {
     }
 }
 
-/// SHA-256 of a text as it is, 64 hexadecimal digits: what `sha256sum` prints.
+/// Returns the hex-encoded SHA-256 of `text`, as `sha256sum` prints it.
 pub fn sha256_of_text(text: &str) -> String {
     hex(&Sha256::digest(text.as_bytes()))
 }
 
-/// Bytes as hexadecimal digits.
+/// Encodes bytes as lowercase hexadecimal digits.
 pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The columns of a line that people review.
+/// The line width for pretty-printed JSON.
 const COLUMNS: usize = 110;
 
-/// Canonical JSON for people to review: what fits on a line stands on one, so
-/// that a change of one thing is a change of one line.
+/// Pretty-prints canonical JSON for review. An object or array stays on one line if it fits, so that a small change
+/// gives a one-line diff.
 pub fn readable(value: &Value) -> String {
     let mut text = String::new();
     write(&canonical(value), 0, 0, &mut text);
@@ -65,7 +65,7 @@ pub fn readable(value: &Value) -> String {
     text
 }
 
-/// Writes a value that begins behind so many spaces and the name before it.
+/// Appends `value` to `text`, on several lines if it does not fit after the indentation and its key.
 fn write(value: &Value, indent: usize, name: usize, text: &mut String) {
     let short = on_a_line(value);
     if indent + name + short.len() < COLUMNS {
@@ -85,7 +85,7 @@ fn write(value: &Value, indent: usize, name: usize, text: &mut String) {
     text.push_str(&format!("\n{}{close}", " ".repeat(indent)));
 }
 
-/// What stands before the value of a key.
+/// Formats an object key as `"key": `.
 fn named(key: &str) -> String {
     format!("{}: ", Value::from(key))
 }
@@ -103,7 +103,7 @@ fn on_a_line(value: &Value) -> String {
     }
 }
 
-/// The minor version of a format, `MAJOR.MINOR`, whose major one is known.
+/// Parses a file format version of the form `1.MINOR` and returns `MINOR`. Returns `None` for other major versions.
 pub fn minor(version: &str) -> Option<u32> {
     let (major, minor) = version.split_once('.')?;
     (major == "1").then(|| minor.parse().ok()).flatten()

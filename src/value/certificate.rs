@@ -1,7 +1,6 @@
-//! Certificates as values: what is requested, what is known, what its owner holds, and
-//! what a running member says about them.
+//! Certificate requests, parsed certificates, credentials and the results of TLS handshakes.
 //!
-//! `pki` issues them, and `kubernetes` stores them.
+//! `pki` issues certificates, and `kubernetes` stores them.
 
 use std::{collections::BTreeSet, fmt, net::IpAddr};
 
@@ -9,8 +8,7 @@ use jiff::{SignedDuration, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// How long before its issue a certificate becomes valid, because the clocks of
-/// nodes and clients differ. Public authorities do the same.
+/// How far certificates are backdated to allow for clock skew between nodes and clients. Public CAs do the same:
 /// <https://community.letsencrypt.org/t/time-zone-considerations-needed-for-certificates/23130>
 pub const BACKDATED: SignedDuration = SignedDuration::from_hours(1);
 
@@ -40,7 +38,7 @@ pub enum Side {
 }
 
 impl Side {
-    /// Both.
+    /// The client side and the peer side.
     pub const BOTH: [Side; 2] = [Side::Client, Side::Peer];
 }
 
@@ -70,15 +68,13 @@ pub struct Request {
 
 /// A certificate and its private key.
 ///
-/// It is never serialized as it is, and never printed with its key. The key is
-/// not wiped on drop, because it is copied into the body of a Secret, and those
-/// copies could not be wiped.
+/// To keep the key private, this type is not serializable and its `Debug` output omits the key. The key is not zeroed
+/// on drop, because the copies made for the body of a Secret could not be zeroed anyway.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Pair {
-    /// The certificate, PEM. The authority that signed it follows if that is not a root.
+    /// The certificate in PEM format. If an intermediate CA signed it, that CA's certificate follows.
     pub certificate_pem: String,
-    /// Its private key: a PEM block of PKCS#8, SEC1 or PKCS#1. Issued ones are
-    /// PKCS#8.
+    /// The private key in PEM format: PKCS#8, SEC1 or PKCS#1. The keys that we generate are PKCS#8.
     pub key_pem: String,
 }
 
@@ -107,92 +103,88 @@ pub enum Writes {
     TakesOver,
 }
 
-/// What a Secret with a certificate holds: enough to connect to a member, or to sign
-/// other certificates.
+/// The contents of a TLS Secret, used to connect to a member or to sign other certificates.
 #[derive(Clone)]
 pub struct Credentials {
-    /// The authorities to trust, PEM, the newest first. Can be empty in an authority's own
-    /// Secret.
+    /// The trusted CAs in PEM format, newest first. May be empty in a CA's own Secret.
     pub ca_pem: String,
-    /// The certificate, PEM.
+    /// The certificate in PEM format.
     pub certificate_pem: String,
-    /// Its private key, PEM: PKCS#8, SEC1 or PKCS#1.
+    /// The private key in PEM format: PKCS#8, SEC1 or PKCS#1.
     pub key_pem: String,
-    /// In an authority's own Secret, the authority that is about to replace it.
+    /// The replacement CA during a rotation. Only set in a CA's own Secret.
     pub next: Option<Pair>,
 }
 
-/// Never shows the key.
+/// Omits all fields, so that the private key is never printed.
 impl fmt::Debug for Credentials {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Credentials").finish_non_exhaustive()
     }
 }
 
-/// An authority, as a bundle of them contains it.
+/// One CA certificate from a CA bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Authority {
-    /// Its name: the common name if there is nothing else in it.
+    /// The CA's subject, shortened to the common name if it has no other attributes.
     pub name: String,
     /// SHA-256 of the DER form, in hexadecimal.
     pub sha256: String,
-    /// SHA-256 of its public key, in hexadecimal.
+    /// SHA-256 of the public key, in hexadecimal.
     pub key_sha256: String,
-    /// Valid from.
+    /// The start of the validity period.
     pub not_before: Timestamp,
-    /// Valid until.
+    /// The end of the validity period.
     pub not_after: Timestamp,
 }
 
 impl Authority {
-    /// Whether what it signs is accepted at this time.
+    /// Returns true if `now` is within the CA's validity period.
     pub fn is_valid(&self, now: Timestamp) -> bool {
         self.not_before <= now && now < self.not_after
     }
 }
 
-/// What one port of a running member says in a TLS handshake. All of it is public.
+/// The result of a TLS handshake with one port of a running member. Contains nothing secret.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Handshake {
-    /// The name of the authority that issued the certificate that the member presents;
-    /// `None` if it does not use TLS.
+    /// The name of the CA that issued the member's certificate, or `None` if the port does not use TLS.
     pub issuer: Option<String>,
-    /// The names of the authorities that it has loaded, one for each certificate; `None`
-    /// if it does not ask for a client certificate.
+    /// The name of each CA certificate that the member trusts, or `None` if it does not request a client certificate.
     pub accepts: Option<Vec<String>>,
-    /// Why it refused the certificate that its peers, or this tool, present.
+    /// Why the member rejected the client certificate used by its peers or by this tool.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refused: Option<Refused>,
 }
 
-/// Why a member refuses a certificate.
+/// Why a member rejects a client certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Refused {
-    /// It has not loaded the authority that signed it.
+    /// The member has not loaded the CA that signed the certificate.
     Authority,
-    /// The certificate is not valid now, or that of the authority is not.
+    /// The certificate or its CA has expired or is not valid yet.
     Expired,
-    /// Anything else.
+    /// Any other reason.
     Other,
 }
 
-/// What a certificate contains, and whether its key belongs to it.
+/// The parsed contents of a certificate, and whether the stored private key matches it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Facts {
     /// The common name of the subject.
     pub subject: String,
     /// The common name of the issuer.
     pub issuer: String,
-    /// What it is for, by its extensions.
+    /// The certificate's purpose, derived from its X.509 extensions.
     pub usage: Usage,
-    /// DNS names it is valid for.
+    /// The DNS names that the certificate is valid for.
     pub dns_names: BTreeSet<String>,
-    /// Addresses it is valid for.
+    /// The IP addresses that the certificate is valid for.
     pub ip_addresses: BTreeSet<IpAddr>,
-    /// Valid from.
+    /// The start of the validity period.
     pub not_before: Timestamp,
-    /// Valid until.
+    /// The end of the validity period.
     pub not_after: Timestamp,
     /// SHA-256 of the DER form, in hexadecimal.
     pub sha256: String,
@@ -200,29 +192,29 @@ pub struct Facts {
     /// certificate is renewed with the same key.
     #[serde(default)]
     pub key_sha256: String,
-    /// Whether the private key stored with it belongs to it.
+    /// Whether the stored private key matches the certificate.
     pub key_matches: bool,
-    /// SHA-256 of the public key of the authority that signed it, in hexadecimal, if that
-    /// authority is stored with it. An authority can have signed itself.
+    /// The hex-encoded SHA-256 of the signing CA's public key, or `None` if that CA is not stored with the certificate.
+    /// For a self-signed CA, this is the hash of its own key.
     pub signed_by: Option<String>,
 }
 
 impl Facts {
-    /// Whether it has this DNS name, or a wildcard for it.
+    /// Returns true if the certificate covers `host`, exactly or through a wildcard.
     pub(crate) fn is_for(&self, host: &str) -> bool {
         let wildcard = host.split_once('.').map(|(_, parent)| format!("*.{parent}"));
         self.dns_names.iter().any(|name| name == host || Some(name) == wildcard.as_ref())
     }
 }
 
-/// What a client has to show to connect.
+/// The level of transport security that a client needs in order to connect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Shows {
-    /// Nothing, and it does not use TLS.
+    /// No TLS.
     Plain,
-    /// Nothing, but it uses TLS.
+    /// TLS without a client certificate.
     Tls,
-    /// A certificate.
+    /// TLS with a client certificate.
     Certificate,
 }
 

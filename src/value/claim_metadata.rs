@@ -1,7 +1,8 @@
-//! The labels and annotations that a stack file gives its claims.
+//! The labels and annotations that a stack file sets on its PVCs.
 //!
-//! Claims get them from the StatefulSet's controller, which then owns them. So an annotation lists their
-//! names, and a later plan can tell them from those of other programs and remove them.
+//! The StatefulSet controller copies them to each PVC and becomes their field manager, so `managedFields` cannot tell
+//! us which ones are ours. We list their names in an extra annotation, so that a later plan can remove them without
+//! touching anyone else's.
 
 use std::collections::BTreeMap;
 
@@ -10,10 +11,10 @@ use serde_json::{Value, json};
 
 use super::object::items;
 
-/// The annotation with the names.
+/// The annotation that lists which labels and annotations came from the stack file.
 const NAMES: &str = "etcdctl-stack/claim-metadata";
 
-/// The labels and annotations of a claim that come from a stack file.
+/// The PVC labels and annotations that come from a stack file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ClaimMetadata {
@@ -24,12 +25,12 @@ pub struct ClaimMetadata {
 }
 
 impl ClaimMetadata {
-    /// Whether there are none.
+    /// Returns true if there are no labels and no annotations.
     pub fn is_empty(&self) -> bool {
         self.labels.is_empty() && self.annotations.is_empty()
     }
 
-    /// Those that a claim or a claim template has.
+    /// Reads the labels and annotations that a stack file has set on a PVC or PVC template.
     pub(crate) fn of(claim: &Value) -> Self {
         let metadata = &claim["metadata"];
         let names: Value = metadata["annotations"][NAMES]
@@ -43,7 +44,7 @@ impl ClaimMetadata {
         ClaimMetadata { labels: table("labels"), annotations: table("annotations") }
     }
 
-    /// The merge patch for the `metadata` of a claim that has `before`.
+    /// Returns a merge patch for a PVC's `metadata` that replaces `before` with `self`.
     pub(crate) fn patch(&self, before: &ClaimMetadata) -> Value {
         let table = |before: &BTreeMap<String, String>, after: &BTreeMap<String, String>| {
             let removed = before.keys().map(|name| (name.clone(), Value::Null));
@@ -62,7 +63,7 @@ impl ClaimMetadata {
         patch
     }
 
-    /// Gives them to a claim or a claim template, instead of those that it has.
+    /// Sets these labels and annotations on a PVC or PVC template, replacing those from an earlier stack file.
     pub(crate) fn put_on(&self, claim: &mut Value) {
         let patch = self.patch(&ClaimMetadata::of(claim));
         for table in ["labels", "annotations"] {

@@ -1,8 +1,7 @@
-//! What an etcd process logged before it died, and what that means.
+//! Explains why etcd crashed, based on the end of its log.
 //!
-//! Kubernetes keeps the last 2048 bytes. The line with the reason may be
-//! truncated, or missing so that only the stack of a panic is left; some rows of
-//! the table match that. Nothing here knows where the text comes from.
+//! Kubernetes keeps only the last 2048 bytes as the termination message. The line with the cause may be truncated or
+//! missing, leaving only a stack trace, so some of the patterns match stack frames.
 
 use serde_json::Value;
 
@@ -12,24 +11,23 @@ mod hindrance;
 
 pub(crate) use hindrance::Hindrance;
 
-/// What last words prove about a member's volume.
+/// A kind of data loss that a crash log proves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Loss {
-    /// It has no log: it is empty, or the log was deleted. If a joining member
-    /// says so, the reason can also be an old bootstrap list.
+    /// The volume is empty, or its WAL was deleted. A joining member logs the same error if its bootstrap list is
+    /// outdated.
     VolumeEmpty,
-    /// It has lost entries that the member had acknowledged.
+    /// The volume has lost Raft entries that the member had acknowledged.
     VolumeBehind,
-    /// It has a log, but not the database that the log continues.
+    /// The volume has a WAL, but the matching database is missing.
     DatabaseGone,
-    /// Its data cannot be read.
+    /// The database or the WAL is corrupt.
     Damaged,
-    /// It belongs to a member that was removed. The member list decides that;
-    /// this only confirms it.
+    /// The volume belongs to a removed member. The member list is authoritative here, and the log only confirms it.
     RemovedFromCluster,
 }
 
-/// Part of a line, what it means, and what it proves.
+/// A substring to look for in the log, the explanation to show, and the data loss that a match proves.
 type Row = (&'static str, &'static str, Option<Loss>);
 
 const EMPTY: Option<Loss> = Some(Loss::VolumeEmpty);
@@ -45,10 +43,10 @@ const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 fro
 const TOO_NEW: &str = "its data has the format of a newer version of etcd: set `cluster.version` to that one";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
 
-/// What a new member logs before it exits, if no other one has sent it the member list.
+/// The error that a new member exits with if it cannot fetch the member list from any peer.
 pub(crate) const CANNOT_JOIN: &str = "cannot fetch cluster info";
 
-/// What a member logs about a peer of another cluster, and what that means.
+/// The error that a member logs when a peer belongs to a different cluster.
 pub(crate) const ID_MISMATCH: &str = "cluster ID mismatch";
 pub(crate) const OTHER_CLUSTER: &str = "it and a peer belong to different clusters";
 
@@ -65,7 +63,7 @@ const ROWS: &[Row] = &[
     // A stack frame, in case the message before it is cut off.
     ("etcdserver.recoverSnapshot(", NO_DATABASE, GONE),
     ("invalid database", BAD_DATABASE, DAMAGED),
-    // bbolt has no checksums: it finds a damaged page by failing on it.
+    // bbolt does not checksum its data pages, so corruption only shows up as a panic or a failed read.
     ("panic in go.etcd.io/bbolt", BAD_DATABASE, DAMAGED),
     ("failed to get all reachable pages", BAD_DATABASE, DAMAGED),
     ("invalid freelist page", BAD_DATABASE, DAMAGED),
@@ -76,7 +74,7 @@ const ROWS: &[Row] = &[
     ("failed to read WAL, cannot be repaired", BAD_LOG, DAMAGED),
     ("has been permanently removed", "the member was removed from the cluster", REMOVED),
     ("data-dir used by this member must be removed", "the member was removed from the cluster", REMOVED),
-    // The message of a removed member can be cut off by later ones.
+    // Later log lines can push the "permanently removed" error out of the termination message.
     (
         "server is stopping",
         "it stopped during startup, probably because the member was removed from the \
@@ -114,45 +112,45 @@ const ROWS: &[Row] = &[
     ("failed to verify flags", BAD_FLAGS, None),
 ];
 
-/// Warnings that healthy members log too, so they do not explain another, fatal error.
+/// Warnings that healthy members also log. We never use them to explain a fatal error on another line.
 const COMMON: &[Row] = &[("match any of DNSNames", "a peer's certificate does not match its address", None)];
 
-/// Returns what the last log lines prove about the volume.
+/// Returns the data loss that a crash log proves. A log that contains an operating system error proves none.
 pub fn loss(words: &str) -> Option<Loss> {
     let (_, _, loss) = row(words).filter(|_| hindrance(words).is_none())?;
     *loss
 }
 
-/// Returns what the last log lines mean, for a person.
+/// Returns an explanation of a crash log for the user, or `None` if the error is not recognized.
 pub fn meaning(words: &str) -> Option<&'static str> {
     hindrance(words).map(Hindrance::meaning).or_else(|| row(words).map(|(_, meaning, _)| *meaning))
 }
 
-/// What the last log lines mean, unless healthy members log them too.
+/// Like `meaning`, but ignores warnings that healthy members also log.
 pub(crate) fn fault(words: &str) -> Option<&'static str> {
     let is_common = hindrance(words).is_none() && row(words).is_some_and(|row| COMMON.contains(row));
     meaning(words).filter(|_| !is_common)
 }
 
-/// Whether a process which still runs has logged a fault of its disk, its limits or its cluster. Errors of the
-/// network follow from those.
+/// Returns true if a running member's log line reports a disk problem, a resource limit or a cluster ID mismatch. These
+/// are root causes, and any network errors in the log are their symptoms.
 pub(crate) fn is_lasting_fault(line: &str) -> bool {
     Hindrance::lasting(line).is_some() || line.contains(ID_MISMATCH)
 }
 
-/// What the operating system has refused, according to the most informative line, or else any warning or error.
+/// Finds an operating system error in a crash log. Tries the most informative line, then all warnings and errors.
 pub(crate) fn hindrance(words: &str) -> Option<Hindrance> {
     let found =
         Hindrance::in_text(&said(words)).or_else(|| Hindrance::in_text(&complaints(words).join("\n")));
     found.map(|(_, hindrance)| hindrance)
 }
 
-/// The operating system's own words, if it has refused something anywhere in this text.
+/// Returns the message of a known operating system error, such as `no space left on device`, if `text` contains one.
 pub(crate) fn refusal(text: &str) -> Option<&'static str> {
     Hindrance::in_text(text).map(|(words, _)| words)
 }
 
-/// Returns the most informative line; of JSON, its message and error.
+/// Returns the most informative line of a crash log. A JSON line is reduced to its message and error.
 pub fn said(words: &str) -> String {
     let lines: Vec<&str> = words.lines().map(str::trim).filter(|line| is_informative(line)).collect();
     let last = |levels: &[&str]| lines.iter().rev().find_map(|line| entry(line, levels));
@@ -168,7 +166,7 @@ pub fn said(words: &str) -> String {
     shortened(&inert(&text))
 }
 
-/// The row that matches the most informative line, or else any warning or error.
+/// Finds a known error in a crash log. Tries the most informative line, then all warnings and errors.
 fn row(words: &str) -> Option<&'static Row> {
     let rest = complaints(words);
     let is_fatal = rest.iter().any(|line| entry(line, &["fatal", "panic"]).is_some());
@@ -178,18 +176,17 @@ fn row(words: &str) -> Option<&'static Row> {
     find(&said(words), COMMON).or_else(|| find(&rest.join("\n"), if is_fatal { &[] } else { COMMON }))
 }
 
-/// The lines that do more than inform.
+/// Returns all lines except JSON entries at debug or info level.
 fn complaints(words: &str) -> Vec<&str> {
     words.lines().filter(|line| entry(line, &["debug", "info"]).is_none()).collect()
 }
 
-/// Whether a line is informative: every member warns about its ports at startup.
+/// Returns false for empty lines, and for the single-port warning that every member logs at startup.
 pub(super) fn is_informative(line: &str) -> bool {
     !line.is_empty() && !line.contains("Running http and grpc server on single port")
 }
 
-/// A line of JSON as `message: error`, if it has one of these levels, or any
-/// level if none is given.
+/// Formats a JSON log line as `message: error` if its level is in `levels`. An empty `levels` matches any level.
 fn entry(line: &str, levels: &[&str]) -> Option<String> {
     let value: Value = serde_json::from_str(line).ok()?;
     let (level, message) = (value["level"].as_str()?, value["msg"].as_str()?.trim());
@@ -202,15 +199,15 @@ fn entry(line: &str, levels: &[&str]) -> Option<String> {
     })
 }
 
-/// The error in a line of JSON whose start is cut off.
+/// Extracts the error from a JSON log line whose start was cut off.
 fn cut(line: &str) -> Option<String> {
     let (text, _) = line.split_once("\",\"stacktrace\":\"").or_else(|| line.split_once("\"}"))?;
     let text = text.rsplit_once("\"error\":\"").map_or(text, |(_, error)| error);
     Some(text.replace("\\\"", "\""))
 }
 
-/// Why a Go program panicked. The reason is above the stacks of the goroutines.
-/// If it is cut off, the innermost function outside of libraries is used instead.
+/// Extracts the reason for a Go panic, which is printed above the stack traces. If the reason was cut off, names the
+/// innermost function outside the runtime and the logger instead.
 ///
 /// ```text
 /// panic: runtime error: invalid memory address or nil pointer dereference
@@ -243,8 +240,8 @@ fn before<'a>(lines: &[&'a str], mark: &str) -> Option<&'a str> {
     lines.get(at.checked_sub(1)?).copied()
 }
 
-/// The start and end of a text: etcd puts the reason last, after whole member
-/// lists.
+/// Shortens a long text by cutting out the middle. The end matters, because etcd may print a whole member list before
+/// the actual error.
 pub(crate) fn shortened(text: &str) -> String {
     const HEAD: usize = 100;
     const TAIL: usize = 120;

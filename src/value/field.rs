@@ -1,9 +1,8 @@
-//! Where a field is in an object, and who owns it.
+//! Field paths and field ownership in Kubernetes objects.
 //!
-//! The API server records which fields each manager has set. Paths are read from
-//! there, and shown as the server shows them in a conflict. The shown form is
-//! never parsed, because keys with dots make it ambiguous.
-//! <https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management>
+//! The API server records in `managedFields` which fields each manager has set. We read paths from there, and display
+//! them in the format of the server's conflict errors. We never parse that format, because keys that contain dots make
+//! it ambiguous. <https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management>
 //!
 //! ```text
 //! managedFields   f:spec f:containers k:{"name":"etcd"} f:image
@@ -25,16 +24,17 @@ pub mod takeover;
 /// The name of our field manager.
 pub const OURS: &str = "etcdctl-stack";
 
-/// One step of a path. Paths share their steps: an object has hundreds, and a plan reads them often.
+/// One segment of a field path. It uses `Arc` to be cheap to clone, because an object has hundreds of paths and
+/// planning reads them often.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Part {
     /// A field of an object, or a key of a map.
     Field(Arc<str>),
-    /// The list item whose keys have these values, as JSON.
+    /// A list item, identified by the JSON-encoded values of its key fields.
     Item(Arc<BTreeMap<String, String>>),
-    /// The item of a set that is this value, as JSON.
+    /// An item of a set, identified by its JSON-encoded value.
     Member(Arc<str>),
-    /// The item at this position.
+    /// A list item, identified by its index.
     Place(usize),
 }
 
@@ -42,67 +42,66 @@ enum Part {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Path(Vec<Part>);
 
-/// A manager and when it last wrote, for a person:
-/// `kubectl (subresource scale), 2026-11-20T18:25:21Z`.
+/// Formats a field manager and the time of its last write: `kubectl (subresource scale), 2026-11-20T18:25:21Z`.
 pub fn who(manager: &str, subresource: Option<&str>, time: Option<&str>) -> String {
     let subresource = subresource.map(|name| format!(" (subresource {name})")).unwrap_or_default();
     let time = time.map(|time| format!(", {time}")).unwrap_or_default();
     inert(&format!("{manager}{subresource}{time}"))
 }
 
-/// What one manager set with one kind of request.
+/// One entry of `managedFields`: a field manager, its operation and the fields that it owns.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Owner {
-    /// Its name.
+    /// The name of the field manager.
     pub manager: String,
     /// `Apply` or `Update`.
     pub operation: String,
     /// `scale` for `kubectl scale`, `status` for controllers.
     pub subresource: Option<String>,
-    /// When it last changed something, as the server writes it.
+    /// The time of the manager's last change, in the API server's format.
     pub time: Option<String>,
-    /// The fields that it set, sorted.
+    /// The fields that the manager owns, sorted.
     pub fields: Vec<Path>,
 }
 
 impl Owner {
-    /// The manager and when it last wrote, for a person.
+    /// Formats the manager and the time of its last write for the user.
     pub fn describe(&self) -> String {
         who(&self.manager, self.subresource.as_deref(), self.time.as_deref())
     }
 
-    /// Whether it is this tool.
+    /// Returns true if this entry comes from this tool's server-side applies.
     pub fn is_us(&self) -> bool {
         self.manager == OURS && self.operation == "Apply"
     }
 
-    /// The fields without other fields below them. The rest only says that the
-    /// manager created the object or list item.
+    /// Returns the owned fields that have no owned children. Owning a parent only means that the manager created that
+    /// map or list item.
     pub fn leaves(&self) -> impl Iterator<Item = &Path> {
-        // In sorted order, a field is directly followed by what is below it.
+        // In sorted order, a field's children come directly after it.
         let next = self.fields.iter().skip(1).map(Some).chain([None]);
         let pairs = self.fields.iter().zip(next);
         pairs.filter(|(path, next)| next.is_none_or(|next| !next.is_within(path))).map(|(path, _)| path)
     }
 }
 
-/// The name of a field, escaped for a JSON Pointer.
-/// <https://www.rfc-editor.org/rfc/rfc6901#section-3>
+/// Escapes a field name for use in a JSON Pointer. <https://www.rfc-editor.org/rfc/rfc6901#section-3>
 pub fn token(name: &str) -> String {
     name.replace('~', "~0").replace('/', "~1")
 }
 
-/// Whether a field is another one or inside it, both as they are shown.
+/// Returns true if `field` equals `whole` or is nested inside it. Both are paths in display form.
 pub fn is_in(field: &str, whole: &str) -> bool {
     field.strip_prefix(whole).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
 }
 
-/// Who owns which fields of an object.
+/// Parses an object's `managedFields`.
 pub fn owners(body: &Value) -> Vec<Owner> {
     owners_where(body, |_| true)
 }
 
-/// The owners for which `is_wanted` holds. It sees each without its fields: reading those takes most of the time.
+/// Parses the `managedFields` entries that match `is_wanted`. The predicate sees an empty `fields`, because parsing the
+/// fields is the slow part.
 pub(crate) fn owners_where(body: &Value, is_wanted: impl Fn(&Owner) -> bool) -> Vec<Owner> {
     let with_fields = |entry: &Value| {
         let owner = Some(without_fields(entry)).filter(&is_wanted)?;
@@ -111,12 +110,12 @@ pub(crate) fn owners_where(body: &Value, is_wanted: impl Fn(&Owner) -> bool) -> 
     entries(body).filter_map(with_fields).collect()
 }
 
-/// The owners, without their fields.
+/// Parses an object's `managedFields`, but leaves each entry's `fields` empty.
 pub(crate) fn managers(body: &Value) -> Vec<Owner> {
     entries(body).map(without_fields).collect()
 }
 
-/// The owner that has written last, without its fields.
+/// Returns the manager that wrote to the object most recently, with `fields` left empty.
 pub(crate) fn last_manager(body: &Value) -> Option<Owner> {
     managers(body).into_iter().max_by_key(|owner| owner.time.clone())
 }
@@ -138,7 +137,7 @@ fn without_fields(entry: &Value) -> Owner {
     }
 }
 
-/// Every field of one manager: leaves, and list items that it added.
+/// Flattens a `fieldsV1` tree into sorted paths: its leaves, plus the maps and list items that the manager created.
 fn fields(set: &Value) -> Vec<Path> {
     let mut found = Vec::new();
     collect(set, &mut Path::default(), &mut found);
@@ -160,8 +159,7 @@ fn collect(set: &Value, at: &mut Path, found: &mut Vec<Path>) {
     }
 }
 
-/// A key of `fieldsV1`.
-/// (`fieldpath/serialize-pe.go` of `sigs.k8s.io/structured-merge-diff`)
+/// Parses one key of a `fieldsV1` tree. See `fieldpath/serialize-pe.go` in `sigs.k8s.io/structured-merge-diff`.
 fn part(key: &str) -> Option<Part> {
     let (kind, rest) = key.split_once(':')?;
     match kind {
@@ -179,40 +177,37 @@ fn part(key: &str) -> Option<Part> {
 }
 
 impl Path {
-    /// The path with these field names, such as `spec.replicas`.
+    /// Builds a path from field names, such as `["spec", "replicas"]`.
     pub fn of(fields: &[&str]) -> Path {
         Path(fields.iter().map(|field| Part::Field((*field).into())).collect())
     }
 
-    /// Whether this is the other field or below it.
+    /// Returns true if this path equals `other` or is nested inside it.
     pub fn is_within(&self, other: &Path) -> bool {
         self.0.starts_with(&other.0)
     }
 
-    /// Whether a user means this field: the shown form, with or without the
-    /// leading dot.
+    /// Returns true if `text` is this path's display form, with or without a leading dot.
     pub fn is_shown_as(&self, text: &str) -> bool {
         self.to_string() == text.strip_prefix('.').unwrap_or(text)
     }
 
-    /// The fields that contain it, from the outside in, and itself.
+    /// Returns the path's ancestors, outermost first, followed by the path itself.
     pub fn prefixes(&self) -> impl Iterator<Item = Path> {
         (1..=self.0.len()).map(|length| Path(self.0[..length].to_vec()))
     }
 
-    /// Its parts as strings to match: a list item is its key in brackets, such as
-    /// `[etcd]`.
+    /// Returns the path's segments as strings for matching. A list item becomes its key in brackets, such as `[etcd]`.
     pub fn words(&self) -> Vec<String> {
         self.0.iter().map(Part::word).collect()
     }
 
-    /// The last of its [words](Path::words).
+    /// Returns the last segment, formatted as in [`words`](Path::words).
     pub fn last_word(&self) -> Option<String> {
         self.0.last().map(Part::word)
     }
 
-    /// Its parts as JSON: a list item is an object with the keys that identify
-    /// it.
+    /// Returns the path's segments as JSON. A list item becomes an object with the keys that identify it.
     pub fn keys(&self) -> Vec<Value> {
         let parsed = |text: &str| serde_json::from_str(text).unwrap_or_else(|_| Value::from(text));
         let key = |part: &Part| match part {
@@ -224,14 +219,13 @@ impl Path {
         self.0.iter().map(key).collect()
     }
 
-    /// Its value in an object.
+    /// Returns the value at this path in `body`.
     pub fn get<'a>(&self, body: &'a Value) -> Option<&'a Value> {
         self.0.iter().try_fold(body, |value, part| part.of(value))
     }
 
-    /// Its JSON Pointer in an object, with list items by position. `None` if the
-    /// object does not have it.
-    /// <https://www.rfc-editor.org/rfc/rfc6901>
+    /// Converts the path to a JSON Pointer into `body`, with list items resolved to indexes. Returns `None` if `body`
+    /// does not have the field. <https://www.rfc-editor.org/rfc/rfc6901>
     pub fn pointer(&self, body: &Value) -> Option<String> {
         let mut value = body;
         let mut pointer = String::new();
@@ -246,11 +240,11 @@ impl Path {
         Some(pointer)
     }
 
-    /// Removes it from an object, together with parents that become empty.
+    /// Removes the field from `body`, along with any parents that become empty.
     pub fn remove(&self, body: &mut Value) {
         let Some((first, rest)) = self.0.split_first() else { return };
         let rest = Path(rest.to_vec());
-        // Removes the rest from a child, and says whether the child has to go too.
+        // Recurses into a child, and returns true if the child itself must be removed.
         let empties = |child: &mut Value| {
             rest.remove(child);
             let keys = if let Part::Item(keys) = first { keys.len() } else { 0 };
@@ -260,7 +254,7 @@ impl Path {
         };
         if let Value::Array(items) = body {
             let is_empty = first.position(items).is_some_and(|index| empties(&mut items[index]));
-            // An item that has just lost one of its keys is not found again, and stays.
+            // If the removed field was one of the item's keys, this second lookup fails and the item is kept.
             if is_empty && let Some(index) = first.position(items) {
                 items.remove(index);
             }
@@ -287,7 +281,7 @@ impl Part {
         }
     }
 
-    /// The value of this part.
+    /// Returns the child of `value` that this segment selects.
     fn of<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         match self {
             Part::Field(name) => value.get(&**name),
@@ -295,7 +289,7 @@ impl Part {
         }
     }
 
-    /// Where the item that this part names is in a list.
+    /// Returns the index of the list item that this segment selects.
     fn position(&self, items: &[Value]) -> Option<usize> {
         match self {
             Part::Place(index) => (*index < items.len()).then_some(*index),
@@ -303,12 +297,11 @@ impl Part {
         }
     }
 
-    /// Whether this part identifies a list item.
     fn identifies_item(&self, item: &Value) -> bool {
         match self {
             Part::Item(keys) => keys.iter().all(|(key, value)| match item.get(key) {
                 Some(has) => is_written(has, value),
-                // The one key that the server fills in by itself.
+                // A port's `protocol` may be omitted, because the API server defaults it to TCP.
                 None => key == "protocol" && value == "\"TCP\"",
             }),
             Part::Member(value) => is_written(item, value),
@@ -318,7 +311,7 @@ impl Part {
 }
 
 fn is_written(value: &Value, json: &str) -> bool {
-    // Most keys are names, which JSON writes as they are.
+    // Fast path: most keys are strings without escapes, which can be compared without serializing.
     let name = json
         .strip_prefix('"')
         .and_then(|rest| rest.strip_suffix('"'))
@@ -330,8 +323,8 @@ fn is_written(value: &Value, json: &str) -> bool {
     written == json
 }
 
-/// As the server shows it in a conflict, without the leading dot.
-/// (`fieldpath/element.go` of `sigs.k8s.io/structured-merge-diff`)
+/// Uses the format of the API server's conflict errors, without the leading dot. See `fieldpath/element.go` in
+/// `sigs.k8s.io/structured-merge-diff`.
 impl fmt::Display for Path {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, part) in self.0.iter().enumerate() {

@@ -1,5 +1,7 @@
-//! The marks that Argo CD and Flux put on the objects that they apply. They stay when those tools let
-//! an object go, so only the tool's own object says whether it still applies it.
+//! Recognizes the tracking labels and annotations that Argo CD and Flux put on the objects they apply.
+//!
+//! These markers remain after the tool stops managing an object. Only the Application, Kustomization or HelmRelease
+//! shows whether the object is still managed.
 
 use std::fmt;
 
@@ -13,10 +15,10 @@ use crate::value::shell::backquoted;
 
 /// The annotation with which Argo CD 3 tracks an object.
 pub(crate) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
-/// A label that many installations of Argo CD 2 use for that.
+/// The label with which many Argo CD 2 installations track an object.
 pub(crate) const ARGO_INSTANCE: &str = "argocd.argoproj.io/instance";
 
-/// What applies objects from a Git repository.
+/// A kind of GitOps resource that applies objects from a Git repository.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Applier {
     Application,
@@ -24,17 +26,17 @@ pub(crate) enum Applier {
     HelmRelease,
 }
 
-/// Who has applied an object.
+/// The GitOps resource that applied an object, according to the object's metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Mark {
     pub applier: Applier,
-    /// Unknown if Argo CD tracks by a label that charts set too.
+    /// The resource's name. `None` if Argo CD tracks objects by a label that Helm charts also set.
     pub name: Option<String>,
     pub namespace: Option<String>,
 }
 
 impl Applier {
-    /// The API group, which Flux also begins its labels with.
+    /// Returns the resource's API group. Flux also uses the group as the prefix of its labels.
     pub fn group(self) -> &'static str {
         match self {
             Applier::Application => "argoproj.io",
@@ -59,8 +61,9 @@ impl Mark {
         flux(Applier::HelmRelease).or_else(|| flux(Applier::Kustomization)).or_else(argo)
     }
 
-    /// Whether this Application, Kustomization or HelmRelease may apply the StatefulSet again. Only the
-    /// manifest of its release tells more about a HelmRelease.
+    /// Returns true if the given Application, Kustomization or HelmRelease may apply the StatefulSet again.
+    ///
+    /// A HelmRelease is matched by name alone, because its objects are only listed in the Helm release's manifest.
     pub fn is_held_by(&self, one: &Value, set: &ObjectKey) -> bool {
         let (status, namespace) = (&one["status"], set.namespace.as_deref().unwrap_or_default());
         let own_name = one["metadata"]["name"].as_str().unwrap_or_default();
@@ -75,7 +78,7 @@ impl Mark {
                     || items(&status["inventory"]["entries"]).any(|it| it["id"] == id)
             }
             Applier::Application => {
-                // If Git cannot be read, every object seems to be left over.
+                // If Argo CD cannot read Git, it marks every object for pruning, so that flag means nothing.
                 let has_compared = ["Synced", "OutOfSync"].iter().any(|it| status["sync"]["status"] == *it);
                 let is_it = |it: &&Value| {
                     it["kind"] == "StatefulSet" && it["namespace"] == namespace && it["name"] == *set.name
@@ -102,12 +105,13 @@ impl fmt::Display for Mark {
     }
 }
 
-/// With its default tracking, Argo CD 2 leaves no other mark.
+/// Returns true if Argo CD is one of the object's field managers. With its default tracking method, that is the only
+/// trace that Argo CD 2 leaves.
 pub(crate) fn is_written_by_argo(object: &Object) -> bool {
     takeover::others(&object.body).iter().any(|one| one.manager.starts_with("argocd-"))
 }
 
-/// Whether a label or an annotation is about a former owner, and so must not get into a stack file.
+/// Returns true for the labels and annotations of Helm, Argo CD and Flux that must not be imported into a stack file.
 pub(crate) fn is_mark(name: &str) -> bool {
     let prefix = name.split_once('/').map_or("", |(prefix, _)| prefix);
     ["meta.helm.sh", "argocd.argoproj.io"].contains(&prefix)

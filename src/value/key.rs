@@ -1,17 +1,17 @@
-//! A key of etcd, or what some keys begin with. It can have any bytes, so it is shown and typed with escapes.
+//! etcd keys and key prefixes. They can contain arbitrary bytes, so their text form uses escapes.
 
 use std::{borrow::Cow, fmt, str::FromStr};
 
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize};
 
-/// A key or a prefix. In its text, `\xNN` is a byte, and `\\` a backslash.
+/// An etcd key or key prefix. In the text form, `\xNN` stands for a byte and `\\` for a backslash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct Key(pub Vec<u8>);
 
 impl Key {
-    /// The first key with this prefix, and the first one after all of them, as etcd takes a range.
+    /// Returns the `key` and `range_end` of an etcd request for all keys with this prefix.
     pub(crate) fn range(&self) -> (Vec<u8>, Vec<u8>) {
         let end = match self.0.iter().rposition(|byte| *byte < u8::MAX) {
             Some(last) => [&self.0[..last], &[self.0[last] + 1]].concat(),
@@ -20,14 +20,14 @@ impl Key {
         (if self.0.is_empty() { vec![0] } else { self.0.clone() }, end)
     }
 
-    /// Words for keys with this prefix, which follow "keys".
+    /// Returns " under `PREFIX`", to follow the word "keys" in a message. Returns an empty string for an empty prefix.
     pub(crate) fn under(&self) -> String {
         if self.0.is_empty() { String::new() } else { format!(" under `{self}`") }
     }
 }
 
-/// Only letters, digits and ASCII punctuation stand for themselves. A space could be lost where lines are
-/// broken, and a backquote would end a quotation.
+/// Escapes everything except letters, digits and ASCII punctuation. Spaces are escaped because line wrapping could drop
+/// them, and backquotes because they would end a quoted span.
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let escaped = |f: &mut fmt::Formatter<'_>, bytes: &[u8]| {

@@ -1,8 +1,8 @@
-//! How much of each kind of input the tool reads.
+//! Size limits for each kind of input that the tool reads.
 //!
-//! Every limit is far above the real sizes: it is there so that a wrong file or a broken server
-//! gives an error instead of using up the memory. `input` does the reading, and
-//! `docs/commands.md` and `.github/internals/limits.md` list the limits.
+//! The limits are far above realistic sizes. They exist so that a wrong file or a broken server causes an error instead
+//! of exhausting memory. The `input` module enforces them, and `docs/commands.md` and `.github/internals/limits.md`
+//! list them.
 
 use std::{fmt, io};
 
@@ -11,14 +11,14 @@ use thiserror::Error;
 const KIB: u64 = 1 << 10;
 const MIB: u64 = 1 << 20;
 
-/// The most that is read of one kind of input.
+/// The maximum size of one kind of input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limit {
-    /// What is limited, with its article.
+    /// The name of the input in messages, such as "a stack file".
     pub what: &'static str,
-    /// How many units of it are accepted.
+    /// The largest accepted amount, measured in `unit`.
     pub most: u64,
-    /// What is counted, in the plural; bytes if `None`.
+    /// The unit as a plural noun, or `None` for bytes.
     pub unit: Option<&'static str>,
 }
 
@@ -32,80 +32,79 @@ macro_rules! limits {
 }
 
 limits! {
-    /// The journal holds its text, in a ConfigMap of 1 MiB. The other 32 KiB are for the history.
+    /// The journal stores the stack file in a ConfigMap, which holds 1 MiB. This leaves 32 KiB for the history.
     STACK_FILE = 992 * KIB, None, "a stack file";
-    /// It can hold the largest annotations several times for each object.
+    /// A saved plan can contain several copies of each object's annotations, which may be large.
     SAVED_PLAN = 256 * MIB, None, "a saved plan";
     /// Four times the largest database that etcd recommends.
     UNPACKED = 32 * 1024 * MIB, None, "a snapshot in gzip or zip";
-    /// Like a saved plan.
+    /// A recording has the same limit as a saved plan.
     RECORDING = 256 * MIB, None, "a recording";
     /// Helm keeps a whole release, compressed, in a Secret of 1 MiB.
     VALUES = 16 * MIB, None, "the values of a chart";
-    /// The same release with its chart and its manifest.
+    /// A decompressed Helm release also includes the chart and the rendered manifest.
     HELM_RELEASE = 256 * MIB, None, "a revision of a Helm release";
     /// An apply prints a few lines for each step.
     EVENTS = 64 * MIB, None, "the events of an apply";
     /// GitHub sends no event of more than 25 MB.
     CI_EVENT = 64 * MIB, None, "the event of a CI job";
-    /// A cluster with its certificates takes about 6 KiB.
+    /// Each cluster in a kubeconfig takes about 6 KiB, including its certificates.
     KUBECONFIG = 64 * MIB, None, "a kubeconfig";
-    /// All public authorities together take about 250 KiB.
+    /// A bundle of all public CAs takes about 250 KiB.
     CREDENTIAL = 16 * MIB, None, "a certificate, key or token file";
-    /// A token, or a certificate with its key.
+    /// A credential plugin prints a token, or a certificate and its key.
     PLUGIN_OUTPUT = 16 * MIB, None, "the output of a credential plugin";
-    /// Its settings, or three tokens.
+    /// An OIDC provider returns its discovery document, or up to three tokens.
     OIDC_REPLY = MIB, None, "a reply from an OIDC provider";
-    /// A few lines of JSON.
+    /// A snapshot's proof file is a few lines of JSON.
     PROOF = MIB, None, "the proof of a snapshot";
-    /// The name of the host, an id, or a line about a process.
+    /// We only read the host name, the boot ID and a process's status line.
     SYSTEM_FILE = 16 * MIB, None, "a file in /proc";
-    /// The paths that a branch changes, or one stack file.
+    /// Git prints the paths that a branch changes, or one stack file.
     GIT_OUTPUT = 64 * MIB, None, "the output of Git";
-    /// `yes`, or the name of a stack.
+    /// The user types `yes` or the name of a stack.
     ANSWER = 4 * KIB, None, "an answer to a question";
-    /// A list of 5,000 nodes, the most that Kubernetes supports, at 100 KiB each, from a server that
-    /// does not page.
+    /// Allows for an unpaginated list of 5,000 nodes, the most that Kubernetes supports, at 100 KiB each.
     KUBERNETES_REPLY = 512 * MIB, None, "a reply from Kubernetes";
-    /// At 500 objects each. Kubernetes supports 150,000 pods.
+    /// A page has 500 objects, and Kubernetes supports up to 150,000 pods.
     KUBERNETES_LIST = 1000, Some("pages"), "a list from Kubernetes";
     /// The tool's scripts print little.
     COMMAND_OUTPUT = 16 * MIB, None, "the output of a command in a pod";
-    /// The default of tonic, which enforces it. A snapshot comes in messages of 32 KiB, and
-    /// the metrics take 200 KiB.
+    /// This is tonic's default limit, and tonic enforces it. Snapshots arrive in 32 KiB messages, and the metrics take
+    /// 200 KiB.
     ETCD_REPLY = 4 * MIB, None, "a message from etcd";
     /// A watch gets all changes of a revision at once. Deleting 100,000 keys takes 6 MiB.
     ETCD_KEYS = 64 * MIB, None, "a message with keys from etcd";
-    /// A page has 100 comments, and one on GitLab can have 1 MB.
+    /// A page has 100 comments, and a GitLab comment can be as large as 1 MB.
     FORGE_REPLY = 128 * MIB, None, "a reply from GitHub or GitLab";
-    /// At 100 entries each. GitLab allows 5,000 comments on a merge request.
+    /// A page has 100 entries, and GitLab allows 5,000 comments on a merge request.
     FORGE_LIST = 500, Some("pages"), "a list from GitHub or GitLab";
     /// A page of a listing has 1,000 names of at most 1 KiB. Snapshots are streamed instead.
     BUCKET_REPLY = 16 * MIB, None, "a reply from a bucket";
-    /// A watch that catches up gets a thousand revisions at once, which may be all the keys that were put back.
+    /// A watch that is catching up receives up to 1,000 revisions per message, which may cover a whole key restore.
     ETCD_HISTORY = 512 * MIB, None, "a message with past changes from etcd";
-    /// Unpacked. A segment is closed at 8 MiB, but a revision is never split.
+    /// The uncompressed size. A segment is closed at 8 MiB, but can grow larger because a revision is never split.
     SEGMENT = 160 * MIB, None, "a segment of the change log";
-    /// A record is one change, which came in such a message.
+    /// A record holds one change from a watch message, so this matches `ETCD_KEYS`.
     SEGMENT_RECORD = 64 * MIB, None, "a record in a segment";
-    /// They are in memory while they are put back.
+    /// The keys and values are held in memory while they are restored.
     OLD_KEYS = 256 * MIB, None, "the keys and values under a prefix";
-    /// Hourly snapshots with their proofs take 57 years to get there.
+    /// Hourly snapshots and their proof files would take 57 years to reach this limit.
     BUCKET_LIST = 1_000_000, Some("objects"), "a listing of a bucket";
 }
 
 impl Limit {
-    /// Accepts this many units.
+    /// Checks that `amount` is within the limit.
     ///
     /// # Errors
     ///
-    /// If they are too many.
+    /// Returns `Exceeded` if `amount` is too large.
     pub fn admit(self, amount: u64) -> Result<(), Exceeded> {
         if amount > self.most { Err(Exceeded(self)) } else { Ok(()) }
     }
 }
 
-/// The number with its unit: `16 MiB`.
+/// Formats the limit with its unit, such as `16 MiB`.
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.most, self.unit) {
@@ -117,7 +116,7 @@ impl fmt::Display for Limit {
     }
 }
 
-/// There is more input than its limit allows. The caller says which input.
+/// The error for an input that exceeds its limit. The caller adds the name of the file or server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[error("it exceeds the limit of {} for {}", .0, .0.what)]
 pub struct Exceeded(pub Limit);

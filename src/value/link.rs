@@ -1,13 +1,13 @@
-//! The links that a request passes through, and the link at which an error stopped it.
+//! The stages that a request to etcd passes through, and how to tell from an error which stage failed.
 //!
-//! For example, `dial tcp 10.96.4.7:2379: i/o timeout` has an address, so the name has resolved, and the request
-//! stopped at the connection. Why no packet came back is not known, and is not claimed.
+//! For example, `dial tcp 10.96.4.7:2379: i/o timeout` contains an IP address, so DNS worked and the connection failed.
+//! The error does not say why no packet came back, and we do not guess.
 
 use std::fmt;
 
 use serde::Serialize;
 
-/// One link on the way from a client, or from another member, to etcd's data.
+/// One stage of the path from a client or a peer to etcd's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -16,22 +16,22 @@ pub enum Link {
     Name,
     /// The Service exists, with its selector and its port.
     Service,
-    /// The Service leads to the healthy voters, and to nothing else.
+    /// The Service routes to exactly the healthy voters.
     Endpoints,
     /// Packets get through, in both directions.
     Connection,
     /// Each side accepts the other's certificate.
     Tls,
-    /// etcd accepts the user, and lets it read.
+    /// etcd authenticates the user and allows reads.
     Login,
-    /// Each member answers as itself.
+    /// The expected member responds at each address.
     Member,
     /// A majority of the voters confirms a request.
     Quorum,
 }
 
-/// Words in the errors of etcd and etcdctl. The first that occur decide, because one error wraps another: a failed
-/// lookup is reported as a failed dial, and every failed dial as a deadline that has passed.
+/// Maps substrings of etcd and etcdctl errors to the stage that failed. The first matching entry wins. Order matters
+/// because errors are nested: a DNS error is wrapped in a dial error, which is wrapped in a deadline error.
 const ERRORS: [(&str, Link); 21] = [
     ("lookup ", Link::Name),
     ("dial tcp ", Link::Connection),
@@ -39,11 +39,11 @@ const ERRORS: [(&str, Link); 21] = [
     ("tls: ", Link::Tls),
     (".crt: no such file", Link::Tls),
     (".key: no such file", Link::Tls),
-    // A handshake that gets no answer says nothing about certificates. Large packets may be dropped.
+    // A handshake timeout is not a certificate problem. The network may be dropping large packets.
     ("handshake failed: context deadline exceeded", Link::Connection),
     ("i/o timeout", Link::Connection),
     ("waiting for connections to become ready", Link::Connection),
-    // A proxy that closes the connection looks the same as TLS on only one side.
+    // EOF is ambiguous: a proxy may have closed the connection, or only one side may be using TLS.
     ("handshake failed: EOF", Link::Connection),
     ("server preface: EOF", Link::Connection),
     ("connection error", Link::Connection),
@@ -59,7 +59,7 @@ const ERRORS: [(&str, Link); 21] = [
 ];
 
 impl Link {
-    /// The link at which a request of etcd or etcdctl ended with this error; `None` if the text is not known.
+    /// Returns the stage at which an etcd or etcdctl request failed, or `None` if the error is not recognized.
     pub(crate) fn stopped_at(error: &str) -> Option<Link> {
         ERRORS.iter().find(|(words, _)| error.contains(words)).map(|(_, link)| *link)
     }

@@ -1,4 +1,4 @@
-//! etcd members as values, and the arithmetic of quorum.
+//! etcd members, their statuses and alarms, and quorum arithmetic.
 
 use std::{borrow::Cow, fmt, time::Duration};
 
@@ -90,9 +90,10 @@ pub struct Membership {
     pub members: Vec<Member>,
 }
 
-/// Whether two peer URLs have the same host and port. These identify a member; the scheme
-/// does not, because it changes when TLS is switched on or off. A host can be shortened as
-/// pods resolve it: `orders-0.orders-peer` is `orders-0.orders-peer.etcd.svc`.
+/// Returns true if two peer URLs have the same host and port, and so identify the same member.
+///
+/// The scheme is ignored, because it changes when TLS is switched on or off. Short DNS names match their longer forms:
+/// `orders-0.orders-peer` matches `orders-0.orders-peer.etcd.svc`.
 pub fn same_address(one: &str, other: &str) -> bool {
     let parts = |url: &'_ str| {
         let address = url.split_once("://").map_or(url, |(_, address)| address);
@@ -107,19 +108,19 @@ pub fn same_address(one: &str, other: &str) -> bool {
 }
 
 impl Member {
-    /// Whether its peers reach it at the address of this peer URL.
+    /// Returns true if one of the member's peer URLs has the same host and port as `peer_url`.
     pub fn is_at(&self, peer_url: &str) -> bool {
         self.peer_urls.iter().any(|url| same_address(url, peer_url))
     }
 }
 
 impl Membership {
-    /// The member at the address of this peer URL.
+    /// Finds the member with the same host and port as `peer_url`.
     pub fn at(&self, peer_url: &str) -> Option<&Member> {
         self.members.iter().find(|member| member.is_at(peer_url))
     }
 
-    /// The voter that most of these voters name as leader, and how many do.
+    /// Returns the leader reported by the most voters in `statuses`, and the number of voters that report it.
     pub fn most_named<'a>(&self, statuses: impl Iterator<Item = &'a Status> + Clone) -> Option<(Id, usize)> {
         let voices = |id: Id| {
             let voters = statuses.clone().filter(|status| status.role == Role::Voter);
@@ -130,28 +131,27 @@ impl Membership {
         named.max_by_key(|(_, voices)| *voices)
     }
 
-    /// How many members vote.
+    /// Returns the number of voting members.
     pub fn voters(&self) -> usize {
         self.members.iter().filter(|member| member.role == Role::Voter).count()
     }
 
-    /// Whether this is the status of a voter that has not applied the entry
-    /// `due`, which was committed [`KEEPS_UP`] ago. A learner can be behind,
-    /// because nothing waits for it.
+    /// Returns true if `status` is from a voter that has not yet applied Raft index `due`, the commit index from
+    /// [`KEEPS_UP`] ago. Learners never count as lagging, because no write waits for them.
     pub fn lags(&self, status: &Status, due: u64) -> bool {
         let votes = |member: &Member| member.id == status.member_id && member.role == Role::Voter;
         status.raft_applied_index < due && self.members.iter().any(votes)
     }
 }
 
-/// How long a voter can take to apply what is committed. Once a quorum needs this
-/// voter, every write waits until it has caught up, for about as long as it is
-/// behind. So the limit is a time and not a number of entries: a hundred small
-/// ones arrive immediately, but a hundred large ones can take minutes over a slow
-/// connection.
+/// How long a voter may take to apply a committed entry before it counts as lagging.
+///
+/// Once the quorum depends on a lagging voter, every write waits until it catches up. The limit is a duration because
+/// an entry count says little about that wait: 100 small entries arrive at once, but 100 large ones can take minutes
+/// over a slow connection.
 pub const KEEPS_UP: Duration = Duration::from_secs(2);
 
-/// The newest committed entry that any of these members knows.
+/// Returns the highest commit index in `statuses`, or 0 if there are none.
 pub fn committed<'a>(statuses: impl IntoIterator<Item = &'a Status>) -> u64 {
     statuses.into_iter().map(|status| status.raft_index).max().unwrap_or(0)
 }
@@ -159,46 +159,45 @@ pub fn committed<'a>(statuses: impl IntoIterator<Item = &'a Status>) -> u64 {
 /// A member's own status (`Maintenance.Status`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
-    /// The cluster that it belongs to.
+    /// The ID of the member's cluster.
     pub cluster_id: Id,
-    /// Its own ID.
+    /// The member's ID.
     pub member_id: Id,
-    /// The leader that it knows; zero if it knows none.
+    /// The leader's ID according to this member, or zero if it has no leader.
     pub leader: Id,
-    /// Whether it is a voter or a learner.
+    /// Whether the member is a voter or a learner.
     pub role: Role,
-    /// The version of its binary, such as `3.6.16`.
+    /// The version of the etcd binary, such as `3.6.16`.
     pub version: String,
-    /// The version whose format its data has, such as `3.6.0`; empty before etcd 3.6.
+    /// The version of the storage format, such as `3.6.0`. Empty before etcd 3.6.
     pub storage_version: String,
     /// The version that the cluster is being downgraded to.
     pub downgrade: Option<String>,
     /// Size of the database file in bytes.
     pub db_size: i64,
-    /// Bytes in use in that file.
+    /// The number of bytes in use in the database file.
     pub db_size_in_use: i64,
     /// Quota in bytes as the member reports it; zero before etcd 3.6.
     pub db_size_quota: i64,
-    /// The newest entry that it knows to be committed.
+    /// The member's Raft commit index.
     pub raft_index: u64,
-    /// The newest entry that it has applied.
+    /// The index of the last Raft entry that the member has applied.
     pub raft_applied_index: u64,
     /// The election term.
     pub raft_term: u64,
-    /// The newest revision of its keys.
+    /// The latest revision of the member's key-value store.
     pub revision: i64,
-    /// The errors that it reports, such as `etcdserver: no leader`.
+    /// The errors that the member reports, such as `etcdserver: no leader`.
     pub errors: Vec<String>,
 }
 
 impl Status {
-    /// Whether there are active alarms: every member reports those of all
-    /// members.
+    /// Returns true if the status lists an active alarm. Every member lists the alarms of the whole cluster.
     pub fn repeats_alarms(&self) -> bool {
         self.errors.iter().any(|error| is_alarm(error))
     }
 
-    /// Drops the errors that only say that a database is full.
+    /// Removes NOSPACE alarms from `errors`.
     pub fn forget_alarms_of_space(&mut self) {
         self.errors.retain(|error| !error.contains("alarm:NOSPACE"));
     }
@@ -208,7 +207,7 @@ fn is_alarm(error: &str) -> bool {
     error.contains("alarm:")
 }
 
-/// A status without its alarms.
+/// Returns `status` with all alarms removed from its errors.
 #[deprecated(note = "alarms are the entries of `Status::errors` that contain `alarm:`")]
 pub fn without_alarms(mut status: Status) -> Status {
     status.errors.retain(|error| !is_alarm(error));
@@ -218,16 +217,16 @@ pub fn without_alarms(mut status: Status) -> Status {
 /// The hash of a member's data up to a revision.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DataHash {
-    /// Equal if the data is equal.
+    /// The hash, which is the same on members that have the same data.
     pub hash: u32,
-    /// The revision up to which the history was compacted. Hashes can only be
-    /// compared if it is the same.
+    /// The compaction revision. Two hashes are only comparable if their compaction revisions match.
     pub compacted: i64,
 }
 
-/// What is wrong with a listed member according to its own status, as words that
-/// follow its name; `None` if it is healthy. `leader` is the one that the others
-/// know, and `due` the entry that it must have applied: see [`Membership::lags`].
+/// Describes the problem that a member's status shows, as a phrase to follow its name. Returns `None` if it is healthy.
+///
+/// `leader` is the leader that the other members report. `due` is the Raft index that the member must have applied: see
+/// [`Membership::lags`].
 pub fn complaint(status: &Status, membership: &Membership, id: Id, leader: Id, due: u64) -> Option<String> {
     Ailment::in_answer(status, membership, id, leader, due).as_ref().map(Ailment::to_string)
 }
@@ -243,43 +242,43 @@ pub struct Alarm {
 }
 
 impl Alarm {
-    /// Whether a database has reached its quota.
+    /// Returns true for a NOSPACE alarm, which means that a database has reached its quota.
     pub fn is_of_space(&self) -> bool {
         self.name == "NOSPACE"
     }
 
-    /// The alarm, its member, and what it means if that is known.
+    /// Describes the alarm for the user, identifying the member by its ID.
     pub fn describe(&self) -> String {
         self.on(&format!("member {}", self.member_id))
     }
 
-    /// The same, where the names of those who raised it are known.
+    /// Describes the alarm for the user. `members` names the members that raised it.
     pub fn on(&self, members: &str) -> String {
         let means =
             if self.is_of_space() { ": the database is full, and etcd refuses every write" } else { "" };
         format!("{} alarm on {members}{means}", self.name)
     }
 
-    /// Whether the member's data differs from that of the others.
+    /// Returns true for a CORRUPT alarm, which etcd raises when a member's data differs from its peers'.
     pub fn is_of_corruption(&self) -> bool {
         self.name == "CORRUPT"
     }
 }
 
-/// How many voters must agree: more than half.
+/// Returns the quorum size: more than half of the voters.
 pub fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }
 
-/// How many voters can fail while the rest is still a quorum.
+/// Returns how many voters can fail without the cluster losing quorum.
 pub fn can_lose(voters: usize) -> usize {
     voters.saturating_sub(quorum(voters))
 }
 
-/// Whether a voter can be removed: if all are healthy, or if only the target is
-/// unhealthy and the others are a quorum. A quorum of the current list is also
-/// one of the remaining members. Otherwise returns how many must be healthy,
-/// which is more than there are for the last voter.
+/// Checks whether it is safe to remove a voter. If not, the error is the number of healthy voters required.
+///
+/// Removing a healthy voter requires all voters to be healthy. Removing an unhealthy one requires a healthy quorum,
+/// which is then also a quorum of the smaller cluster. The last voter can never be removed.
 pub fn removal_needs(voters: usize, healthy: usize, target_is_healthy: bool) -> Result<(), usize> {
     let needs = match voters {
         0 | 1 => 2,
@@ -290,16 +289,17 @@ pub fn removal_needs(voters: usize, healthy: usize, target_is_healthy: bool) -> 
 }
 
 impl DataHash {
-    /// Whether two hashes of one revision show different data. After different compactions, they show nothing.
+    /// Returns true if two hashes taken at the same revision prove that the data differs. Hashes with different
+    /// compaction revisions prove nothing.
     pub(crate) fn contradicts(self, other: DataHash) -> bool {
         self.compacted == other.compacted && self.hash != other.hash
     }
 }
 
-/// What a snapshot says about its cluster.
+/// The properties of a cluster that are stored in its snapshot.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Contents {
-    /// The minor version whose format the data has; etcd 3.5 does not say.
+    /// The minor version of the storage format. `None` for etcd 3.5, which does not record it.
     pub format: Option<u16>,
     /// The minor version that the cluster was being downgraded to.
     pub downgrade: Option<u16>,
@@ -311,11 +311,11 @@ pub struct Contents {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DataPlace {
-    /// The name of the claim template; `None` if the data is in the pods.
+    /// The name of the PVC template, or `None` if the members have no PVCs.
     pub claim: Option<String>,
-    /// The folder on each volume, before any restore.
+    /// The original data directory on each volume, before any restore.
     pub folder: String,
-    /// The folder of the write-ahead log for that data, if it is not in its usual place.
+    /// The WAL directory that belongs to `folder`, or `None` if the WAL is in its default location.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<String>,
 }

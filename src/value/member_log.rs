@@ -1,6 +1,6 @@
-//! The few lines of a member's log that tell why it does not serve.
+//! Picks the lines of a member's log that best explain why it is not serving clients.
 //!
-//! Only the message and the error of a line are kept: its other fields can hold keys and requests.
+//! We only show each line's message and error, because the other fields can contain the user's keys and requests.
 
 use std::{cmp::Reverse, collections::BTreeSet, fmt};
 
@@ -9,58 +9,59 @@ use serde_json::Value;
 
 use super::crash_log;
 
-/// A line is current if the log has not continued for longer than this since.
+/// Lines are dropped if they were written more than this long before the last relevant line.
 const CURRENT: SignedDuration = SignedDuration::from_secs(60);
 
-/// Errors that follow from almost any fault, and so say least about it.
+/// Generic errors that almost any fault can cause, and that therefore say little about it.
 const VAGUE: [&str; 4] = ["context deadline exceeded", "context canceled", "etcdserver: ", "EOF"];
 
-/// The fields by which a line names another member.
+/// The log fields that identify a peer.
 const PEERS: [&str; 3] = ["remote-peer-id", "remote-member-id", "remote-addr"];
 
 /// One line of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    /// When it was written.
+    /// When the line was logged.
     pub at: Timestamp,
-    /// Its message and its error.
+    /// The log message, followed by the error if there is one.
     pub text: String,
     weight: Weight,
-    /// The length of the message, which the error follows.
+    /// The length in bytes of the message at the start of `text`.
     message: usize,
-    /// The IDs and addresses of the members that it is about.
+    /// The IDs and addresses of the peers that the line mentions.
     peers: Vec<String>,
 }
 
-/// How much a line says, from least to most.
+/// How useful a log line is for diagnosis, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Weight {
     Information,
     Warning,
-    /// With an error that is not vague.
+    /// A warning or error that names a specific cause.
     Specific,
     Fatal,
 }
 
 impl Line {
-    /// What is the same in every repetition, for whichever member: the error or else the message, without numbers.
+    /// Returns a key for deduplicating lines: the innermost error if it is specific, otherwise the message. Digits are
+    /// removed, so that lines about different members match.
     pub(crate) fn kind(&self) -> String {
         let words = if self.weight == Weight::Specific { self.text.rsplit(": ").next() } else { None };
         words.or(self.text.get(..self.message)).unwrap_or(&self.text).replace(char::is_numeric, "")
     }
 
-    /// Whether it names a member by its ID, its address or its host name.
+    /// Returns true if the line mentions a member by host name, or by one of the IDs and addresses in `aliases`.
     pub(crate) fn is_about(&self, name: &str, aliases: &[String]) -> bool {
         let is_it = |peer: &String| aliases.iter().any(|alias| peer.starts_with(alias.as_str()));
         self.peers.iter().any(is_it) || self.text.contains(&format!("{name}."))
     }
 
-    /// Whether the process has ended after writing it.
+    /// Returns true if etcd exited after logging this line.
     pub(crate) fn is_fatal(&self) -> bool {
         self.weight == Weight::Fatal
     }
 
-    /// Whether it reports an error that is not vague.
+    /// Returns true if the line is fatal or names a specific cause.
     pub(crate) fn is_specific(&self) -> bool {
         self.weight >= Weight::Specific
     }
@@ -72,7 +73,7 @@ impl fmt::Display for Line {
     }
 }
 
-/// The current lines of a log that has a time before each line. `shown` removes what may not be printed.
+/// Parses a log whose lines start with timestamps, and returns the recent lines. `shown` redacts text for display.
 pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
     let timed = log.lines().filter_map(|line| {
         let (at, rest) = line.split_once(' ')?;
@@ -84,13 +85,13 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
     let plain =
         &timed[timed.iter().rposition(|(_, rest)| rest.starts_with('{')).map_or(0, |last| last + 1)..];
     let words = plain.iter().map(|(_, rest)| shown(rest)).collect::<Vec<_>>().join("\n");
-    // Other plain lines have no fields to leave out, and can hold keys.
+    // Ignore all other plain-text lines. They can contain the user's keys, which we could not strip out.
     let is_fatal = words.contains("\ngoroutine ") || words.contains("\nUsage:");
     if let Some((at, _)) = plain.last().filter(|_| is_fatal) {
         let text = crash_log::said(&words);
         lines.push(Line { at: *at, message: text.len(), text, weight: Weight::Fatal, peers: Vec::new() });
     }
-    // What held up its start is over.
+    // Problems logged before etcd became ready have been resolved.
     lines.drain(..lines.iter().rposition(|line| line.text == "ready to serve client requests").unwrap_or(0));
     let end = lines.last().map(|last| last.at).unwrap_or_default();
     lines.retain(|line| end.duration_since(line.at) <= CURRENT);
@@ -107,7 +108,7 @@ fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Li
         return None;
     }
     let weight = match entry["level"].as_str()? {
-        // Every attempt at an election, and every slow request.
+        // Skip the noise that etcd logs for every election attempt and every slow request.
         "debug" | "info" if entry["logger"] == "raft" || message.starts_with("trace[") => return None,
         "debug" | "info" => Weight::Information,
         "fatal" | "panic" => Weight::Fatal,
@@ -121,12 +122,13 @@ fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Li
     Some(Line { at, text, weight, message: message.len(), peers })
 }
 
-/// When the last line was written.
+/// Returns the timestamp of the log's last line.
 pub(crate) fn end(log: &str) -> Option<Timestamp> {
     log.lines().next_back()?.split_once(' ')?.0.parse().ok()
 }
 
-/// Whether a member keeps failing to announce itself. It tries every few seconds, and may not log a success.
+/// Returns true if a member is still failing to publish itself to the cluster. etcd retries every few seconds and may
+/// not log a success, so only a recent failure counts.
 pub(crate) fn is_unpublished(log: &str, now: Timestamp) -> bool {
     let last = log.lines().rfind(|line| line.contains(" local member to cluster through raft"));
     last.filter(|line| line.contains("failed to publish"))
@@ -134,7 +136,8 @@ pub(crate) fn is_unpublished(log: &str, now: Timestamp) -> bool {
         .is_some_and(|at| now.duration_since(at).as_secs() < 30)
 }
 
-/// The last entry in the database and that of the last Raft snapshot, if a member could not start for their distance.
+/// If a member failed to start because its database is older than its latest Raft snapshot, returns the Raft indexes of
+/// the database and the snapshot.
 pub(crate) fn database_behind(log: &str) -> Option<(u64, u64)> {
     let number = |message: &str, field: &str| {
         let (_, entry) = log.lines().rfind(|line| line.contains(message))?.split_once(' ')?;
@@ -145,7 +148,7 @@ pub(crate) fn database_behind(log: &str) -> Option<(u64, u64)> {
     both.filter(|(database, log)| database < log)
 }
 
-/// The newest warning of each kind: those that say most, and of those the newest, come first.
+/// Returns the latest warning of each kind, most useful first. Equally useful warnings are ordered newest first.
 pub(crate) fn warnings<'a>(lines: impl DoubleEndedIterator<Item = &'a Line>) -> Vec<Line> {
     let mut seen = BTreeSet::new();
     let warnings = lines.rev().filter(|line| line.weight > Weight::Information && seen.insert(line.kind()));
@@ -154,8 +157,8 @@ pub(crate) fn warnings<'a>(lines: impl DoubleEndedIterator<Item = &'a Line>) -> 
     warnings
 }
 
-/// What a member says about itself. Its last line counts at any level: a process that hangs has logged
-/// what it was about to do.
+/// Returns the lines that best explain a member's state: its warnings, and its last line even at info level. If the
+/// process hangs, the last line shows what it was about to do.
 pub fn telling(lines: &[Line]) -> Vec<Line> {
     let last = lines.last().filter(|last| last.weight == Weight::Information);
     last.cloned().into_iter().chain(warnings(lines.iter())).collect()

@@ -1,4 +1,4 @@
-//! Kubernetes objects as values: their names and contents.
+//! Kubernetes objects as JSON, and the keys that identify them.
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
@@ -11,7 +11,7 @@ mod kind;
 pub use kind::Kind;
 pub(crate) use kind::Scope;
 
-/// Whether an object with these labels has all those of a selector.
+/// Returns true if `labels` contains every label in `selector`.
 pub fn selects(selector: &Value, labels: &BTreeMap<String, String>) -> bool {
     let has = |(name, value): (&String, &Value)| labels.get(name).is_some_and(|has| value == has.as_str());
     selector.as_object().is_some_and(|wanted| wanted.iter().all(has))
@@ -53,12 +53,12 @@ pub struct Named {
 }
 
 impl Named {
-    /// Whether it is part of etcd, not of Kubernetes.
+    /// Returns true if this names an etcd user or role instead of a Kubernetes object.
     pub fn is_of_etcd(&self) -> bool {
         self.kind.scope() == Scope::Etcd
     }
 
-    /// Whether it names this object.
+    /// Returns true if `key` has the same kind and name.
     pub fn is(&self, key: &ObjectKey) -> bool {
         self.kind == key.kind && self.name == key.name
     }
@@ -77,7 +77,7 @@ impl FromStr for Named {
         let parts = typed.split_once('/').filter(|(_, name)| !name.is_empty());
         let (kind, name) = parts.ok_or("write it as `KIND/NAME`, such as `Service/orders`")?;
         let kind: Kind = kind.parse().map_err(|()| format!("stacks have no objects of kind `{kind}`"))?;
-        // The plan shows objects with their namespace. etcd's users can have any name.
+        // Strip the namespace, which plans print before the name. etcd user and role names may contain slashes.
         let in_namespace = name.rsplit_once('/').filter(|_| kind.scope() != Scope::Etcd);
         Ok(Named { kind, name: in_namespace.map_or(name, |(_, name)| name).to_owned() })
     }
@@ -89,7 +89,7 @@ impl fmt::Display for Named {
     }
 }
 
-/// The one printed form: `StatefulSet/etcd-orders/orders`, `Namespace/etcd-orders`.
+/// Formats the key as `StatefulSet/etcd-orders/orders` or `Namespace/etcd-orders`.
 impl fmt::Display for ObjectKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.namespace {
@@ -119,15 +119,15 @@ impl TryFrom<String> for ObjectKey {
     }
 }
 
-/// Replaces a value that may be secret.
+/// The placeholder for a value that may be secret.
 pub const NOT_SHOWN: &str = "(not shown)";
 
-/// The items of a list; none if the value is not a list.
+/// Iterates over a JSON array. Yields nothing for other values.
 pub fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
-/// A value as a person reads it: a string without quotes.
+/// Formats a JSON value for display. Strings are printed without quotes.
 pub fn words(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }
@@ -135,7 +135,7 @@ pub fn words(value: &Value) -> String {
 /// The label that all objects of a stack have.
 pub const STACK_LABEL: &str = "etcdctl-stack/stack";
 
-/// The disk of a node, as Kubernetes calls that resource.
+/// The Kubernetes resource name for a node's local disk space.
 pub(crate) const DISK: &str = "ephemeral-storage";
 
 /// The label that names the program that manages an object.
@@ -145,10 +145,10 @@ pub const MANAGED_BY: &str = "app.kubernetes.io/managed-by";
 /// The label with the zone of a node.
 pub const ZONE: &str = "topology.kubernetes.io/zone";
 
-/// The variable that names the server of a bucket.
+/// The environment variable that sets the S3 endpoint.
 pub const ENDPOINT_VARIABLE: &str = "AWS_ENDPOINT_URL";
 
-/// The same and its like, for every kind of bucket.
+/// The environment variables that set a bucket's endpoint, for all storage providers.
 pub const ENDPOINT_VARIABLES: [&str; 4] =
     [ENDPOINT_VARIABLE, "AWS_ENDPOINT_URL_S3", "GOOGLE_BASE_URL", "AZURE_STORAGE_ENDPOINT"];
 
@@ -158,9 +158,10 @@ pub const DATA_MOUNT: &str = "/var/lib/etcd";
 /// The name of the container that runs etcd.
 pub const CONTAINER: &str = "etcd";
 
-/// The etcd container in the list of containers, or of their states, at
-/// `pointer`. It may not be the first, because webhooks can add their own. Other
-/// tools may call it something else.
+/// Finds the etcd container in the list of containers or container statuses at `pointer`.
+///
+/// It may not come first, because webhooks can inject sidecars. Other tools may name it differently, so we fall back to
+/// matching the image.
 pub fn etcd_container<'a>(body: &'a Value, pointer: &str) -> Option<&'a Value> {
     let all = body.pointer(pointer)?.as_array()?;
     let runs_etcd = |one: &&Value| one["image"].as_str().is_some_and(|image| image.contains("etcd"));
@@ -186,22 +187,22 @@ pub struct Object {
 }
 
 impl Object {
-    /// The UID that the server assigned; `None` if it is not stored yet.
+    /// Returns the object's UID, or `None` if it has not been created yet.
     pub fn uid(&self) -> Option<&str> {
         self.body.pointer("/metadata/uid").and_then(Value::as_str)
     }
 
-    /// When the server has created it.
+    /// Returns the object's `creationTimestamp`.
     pub(crate) fn created(&self) -> Option<jiff::Timestamp> {
         self.body["metadata"]["creationTimestamp"].as_str()?.parse().ok()
     }
 
-    /// The version that an update can be made conditional on.
+    /// Returns the object's `resourceVersion`, for use in conditional updates.
     pub fn resource_version(&self) -> Option<&str> {
         self.body.pointer("/metadata/resourceVersion").and_then(Value::as_str)
     }
 
-    /// The name of the first claim template of a StatefulSet.
+    /// The name of a StatefulSet's first PVC template.
     pub fn claim_template(&self) -> Option<&str> {
         self.body.pointer("/spec/volumeClaimTemplates/0/metadata/name")?.as_str()
     }

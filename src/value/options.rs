@@ -1,5 +1,5 @@
-//! etcd's options as a container sets them: as arguments, as variables, or in the script of
-//! a shell. This tool uses arguments; older charts use all three.
+//! Reads etcd's options from a container spec. They can be set as arguments, as environment variables or in a shell
+//! script. This tool uses arguments, but older charts use all three.
 //!
 //! ```text
 //! args:    --data-dir=/var/lib/etcd/data
@@ -7,7 +7,7 @@
 //! env:     ETCD_DATA_DIR=/bitnami/etcd/data
 //! ```
 //!
-//! A container need not show all of them. [`Started`] has those that a member really runs with.
+//! Options can also be set outside the container spec. [`Started`] holds the ones that a member actually runs with.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,11 +26,11 @@ pub use started::{Refusal, Started, Starts, Unseen, unseen};
 /// Variables that tune the Go runtime of etcd.
 pub const OF_GO: [&str; 4] = ["GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT"];
 
-/// Variables that change what the stop hook of Bitnami's chart does.
+/// Environment variables that control the preStop hook of Bitnami's chart.
 pub const OF_STOP_HOOKS: [&str; 2] = ["ETCD_DISABLE_PRESTOP", "ETCD_DISABLE_STORE_MEMBER_ID"];
 
-/// Options that are read even from a Secret, because no stack file can be right without them: paths,
-/// addresses, sizes and switches.
+/// Options that we read even if they come from a Secret, because a correct stack file depends on them. Their values are
+/// only paths, addresses, sizes and switches.
 pub const NEVER_SECRET: [&str; 10] = [
     "auto-compaction-mode",
     "auto-compaction-retention",
@@ -44,7 +44,7 @@ pub const NEVER_SECRET: [&str; 10] = [
     "quota-backend-bytes",
 ];
 
-/// Options that limit who may connect, among those with a valid certificate.
+/// Options that make etcd reject some clients or peers even though their certificates are valid.
 pub const LIMITS_ON_ACCESS: [&str; 5] = [
     "client-cert-allowed-hostname",
     "client-crl-file",
@@ -57,8 +57,8 @@ pub const LIMITS_ON_ACCESS: [&str; 5] = [
 const READ_BY_PLANS: [&str; 5] =
     ["data-dir", "listen-client-urls", "peer-auto-tls", "quota-backend-bytes", "wal-dir"];
 
-/// The variables that set such an option, or from which the path of the data is put together. The
-/// value of any other variable is hidden before a plan sees it.
+/// Returns the names of the environment variables that a plan may read: those that set an option in `READ_BY_PLANS`,
+/// and those that the data directory's path is built from. All other values are redacted before planning.
 pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
     let path = data_path(container).unwrap_or_default();
     let variables = container["env"].as_array().into_iter().flatten();
@@ -67,25 +67,25 @@ pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
     parts.map(|(name, _)| name.to_owned()).chain(READ_BY_PLANS.map(in_capitals)).collect()
 }
 
-/// The value of an option, named without dashes; `None` if the container does not show it.
-/// As for etcd, arguments come before variables, and the last one counts.
+/// Returns the value of the option `name` (without leading dashes), or `None` if the container spec does not set it.
+/// Arguments take precedence over environment variables, and the last argument wins.
 pub fn option(container: &Value, name: &str) -> Option<String> {
     let value = in_arguments(container, name)
         .or_else(|| variable(container, &in_capitals(name)).map(str::to_owned))?;
-    // Kubernetes fills in `$(NAME)`. A variable can use those before it.
+    // Expand `$(NAME)` as Kubernetes does. Go backwards, because a variable can refer to earlier ones.
     let variables = container["env"].as_array().into_iter().flatten().rev();
     let known = variables.filter_map(|one| one["name"].as_str().zip(one["value"].as_str()));
     Some(known.fold(value, |value, (name, is)| value.replace(&format!("$({name})"), is)))
 }
 
-/// Whether etcd makes its own certificate for the other members, if they use TLS. It ignores
-/// `--peer-auto-tls` when it is given one.
+/// Returns true if etcd generates a self-signed certificate for peer TLS. etcd ignores `--peer-auto-tls` if
+/// `--peer-cert-file` is set.
 pub fn has_self_signed_peers(container: &Value) -> bool {
     option(container, "peer-auto-tls").is_some_and(|value| value == "true")
         && option(container, "peer-cert-file").is_none_or(|file| file.is_empty())
 }
 
-/// Every option with its value.
+/// Returns all options that the container spec sets, with their values.
 pub fn all_options(container: &Value) -> BTreeMap<String, String> {
     let variables = container["env"].as_array().into_iter().flatten();
     let named = variables.filter_map(|variable| variable["name"].as_str()?.strip_prefix("ETCD_"));
@@ -98,26 +98,28 @@ pub fn all_options(container: &Value) -> BTreeMap<String, String> {
     all.filter_map(|name| Some((name.clone(), option(container, &name)?))).collect()
 }
 
-/// The folder of the write-ahead log, unless it is where etcd would put it anyway.
+/// Returns the WAL directory, or `None` if the WAL is in its default location.
 pub fn separate_log(container: &Value) -> Option<String> {
     let usual = data_path(container).map(|data| format!("{}/member/wal", data.trim_end_matches('/')));
     option(container, "wal-dir")
         .filter(|folder| !folder.is_empty() && usual.as_deref() != Some(folder.trim_end_matches('/')))
 }
 
-/// The folder with etcd's data on a volume that the container mounts: `.` for the volume
-/// itself. `None` rather than a guess: a member that looks in the wrong folder finds no data.
+/// Returns etcd's data directory relative to `volume`, or `.` for the volume's root.
+///
+/// Returns `None` instead of guessing, because a member started with the wrong directory would find no data.
 pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
     folder_on(container, volume, &literal_data_path(container)?)
 }
 
-/// The same for a separate write-ahead log, if a stack can keep it there.
+/// Returns a separate WAL directory relative to `volume`. Returns `None` if it is not on that volume or contains the
+/// data directory, because a stack supports neither layout.
 pub(crate) fn log_folder(container: &Value, volume: &str) -> Option<String> {
     let folder = folder_on(container, volume, &separate_log(container).filter(|path| is_literal(path))?)?;
     (!holds(&folder, &data_folder(container, volume)?)).then_some(folder)
 }
 
-/// Whether a folder on a volume is or contains the other.
+/// Returns true if `folder` equals or contains `other`. Both paths are relative to the same volume.
 pub(crate) fn holds(folder: &str, other: &str) -> bool {
     folder == "." || format!("{other}/").starts_with(&format!("{folder}/"))
 }
@@ -130,17 +132,17 @@ fn folder_on(container: &Value, volume: &str, path: &str) -> Option<String> {
     Some(if folder.is_empty() { "." } else { folder }.to_owned())
 }
 
-/// The path of etcd's data, if it is certainly not on this volume.
+/// Returns the path of the data directory if it is known to be outside `volume`.
 pub fn data_outside(container: &Value, volume: &str) -> Option<String> {
     literal_data_path(container).filter(|path| mounted(container, volume, path).is_none())
 }
 
-/// The name of the volume that has etcd's data, if it is certainly on one.
+/// Returns the name of the volume that contains the data directory, if that can be determined.
 pub(crate) fn holding_volume(container: &Value) -> Option<&str> {
     deepest_mount(container, &literal_data_path(container)?)?.0["name"].as_str()
 }
 
-/// Whether a path is in the folder of this entry of `volumeMounts`.
+/// Returns true if `path` is at or below the `mountPath` of a `volumeMounts` entry.
 pub(crate) fn is_below(path: &str, mount: &Value) -> bool {
     below(path, mount).is_some()
 }
@@ -150,13 +152,13 @@ fn below<'a>(path: &'a str, mount: &Value) -> Option<&'a str> {
     (rest.is_empty() || rest.starts_with('/')).then_some(rest)
 }
 
-/// The mount that a path is in, and the rest of the path. Another volume may be mounted further down.
+/// Returns the innermost mount that contains `path`, and the part of `path` below it.
 fn deepest_mount<'c, 'p>(container: &'c Value, path: &'p str) -> Option<(&'c Value, &'p str)> {
     let all = items(&container["volumeMounts"]).filter_map(|mount| Some((mount, below(path, mount)?)));
     all.min_by_key(|(_, rest)| rest.len())
 }
 
-/// The same, if that is a mount of this volume.
+/// Like `deepest_mount`, but returns `None` unless the mount belongs to `volume`.
 fn mounted<'a>(container: &'a Value, volume: &str, path: &'a str) -> Option<(&'a Value, &'a str)> {
     deepest_mount(container, path).filter(|(mount, _)| mount["name"] == volume)
 }
@@ -169,7 +171,7 @@ fn is_literal(path: &str) -> bool {
     path.starts_with('/') && !path.contains('$') && !path.contains(NOT_SHOWN)
 }
 
-/// The value of `--data-dir`. A script may begin it with a variable of its own, or of the container.
+/// Returns the value of `--data-dir`. A leading `$VARIABLE` is resolved from the script or the container's `env`.
 pub fn data_path(container: &Value) -> Option<String> {
     // With a configuration file, etcd ignores arguments and variables.
     let path = option(container, "data-dir").filter(|_| option(container, "config-file").is_none())?;
@@ -181,7 +183,7 @@ pub fn data_path(container: &Value) -> Option<String> {
     Some(format!("{}{rest}", assigned.map(plain).or_else(|| variable(container, name))?))
 }
 
-/// The port of a URL, or of the first in a list.
+/// Returns the port of the first URL in a comma-separated list.
 pub fn port_of(urls: &str) -> Option<u16> {
     urls.split(',').next()?.rsplit_once(':')?.1.parse().ok()
 }
@@ -192,7 +194,8 @@ pub fn variable<'a>(container: &'a Value, name: &str) -> Option<&'a str> {
     all.find(|variable| variable["name"] == name)?["value"].as_str()
 }
 
-/// The option that a variable sets. Kubernetes and start scripts have others that begin with `ETCD_`.
+/// Returns the etcd option that an environment variable sets. Returns `None` for the unrelated `ETCD_` variables that
+/// Kubernetes and startup scripts define.
 pub fn option_of_variable(name: &str) -> Option<String> {
     flag_of_variable(name).filter(|flag| flag_known(Version::DEFAULT, flag) != Known::No)
 }
@@ -202,12 +205,12 @@ pub fn command_line(container: &Value) -> impl Iterator<Item = &str> {
     items(&container["command"]).chain(items(&container["args"])).filter_map(Value::as_str)
 }
 
-/// Whether a container starts etcd, and not a script or whatever its image names.
+/// Returns true if the container's command is `etcd` itself, as opposed to a script or the image's entrypoint.
 pub fn runs_etcd_directly(container: &Value) -> bool {
     command_line(container).next().is_some_and(|program| program.rsplit('/').next() == Some("etcd"))
 }
 
-/// Whether an entry of a container's `env` is an option, or may be part of one.
+/// Returns true if an `env` entry sets an etcd option, or is referenced as `$(NAME)` and so may be part of one.
 pub fn may_set_an_option(container: &Value, variable: &Value) -> bool {
     let name = variable["name"].as_str().unwrap_or_default();
     let values = items(&container["env"]).filter_map(|one| one["value"].as_str());
@@ -215,8 +218,8 @@ pub fn may_set_an_option(container: &Value, variable: &Value) -> bool {
     option_of_variable(name).is_some() || texts.any(|text| text.contains(&format!("$({name})")))
 }
 
-/// What a container names that may set options, but does not show: `envFrom`, `--config-file`, or
-/// variables from a ConfigMap or a Secret.
+/// Lists the sources outside the container spec that may set options: `envFrom`, `--config-file`, and variables that
+/// come from a ConfigMap or a Secret.
 pub fn sources_elsewhere(container: &Value) -> Vec<&str> {
     let is_elsewhere =
         |one: &&Value| ["configMapKeyRef", "secretKeyRef"].iter().any(|of| one["valueFrom"][of].is_object());
@@ -235,7 +238,7 @@ fn in_arguments(container: &Value, name: &str) -> Option<String> {
     let words = words(container);
     let flag = format!("--{name}");
     let value = |(index, word): (usize, &&str)| match plain(word).strip_prefix(&flag)? {
-        // A flag without a value is on.
+        // A flag without a value means `true`.
         "" => match words.get(index + 1).map(|next| plain(next)) {
             Some(next) if !["-", "\n", "&", "|", ">", "2>"].iter().any(|end| next.starts_with(end)) => {
                 Some(next.to_owned())
@@ -247,7 +250,7 @@ fn in_arguments(container: &Value, name: &str) -> Option<String> {
     words.iter().enumerate().filter_map(value).next_back()
 }
 
-/// The words of its command line, with a line break wherever a command of a script ends.
+/// Splits the container's command line into words. Adds a `"\n"` word at the end of each command in a script.
 fn words(container: &Value) -> Vec<&str> {
     let mut words = Vec::new();
     for line in command_line(container).flat_map(|text| text.split_inclusive('\n')) {
@@ -259,7 +262,7 @@ fn words(container: &Value) -> Vec<&str> {
     words
 }
 
-/// A word without the quotes of a shell.
+/// Strips shell quotes and semicolons from both ends of a word.
 fn plain(word: &str) -> &str {
     word.trim_matches(['"', '\'', ';'])
 }

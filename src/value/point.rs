@@ -1,4 +1,4 @@
-//! A moment in the life of a cluster's data, as it is typed after `@`.
+//! Restore points: the revision, time or `end` that the user types after `@`.
 
 use std::{fmt, str::FromStr};
 
@@ -6,15 +6,15 @@ use jiff::{Timestamp, civil::DateTime};
 
 use super::version::Version;
 
-/// The first etcd whose watches report every delete, also at the revision of a compaction.
+/// The oldest etcd version whose watches report every deletion, including those at the compaction revision.
 pub const WATCHES_FROM: Version = Version::new(3, 5, 18);
 
-/// A moment to go back to.
+/// A point in the cluster's history to restore to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Point {
     /// Just after this revision.
     Revision(i64),
-    /// The last revision that the streamer had seen by then.
+    /// The last revision that the streamer had seen at this time.
     Time(Timestamp),
     /// The last revision in the change log.
     End,
@@ -24,7 +24,7 @@ impl FromStr for Point {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        // Times are printed with the name of their zone.
+        // Accept our own output format, which ends in " UTC".
         let zoned = text.strip_suffix(" UTC").map_or(text.to_owned(), |time| format!("{time}Z"));
         match (text.parse::<i64>(), zoned.parse::<Timestamp>(), text.parse::<DateTime>()) {
             _ if text == "end" => Ok(Point::End),
@@ -52,14 +52,14 @@ impl fmt::Display for Point {
     }
 }
 
-/// The snapshot and the revision in `s3://BUCKET/NAME@REVISION`. No address has an `@` of its own, but a
-/// file may.
+/// Splits `s3://BUCKET/NAME@REVISION` into the snapshot's URL and the revision. Returns `None` for local paths, because
+/// a file name may contain `@`, whereas a snapshot URL never does.
 pub fn in_address(name: &str) -> Option<(&str, i64)> {
     let (base, revision) = name.rsplit_once('@').filter(|(base, _)| base.contains("://"))?;
     Some((base, revision.parse().ok()?))
 }
 
-/// A time as it is printed for people, and accepted again.
+/// Formats a time as `2026-12-29 14:03:10 UTC`, which can be parsed back as a `Point`.
 pub fn to_the_second(time: Timestamp) -> String {
     time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()
 }

@@ -1,14 +1,16 @@
-//! A NetworkPolicy admits a new pod late: Kubernetes only promises that its rules apply eventually. Until then,
-//! the pod's connections are rejected or dropped, to members, to a bucket, to DNS and to the API server alike.
-//! A Job's next attempt is a new pod, so each pod has to wait by itself.
+//! Allows for the delay before a NetworkPolicy lets a new pod's traffic through.
+//!
+//! Kubernetes only promises to apply the rules eventually. Until then, any of the pod's connections may be rejected or
+//! dropped, including those to DNS and the API server. Each pod must retry by itself, because a Job's next attempt
+//! would be a new pod with the same problem.
 //! <https://kubernetes.io/docs/concepts/services-networking/network-policies/#pod-lifecycle>
 
 use std::time::Duration;
 
-/// How long a new pod keeps trying.
+/// How long a new pod retries failed connections.
 pub const POLICY_DELAY: Duration = Duration::from_secs(120);
 
-/// How errors end that a packet filter causes. A server that is down looks the same.
+/// Substrings of the errors that a packet filter can cause. A server that is down causes the same errors.
 const FILTERED: [&str; 9] = [
     "connection refused",
     "operation not permitted",
@@ -17,12 +19,12 @@ const FILTERED: [&str; 9] = [
     "timed out",
     "no connection within",
     "deadline has elapsed",
-    // The resolvers of glibc and musl, when no name server answers.
+    // The errors of glibc and musl when no DNS server responds.
     "temporary failure in name resolution",
     "try again",
 ];
 
-/// Whether a packet filter may have caused this error. Anything that a server has answered proves that none did.
+/// Returns true if a packet filter may have caused this error. Any response from a server rules that out.
 pub fn may_be_filtered(error: &str) -> bool {
     let error = error.to_lowercase();
     FILTERED.iter().any(|words| error.contains(words))

@@ -1,4 +1,4 @@
-//! Keys that are put back while the cluster serves: which ones, and what that changes. No value is here.
+//! Describes a restore of individual keys into a running cluster. These types never contain the keys' values.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -37,7 +37,7 @@ pub enum Origin {
 }
 
 impl Origin {
-    /// As `--restore` takes it, and what makes two of them the same.
+    /// Returns the origin as a `--restore` argument, and an identifier for comparing origins regardless of file path.
     pub(crate) fn typed(&self) -> (String, String) {
         match self {
             Origin::Revision(revision) => (format!("@{revision}"), format!("@{revision}")),
@@ -45,7 +45,7 @@ impl Origin {
         }
     }
 
-    /// The same wherever its file is.
+    /// Clears a snapshot's path, so that the origin compares equal wherever the file is stored.
     pub(crate) fn forget_path(&mut self) {
         if let Origin::Snapshot { path, .. } = self {
             path.clear();
@@ -53,18 +53,18 @@ impl Origin {
     }
 }
 
-/// What happens to a key that differs.
+/// What a restore does with a key that differs from its old state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fate {
-    /// It is missing, and is created.
+    /// The key is missing, and will be created.
     Create,
-    /// It gets its old value.
+    /// The key will be reset to its old value.
     Reset,
-    /// It is newer, and is deleted.
+    /// The key was created after the restore point, and will be deleted.
     Delete,
-    /// It was written since, and stays.
+    /// The key was written after the restore point, and is left unchanged.
     Stays,
-    /// It had or has a lease: a lock must not come back without its holder.
+    /// The key is skipped because it had or has a lease. A lock must not be restored without its holder.
     Leased,
 }
 
@@ -99,7 +99,7 @@ pub struct KeyChanges {
 }
 
 impl KeyChanges {
-    /// Counts a key.
+    /// Adds a key to the list and updates the totals.
     pub fn add(&mut self, fate: Fate, key: Key, old_size: u64) {
         *match fate {
             Fate::Create => &mut self.create,
@@ -112,36 +112,37 @@ impl KeyChanges {
         self.listed.push((fate, key, old_size));
     }
 
-    /// How many keys are written.
+    /// Returns the number of keys to create, reset or delete.
     pub fn writes(&self) -> usize {
         self.create + self.reset + self.delete
     }
 }
 
-/// Why the keys cannot be compared.
+/// Why the old keys cannot be compared with the current ones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotCompared {
-    /// The cluster has not reached the revision to compare with.
+    /// The cluster has not reached the revision `planned_at`.
     PlannedAtInFuture,
-    /// etcd has compacted it.
+    /// etcd has compacted the revision `planned_at`.
     PlannedAtCompacted,
-    /// It has compacted the old revision.
+    /// etcd has compacted the revision to restore.
     Compacted {
-        /// The oldest one that it has.
+        /// The oldest revision that etcd still has.
         oldest: i64,
-        /// Why no change log has it either, if there is one.
+        /// Why the change log cannot provide the revision either. `None` if there is no change log.
         log: Option<String>,
     },
-    /// Anything else, with what to do about it.
+    /// Any other failure, with an error message and optional advice.
     Failed(String, Option<String>),
-    /// A member does not answer now.
+    /// A member is currently unresponsive.
     NoAnswer(String),
 }
 
-/// How much a request needs for one key besides its value: the key is in it twice, for the comparison.
+/// Estimates the bytes that one key and its value add to a transaction. The key counts twice, because it also appears
+/// in the comparison.
 pub(crate) fn size_in_a_request(key: &Key, value: u64) -> u64 {
     2 * key.0.len() as u64 + value + 48
 }
 
-/// How much a request needs besides its keys.
+/// The fixed overhead of a transaction request, in bytes.
 pub(crate) const REQUEST: u64 = 128;

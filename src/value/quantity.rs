@@ -1,8 +1,7 @@
-//! Kubernetes quantities: parse, compare, canonical form.
+//! Parses, compares and formats Kubernetes quantities.
 //!
-//! Follows `k8s.io/apimachinery/pkg/api/resource`: the same suffixes, the same
-//! rounding up to a billionth, the same canonical form, so that what is sent is
-//! what the server stores. Comparing is by value: `1000m` equals `1`.
+//! The suffixes, rounding and canonical form match `k8s.io/apimachinery/pkg/api/resource`, so the API server stores
+//! exactly what we send. Quantities compare by value: `1000m` equals `1`.
 
 use std::{
     cmp::Ordering,
@@ -15,15 +14,15 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::Value;
 use thiserror::Error;
 
-/// Billionths in one.
+/// The quantity 1, expressed in billionths.
 const ONE: i128 = 1_000_000_000;
 
-/// The largest magnitude that Kubernetes stores; more is lowered to it.
+/// The largest magnitude that Kubernetes stores. Larger values are clamped.
 const MAX: i128 = i64::MAX as i128 * ONE;
 
-/// More digits than these do not fit the exact arithmetic below: the digits of
-/// [`MAX`], and with a binary suffix what may still be multiplied by 2^60.
+/// The most significant digits that we can represent exactly, which is the number of digits in [`MAX`].
 const MAX_DIGITS: usize = 28;
+/// The digit limit for numbers with a binary suffix, which must fit an `i128` after multiplying by 2^60.
 const MAX_BINARY_DIGITS: u32 = 20;
 
 const DECIMAL: [(&str, i32); 10] =
@@ -31,7 +30,7 @@ const DECIMAL: [(&str, i32); 10] =
 
 const BINARY: [(&str, u32); 6] = [("Ki", 1), ("Mi", 2), ("Gi", 3), ("Ti", 4), ("Pi", 5), ("Ei", 6)];
 
-/// A number with its noun: `1 member`, `3 members`.
+/// Formats a number with a singular or plural noun: `1 member`, `3 members`.
 pub fn count(number: usize, noun: &str) -> String {
     if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
 }
@@ -40,7 +39,7 @@ pub fn count(number: usize, noun: &str) -> String {
 #[derive(Clone, Copy, Debug)]
 pub struct Quantity {
     billionths: i128,
-    /// How it was written, which determines how it is printed; never compared.
+    /// The notation to print the quantity in. Comparisons ignore it.
     family: Family,
 }
 
@@ -57,7 +56,7 @@ pub enum QuantityError {
     /// No digits where a number should be.
     #[error("`{0}` does not start with a number")]
     NoNumber(String),
-    /// Neither a suffix of Kubernetes nor an exponent.
+    /// The number is followed by something other than a Kubernetes suffix or an exponent.
     #[error("`{0}` is not a valid suffix")]
     Suffix(String),
     /// More digits than can be held exactly.
@@ -66,26 +65,26 @@ pub enum QuantityError {
 }
 
 impl Quantity {
-    /// Nothing.
+    /// The quantity 0.
     pub const ZERO: Self = Self { billionths: 0, family: Family::Decimal };
 
-    /// Returns thousandths: `milli(250)` is `250m`.
+    /// Creates a quantity from thousandths: `milli(250)` is `250m`.
     pub const fn milli(thousandths: u32) -> Self {
         Self { billionths: thousandths as i128 * (ONE / 1000), family: Family::Decimal }
     }
 
-    /// Returns mebibytes: `mebi(512)` is `512Mi`.
+    /// Creates a quantity from mebibytes: `mebi(512)` is `512Mi`.
     pub const fn mebi(mebibytes: u32) -> Self {
         Self { billionths: ((mebibytes as i128) << 20) * ONE, family: Family::Binary }
     }
 
-    /// Returns bytes, printed with a binary suffix if one is exact.
+    /// Creates a quantity from bytes. It prints with a binary suffix if it is a multiple of 1024.
     pub const fn from_bytes(bytes: u64) -> Self {
         let billionths = bytes as i128 * ONE;
         Self { billionths: if billionths > MAX { MAX } else { billionths }, family: Family::Binary }
     }
 
-    /// Returns bytes, rounded up to whole mebibytes.
+    /// Creates a quantity from bytes, rounded up to whole mebibytes.
     pub const fn in_mebibytes(bytes: u64) -> Self {
         const MEBI: u64 = 1 << 20;
         Self::from_bytes(bytes.div_ceil(MEBI).saturating_mul(MEBI))
@@ -96,8 +95,7 @@ impl Quantity {
         u64::try_from(divide_away_from_zero(self.billionths, ONE)).unwrap_or(0)
     }
 
-    /// Says whether two values of an object are the same quantity, whatever their
-    /// notation.
+    /// Returns true if two JSON values are valid, equal quantities, regardless of notation.
     pub fn are_equal(one: &Value, other: &Value) -> bool {
         let read = |value: &Value| match value {
             Value::String(text) => text.parse::<Quantity>().ok(),
@@ -107,7 +105,7 @@ impl Quantity {
         read(one).is_some_and(|quantity| read(other) == Some(quantity))
     }
 
-    /// Says whether this is more than zero.
+    /// Returns true if the quantity is greater than zero.
     pub fn is_positive(&self) -> bool {
         self.billionths > 0
     }
@@ -132,7 +130,7 @@ impl FromStr for Quantity {
             }
             Scale::Kibi(power) => times_power_of_ten(digits.saturating_mul(1 << (10 * power)), 9 - fraction),
         };
-        // As Go does: a binary suffix on less than one byte says nothing.
+        // Like the Go implementation, switch to decimal notation for values below one byte.
         let family = if magnitude < ONE && family == Family::Binary { Family::Decimal } else { family };
         Ok(Self { billionths: if negative { -magnitude } else { magnitude }, family })
     }
@@ -174,7 +172,7 @@ fn mantissa(number: &str, text: &str) -> Result<(i128, i32), QuantityError> {
     Ok((digits.parse().unwrap_or(0), places))
 }
 
-/// Shifts by powers of ten, rounding up; cut to [`MAX`].
+/// Computes `digits * 10^exponent`, rounded up and clamped to [`MAX`].
 fn times_power_of_ten(digits: i128, exponent: i32) -> i128 {
     let power = 10_i128.checked_pow(exponent.unsigned_abs());
     let shifted = match (exponent >= 0, power) {
@@ -191,7 +189,7 @@ fn divide_away_from_zero(value: i128, by: i128) -> i128 {
     value / by + value.signum() * i128::from(value % by != 0)
 }
 
-/// The canonical form: the largest suffix that leaves no fraction.
+/// Prints the canonical form, which uses the largest suffix that gives a whole number.
 impl Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let whole_bytes = self.billionths % ONE == 0;

@@ -2,21 +2,21 @@
 
 use age::{Recipient, pq, x25519};
 
-/// What every private key begins with.
+/// The prefix of every age private key.
 pub const PRIVATE: &str = "AGE-SECRET-KEY-";
 
-/// The variable with the private keys.
+/// The environment variable that holds the private keys.
 pub const VARIABLE: &str = "ESTACK_AGE_KEY";
 
-/// What the name of an encrypted object ends with.
+/// The file name suffix of encrypted backups.
 pub const ENCRYPTED: &str = ".age";
 
-/// Whether a key withstands a quantum computer. One file cannot be encrypted to both kinds.
+/// Returns true for a post-quantum public key. age cannot mix post-quantum and classic recipients in one file.
 pub fn is_post_quantum(key: &str) -> bool {
     key.starts_with("age1pq1")
 }
 
-/// Reads a public key. The error never repeats the text, which may be a private key.
+/// Parses a public key. The error never includes the input, because it may be a private key.
 #[expect(deprecated, reason = "`age-keygen` makes classic keys by default")]
 pub fn parse(key: &str) -> Result<Box<dyn Recipient + Send>, String> {
     let parsed: Option<Box<dyn Recipient + Send>> = match is_post_quantum(key) {
@@ -31,7 +31,8 @@ pub fn parse(key: &str) -> Result<Box<dyn Recipient + Send>, String> {
     parsed.ok_or_else(|| why.to_owned())
 }
 
-/// Hides each private key, byte for byte. One is easily put into a stack file in place of the public key.
+/// Masks private keys with asterisks, preserving byte offsets. It is easy to paste a private key into a stack file
+/// instead of the public key.
 pub fn without_private_keys(mut text: String) -> String {
     let starts: Vec<usize> = text.match_indices(PRIVATE).map(|(start, _)| start + PRIVATE.len()).collect();
     for start in starts {

@@ -1,4 +1,4 @@
-//! The objects without which a pod cannot start.
+//! Finds the objects that a pod needs in order to start.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::object::items;
 
-/// The field of each reference, its kind, and the field in it that has the name.
+/// The ways a pod spec can refer to an object, as (field, kind of object, subfield that holds the name).
 const REFERENCES: [(&str, &str, &str); 8] = [
     ("configMap", "ConfigMap", "name"),
     ("configMapKeyRef", "ConfigMap", "name"),
@@ -18,7 +18,7 @@ const REFERENCES: [(&str, &str, &str); 8] = [
     ("secretRef", "Secret", "name"),
 ];
 
-/// Those of the `spec` of a pod, each as `Kind/name`.
+/// Returns the objects that a pod spec requires, each as `Kind/name`. Optional references are skipped.
 pub fn of_pod(spec: &Value) -> BTreeSet<String> {
     let account = spec["serviceAccountName"].as_str().filter(|name| !["", "default"].contains(name));
     let pulls = items(&spec["imagePullSecrets"]).filter_map(|one| one["name"].as_str());

@@ -30,7 +30,7 @@ pub enum Repair {
 }
 
 impl Repair {
-    /// All of them.
+    /// Every kind of repair.
     pub const ALL: &[Repair] = &[
         Repair::LostPod,
         Repair::LostVolume,
@@ -42,74 +42,75 @@ impl Repair {
         Repair::Sizes,
     ];
 
-    /// Whether it replaces a member that has a claim.
+    /// Returns true if the repair replaces a member that has a PVC.
     pub fn replaces(self) -> bool {
         matches!(self, Repair::LostVolume | Repair::LostNode)
     }
 
-    /// Whether it makes room in the databases.
+    /// Returns true if the repair frees space in the databases.
     pub fn defragments(self) -> bool {
         matches!(self, Repair::Space | Repair::History)
     }
 
-    /// Whether it changes the StatefulSet.
+    /// Returns true if the repair scales the StatefulSet.
     pub fn scales(self) -> bool {
         matches!(self, Repair::Replicas | Repair::Sizes)
     }
 
-    /// Whether it is made before all others, in a run of its own: members may not answer until it is done.
+    /// Returns true if the repair must run first and on its own, because members may be unreachable until it is done.
     pub(crate) fn goes_first(self) -> bool {
         self == Repair::Certificates
     }
 
-    /// Whether it follows its plan once it has begun, whatever the cluster looks like in between.
+    /// Returns true if the repair, once started, follows its plan regardless of the cluster's intermediate state.
     pub(crate) fn ignores_obstacles_once_begun(self) -> bool {
         self == Repair::Sizes
     }
 
-    /// Whether the rest of an `unfinished` repair would do this one too, without its wait and its limit.
+    /// Returns true if resuming `unfinished` would also perform this repair, bypassing its delay and rate limit.
     pub(crate) fn is_part_of(self, unfinished: Repair) -> bool {
         self == Repair::Replicas && unfinished.scales()
     }
 
-    /// Whether an obstacle to this repair also stops the rest of an `unfinished` one.
+    /// Returns true if anything that blocks this repair also blocks resuming `unfinished`.
     pub(crate) fn shares_obstacles_with(self, unfinished: Repair) -> bool {
         self.defragments() && unfinished.defragments()
     }
 
-    /// Whether it may delete claims.
+    /// Returns true if the repair may delete PVCs.
     pub fn deletes_claims(self, data_in_pods: bool) -> bool {
         !data_in_pods && (self.replaces() || self == Repair::Sizes)
     }
 
-    /// Whether it may delete something that only a snapshot could bring back.
+    /// Returns true if the repair may delete data that only a snapshot could restore.
     pub fn needs_snapshot(self, data_in_pods: bool) -> bool {
         self == Repair::History || self.deletes_claims(data_in_pods)
     }
 
-    /// Whether a breaker can stop it. For the others, stopping is the greater danger.
+    /// Returns true if the guard's circuit breaker applies. The exempt repairs are more dangerous to skip than to
+    /// repeat.
     pub fn has_breaker(self) -> bool {
         !matches!(self, Repair::LostPod | Repair::Certificates)
     }
 }
 
-/// As in a stack file.
+/// Prints the repair's name as written in a stack file.
 impl fmt::Display for Repair {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.serialize(f)
     }
 }
 
-/// What the keys of a mandate begin with that say in words what is allowed, so that a plan shows it.
+/// The key prefix for allowed repairs in the guard's mandate ConfigMap. Each value is a sentence for plans to show.
 pub(crate) const MAY: &str = "may.";
 
-/// The repairs that a mandate allows.
+/// Returns the repairs that the guard's mandate ConfigMap allows.
 pub(crate) fn mandated(mandate: &serde_json::Value) -> Vec<Repair> {
     let is_allowed = |repair: &Repair| mandate["data"][format!("{MAY}{repair}")].is_string();
     Repair::ALL.iter().copied().filter(is_allowed).collect()
 }
 
-/// The sentences of a mandate; none for another ConfigMap.
+/// Returns the descriptions of the allowed repairs in a guard's mandate. The list is empty for other ConfigMaps.
 pub(crate) fn what_it_may(body: &serde_json::Value) -> Vec<&str> {
     let data = body["data"].as_object().into_iter().flatten();
     data.filter(|(key, _)| key.starts_with(MAY)).filter_map(|(_, words)| words.as_str()).collect()

@@ -1,16 +1,16 @@
 //! Text that is safe to show in a terminal, and to paste into a shell.
 //!
-//! Messages are plain strings, in which a command stands between backquotes. The command line later adds the stack
-//! and the allowances to such a command, and the reader pastes it. So only this tool may write a backquote, and text
-//! that someone else has chosen passes through one of three functions:
+//! Messages are plain strings with suggested commands in backquotes. The CLI later adds the stack and the `--allow`
+//! flags to those commands, and the user pastes them into a shell. Untrusted text must therefore never add a backquote
+//! to a message, so pass it through one of these functions:
 //!
 //! | The text is | Function | `kubectl it's` becomes |
 //! |---|---|---|
 //! | a value in a command | `quoted` | `'kubectl it'\''s'` |
-//! | a name that a sentence sets off | `backquoted` | `"kubectl it's"` |
+//! | a quoted name in a sentence | `backquoted` | `"kubectl it's"` |
 //! | any other part of a sentence | `inert` | `kubectl it's` |
 
-/// The words that begin the last resort in a help text. Advice prints what follows them as a step of its own.
+/// The phrase that introduces a last resort in a help text. The text after it is printed as a separate step.
 pub(crate) const LAST_RESORT: &str = ". As a last resort, only if ";
 
 /// Ranges of characters that are invisible, or that reorder the text around them.
@@ -35,7 +35,7 @@ fn is_unprintable(c: char) -> bool {
     c.is_control() || !c.is_ascii() && UNSEEN.iter().any(|(first, last)| (*first..=*last).contains(&c))
 }
 
-/// Writes out control characters, bidirectional controls and invisible characters, as in `\u{1b}`.
+/// Escapes control characters, bidirectional controls and invisible characters, as in `\u{1b}`.
 pub fn plain(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for c in text.chars() {
@@ -48,25 +48,24 @@ pub fn plain(text: &str) -> String {
     shown
 }
 
-/// Makes someone else's text safe to put into a message: it can start no command, last resort or new line.
+/// Sanitizes untrusted text for a message, so that it cannot inject a command, last-resort advice or a line break.
 pub(crate) fn inert(text: &str) -> String {
     plain(text).replace('`', "'").replace(LAST_RESORT, &LAST_RESORT.to_lowercase())
 }
 
-/// Puts a name that someone else has chosen between backquotes. A name that would read as a command there gets double
-/// quotes instead.
+/// Sanitizes an untrusted name and wraps it in backquotes. Uses double quotes if the name looks like a command.
 pub(crate) fn backquoted(name: &str) -> String {
     let name = inert(name);
     if is_command(name.trim_start()) { format!("\"{name}\"") } else { format!("`{name}`") }
 }
 
-/// Whether the text begins like a command that this tool advises.
+/// Returns true if the text starts like one of the commands that this tool suggests.
 pub(crate) fn is_command(text: &str) -> bool {
     text.split_once(' ')
         .is_some_and(|(program, _)| [PROGRAM, "kubectl", "etcdctl", "helm"].contains(&program))
 }
 
-/// Returns a word that a shell reads as exactly this value. The word only has quotes if it needs them.
+/// Escapes a value as a single shell word, adding quotes only if needed.
 pub fn quoted(name: &str) -> String {
     if !name.is_empty() && name.chars().all(is_bare) { name.to_owned() } else { in_quotes(name) }
 }
@@ -77,8 +76,8 @@ fn is_bare(c: char) -> bool {
 
 /// Like [`quoted`], but the word always has quotes.
 ///
-/// A backquote or an unprintable character cannot stand in a message, so such a value is written as `$'a\140b'`. An
-/// old `sh` that lacks this syntax reads a wrong value, but still a single word, and runs nothing.
+/// Messages must not contain stray backquotes or unprintable characters, so such values are written as `$'a\140b'`. An
+/// old `sh` without this syntax gets the wrong value, but still reads a single word and executes nothing.
 pub(crate) fn in_quotes(value: &str) -> String {
     if inert(value) == value {
         return format!("'{}'", value.replace('\'', r"'\''"));
@@ -133,10 +132,10 @@ fn decode_octal(escaped: &str) -> Option<String> {
 
 pub(crate) const PROGRAM: &str = "etcdctl-stack";
 
-/// Stands for the stack in an advised command: `` `etcdctl-stack status FILE` ``.
+/// The placeholder for the stack in a suggested command: `` `etcdctl-stack status FILE` ``.
 pub(crate) const FILE: &str = "FILE";
 
-/// The verb of `etcdctl-stack VERB STACK FLAGS`, and its flags, each after a space.
+/// Splits `etcdctl-stack VERB STACK FLAGS` into the verb and the flags. The flags keep their leading space.
 pub(crate) fn verb_and_flags<'a>(command: &'a str, stack: &str) -> Option<(&'a str, &'a str)> {
     let words = command.strip_prefix(PROGRAM)?.strip_prefix(' ')?;
     let group = if words.starts_with("guard ") { "guard ".len() } else { 0 };
@@ -145,10 +144,10 @@ pub(crate) fn verb_and_flags<'a>(command: &'a str, stack: &str) -> Option<(&'a s
     (flags.is_empty() || flags.starts_with(' ')).then_some((verb, flags))
 }
 
-/// A text in which each command in backquotes is replaced, if there is something to replace it with.
+/// Passes each backquoted span in `text` to the callback, and replaces the span if the callback returns `Some`.
 pub(crate) fn with_commands(text: &str, instead: impl Fn(&str) -> Option<String>) -> String {
     let mut parts: Vec<String> = text.split('`').map(str::to_owned).collect();
-    // Quoted logs and keys can have a single backquote, so pairs cannot be counted.
+    // Quoted logs and keys can contain an unmatched backquote, so try the text between any two backquotes.
     if let [_, between @ .., _] = parts.as_mut_slice() {
         for part in between {
             if let Some(whole) = instead(part) {
@@ -159,7 +158,7 @@ pub(crate) fn with_commands(text: &str, instead: impl Fn(&str) -> Option<String>
     parts.join("`")
 }
 
-/// A text whose advised commands have this stack in the place of `FILE`.
+/// Replaces the `FILE` placeholder with `stack` in every suggested command in `text`.
 pub(crate) fn with_stack(text: &str, stack: &str) -> String {
     with_commands(text, |command| {
         verb_and_flags(command, FILE).map(|(verb, flags)| format!("{PROGRAM} {verb} {stack}{flags}"))

@@ -1,4 +1,4 @@
-//! The source of a move: an etcd that runs elsewhere, and whose data a new stack continues with.
+//! Types for `--move-in`, which copies the data of an external etcd cluster (the *source*) into a new stack.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,66 +11,66 @@ use super::{
     version::Version,
 };
 
-/// Why a source without endpoints cannot be read.
+/// The error message for a source that has no endpoints configured.
 pub(crate) const UNNAMED: &str = "ETCDCTL_ENDPOINTS is not set";
 
-/// What its endpoints say.
+/// The state of the source cluster, as read from its endpoints.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SourceReading {
-    /// The answer of each endpoint that was named.
+    /// Each configured endpoint, with its status or the error from querying it.
     pub endpoints: Vec<(String, Result<Status, String>)>,
-    /// Its members with their names, as a quorum confirms them.
+    /// The ID and name of each member, from a linearizable read.
     pub members: Vec<(Id, String)>,
-    /// Its alarms.
+    /// The source's active alarms.
     pub alarms: Vec<Alarm>,
     /// Whether auth is enabled.
     pub has_auth: bool,
-    /// Whether it stores the Kubernetes that the stack is in.
+    /// Whether the source is the backing store of the Kubernetes cluster that the stack runs in.
     pub stores_kubernetes: bool,
-    /// Those of its members that are learners.
+    /// The IDs of the source's learners.
     pub learners: BTreeSet<Id>,
-    /// The first URL at which each member tells clients to connect, if it has ever started.
+    /// The first advertised client URL of each member. Members that have never started are missing.
     pub client_urls: BTreeMap<Id, String>,
     /// The endpoints that have the same member ID, but different data.
     pub split: BTreeSet<String>,
-    /// Its users and roles.
+    /// The source's users and roles.
     pub auth: Auth,
-    /// Whether this tool has accepted any certificate of the source.
+    /// Whether we connected without verifying the source's TLS certificate.
     pub is_unverified: bool,
-    /// What its clients are used to. Only a plan before the fence asks for that.
+    /// The source's settings that clients may rely on. Only read for plans made before the source's writes are blocked.
     pub habits: Option<Habits>,
 }
 
-/// What clients can do at a source, and might not at the stack. Each `None` could not be found out.
+/// Settings of the source that clients may rely on, and that may differ in the stack. `None` means unknown.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Habits {
-    /// The least that this tool had to show to connect.
+    /// The weakest transport security with which this tool could connect.
     pub shows: Shows,
     /// The CAs in `ETCDCTL_CACERT`, by the SHA-256 of their keys.
     pub authorities: BTreeSet<String>,
-    /// Whether it accepts a request that is too large for the stack.
+    /// Whether the source accepts larger requests than the stack does.
     pub takes_larger_requests: Option<bool>,
-    /// Whether it accepts a transaction with more operations than the stack does.
+    /// Whether the source accepts more operations per transaction than the stack does.
     pub takes_more_operations: Option<bool>,
-    /// Its quota, in bytes.
+    /// The source's database quota in bytes.
     pub quota: Option<u64>,
-    /// Whether its v2 API is on, and has keys.
+    /// Whether the source has the v2 API enabled and stores keys in it.
     pub has_v2_keys: Option<bool>,
 }
 
-/// What a stack accepts in one request.
+/// A stack's limits on the size of a single etcd request.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RequestLimits {
     pub bytes: u64,
-    /// In a transaction.
+    /// The maximum number of operations in a transaction.
     pub operations: usize,
 }
 
-/// Who answers at an endpoint of the source after the move. The address may lead to the stack by then.
+/// The etcd member that responds at a source endpoint after the move. By then, the address may route to the stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Answerer {
     pub endpoint: String,
-    /// `None` if it does not say.
+    /// `None` if the member does not report its ID.
     pub member_id: Option<Id>,
     pub cluster_id: Option<Id>,
 }
@@ -96,94 +96,95 @@ impl SourceReading {
     }
 }
 
-/// What a stack file has to provide for the data of a source.
+/// The requirements that a stack must meet in order to hold the source's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Demands {
-    /// The size of its database.
+    /// The size of the source's database.
     pub bytes: u64,
     pub contents: Contents,
 }
 
-/// An alarm `CORRUPT` in the source. It stops writes, and leases from being granted or ending.
+/// A CORRUPT alarm that we raise in the source to block writes. It also stops leases from being granted or expiring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Fence {
-    /// The source.
+    /// The source's cluster ID.
     pub cluster_id: Id,
-    /// A random number in place of a member, so that no real one is blamed.
+    /// A random ID to raise the alarm for, so that no real member appears to be corrupt.
     pub member_id: Id,
 }
 
 impl Fence {
-    /// As etcd lists it.
+    /// Returns the fence as it appears in etcd's alarm list.
     pub fn alarm(self) -> Alarm {
         Alarm { member_id: self.member_id, name: "CORRUPT".to_owned() }
     }
 }
 
 impl Alarm {
-    /// Whether it looks like a fence. etcd itself blames a member for corruption, or 0 if it cannot tell which.
+    /// Returns true if the alarm looks like a `Fence`. A real CORRUPT alarm has the ID of a member, or 0 if etcd cannot
+    /// tell which member is corrupt.
     pub(crate) fn is_fence(&self, is_member: impl Fn(Id) -> bool) -> bool {
         self.is_of_corruption() && self.member_id.0 != 0 && !is_member(self.member_id)
     }
 }
 
-/// What stays the same for as long as nothing changes in a fenced source.
+/// A fingerprint of the source's state, used to check that nothing changed while its writes were blocked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Position {
     /// The last revision.
     pub revision: i64,
-    /// Stands for its users and roles, which no alarm protects.
+    /// A fingerprint of the source's users and roles, which can still change during a CORRUPT alarm.
     pub auth: String,
-    /// Whether it refuses writes.
+    /// Whether the source rejects writes.
     pub is_fenced: bool,
 }
 
-/// A move, as the journal has it until the new cluster is recorded.
+/// The journal's record of a move in progress. It is kept until the new cluster is recorded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Moving {
-    /// Its fence, whether or not that is raised.
+    /// The alarm that blocks writes in the source. It may not have been raised yet.
     pub fence: Fence,
-    /// How far it may have got. Each phase is recorded before its first effect.
+    /// The furthest phase that the move may have reached. Each phase is recorded before it takes effect.
     pub phase: Phase,
-    /// What is on the first member's volume.
+    /// The snapshot that has been copied to the first member's volume, if any.
     pub copied: Option<Copied>,
 }
 
-/// How far a move has got.
+/// The progress of a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Phase {
     /// The source accepts writes.
     Open,
-    /// It may be fenced.
+    /// The source's writes may have been blocked.
     Fenced,
-    /// A person was asked to stop it.
+    /// The user has been asked to stop the source.
     Stopping,
-    /// That was confirmed. Only now may a member start.
+    /// The source is confirmed to have stopped. The stack's members must not start before this phase.
     Stopped,
 }
 
-/// A snapshot of the fenced source.
+/// A snapshot of the source, taken while its writes were blocked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Copied {
-    /// Where the source was before it sent the snapshot.
+    /// The source's state just before the snapshot.
     pub position: Position,
     /// The SHA-256 of the snapshot.
     pub sha256: String,
-    /// The hash that all members of the source have.
+    /// The data hash that all members of the source agree on.
     pub hash: DataHash,
 }
 
-/// What only a person, or their command, can do in a move.
+/// A request during a move that the user, or a command that they supplied, must handle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
-    /// Agree that writes stop now.
+    /// Confirm that writes to the source may be blocked now.
     MayFence,
-    /// Stop the source for good.
+    /// Stop the source permanently.
     StopSource,
 }

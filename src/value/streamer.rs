@@ -1,16 +1,16 @@
-//! How a streamer is doing.
+//! The health of the streamer, which continuously writes etcd's changes to a bucket.
 
 use jiff::{SignedDuration, Timestamp};
 
-/// How far behind the bucket may be while its streamer counts as ready.
+/// How far the change log may lag behind etcd before the streamer stops being ready.
 pub const BEHIND: SignedDuration = SignedDuration::from_secs(30);
 
-/// What a streamer says about itself.
+/// The status that a streamer reports.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Health {
-    /// The time up to which every write can be restored; `None` until its timeline has a snapshot.
+    /// The time up to which every write can be restored. `None` until the current timeline has a base snapshot.
     pub stored: Option<Timestamp>,
-    /// How many timelines it has begun.
+    /// The number of timelines (unbroken sequences of revisions) that the streamer has started.
     pub timelines: u64,
 }
 
@@ -20,7 +20,7 @@ impl Health {
     }
 }
 
-/// Whether the pods of its Deployment are all of the current template, and one is Ready.
+/// Returns true if all of the Deployment's pods use the current template and at least one is Ready.
 pub fn is_rolled_out(deployment: &serde_json::Value) -> bool {
     let status = &deployment["status"];
     status["observedGeneration"] == deployment["metadata"]["generation"]

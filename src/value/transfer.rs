@@ -1,60 +1,60 @@
-//! A snapshot on its way from one place to another, and how far it has got.
+//! Constants and progress reports for snapshot transfers.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// How long a transfer can go without moving a byte. Nothing else limits its time. After an outage
-/// of a minute, TCP can wait almost as long again before it retries.
+/// How long a transfer may stall before it fails. There is no overall timeout. Two minutes covers a one-minute outage,
+/// because TCP's backoff can add almost another minute.
 pub const SILENCE: Duration = Duration::from_secs(120);
 
-/// The exit code with which this tool says in a pod that a snapshot or the change log is damaged.
+/// The exit code that this tool uses in a pod to report a damaged snapshot or change log.
 pub const DAMAGED: u8 = 65;
 
-/// The index under which a scratch etcd keeps a snapshot that is sent to it.
+/// The Raft index with which we upload a snapshot to a temporary etcd. It determines the name of the stored file.
 pub const SNAPSHOT_INDEX: u64 = i64::MAX.unsigned_abs();
 
-/// A signal to the pod that takes a snapshot: an empty file, kept beside the snapshot.
+/// A signal to the pod that receives a snapshot. It is sent as an empty file, and stored next to the snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mark {
-    /// All of the snapshot is there.
+    /// The snapshot has been uploaded completely.
     Arrived,
     /// The members have stopped.
     Stopped,
 }
 
 impl Mark {
-    /// The index under which it is kept.
+    /// Returns the Raft index with which the signal's file is uploaded.
     pub fn index(self) -> u64 {
         SNAPSHOT_INDEX - 1 - self as u64
     }
 }
 
-/// How far a transfer has got.
+/// The progress of a transfer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transfer {
-    /// What is being done: `sending the snapshot`.
+    /// A description of the transfer, such as `sending the snapshot`.
     pub what: String,
-    /// How many bytes have moved.
+    /// The number of bytes transferred so far.
     pub bytes: u64,
-    /// How many there are.
+    /// The total number of bytes to transfer.
     pub total: u64,
-    /// The rate of the last seconds; once all have moved, that of the whole transfer.
+    /// The rate over the last few seconds or, once the transfer is done, its overall average.
     pub bytes_per_second: u64,
 }
 
 impl Transfer {
-    /// Whether all bytes have moved.
+    /// Returns true if all bytes have been transferred.
     pub fn is_done(&self) -> bool {
         self.bytes >= self.total
     }
 
-    /// From 0 to 100, rounded down.
+    /// Returns the progress from 0 to 100, rounded down.
     pub fn percent(&self) -> u64 {
         self.bytes.saturating_mul(100).checked_div(self.total).map_or(100, |percent| percent.min(100))
     }
 
-    /// How long the rest takes at this rate; `None` while nothing moves.
+    /// Estimates the remaining time at the current rate. Returns `None` if the transfer has stalled.
     pub fn seconds_left(&self) -> Option<u64> {
         match (self.total.saturating_sub(self.bytes), self.bytes_per_second) {
             (0, _) => Some(0),
@@ -64,14 +64,14 @@ impl Transfer {
     }
 }
 
-/// What slow work tells whoever watches it.
+/// A progress update from a long-running operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Update {
-    /// How far a transfer has got.
+    /// The progress of a transfer.
     Moved(Transfer),
-    /// What it is waiting for.
+    /// What the operation is waiting for.
     Waits(String),
-    /// That it takes another way than expected, and why.
+    /// A notice that the operation has fallen back to another method, with the reason.
     Note(String),
 }
 

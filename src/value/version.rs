@@ -1,4 +1,4 @@
-//! etcd versions: which are known, and what their flags are called.
+//! The supported etcd versions, and the flags and feature gates that each one has.
 //!
 //! `version/flags.txt` is the table of flags. This module does not know what a
 //! flag does, only that some features changed from a flag to a feature gate.
@@ -14,16 +14,15 @@ use thiserror::Error;
 
 const FLAGS: &str = include_str!("version/flags.txt");
 
-/// Raised by hand when the same inputs produce a different plan, so that an approval
-/// given under the old meaning does not hold under the new one.
+/// Increment this whenever the same inputs start to produce a different plan. That invalidates earlier approvals.
 pub(crate) const PLAN_SEMANTICS: u32 = 16;
 
 /// An etcd version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Version {
-    /// 3.
+    /// The major version, which is 3 in all supported releases.
     pub major: u16,
-    /// 5, 6 or 7.
+    /// The minor version, such as 6 in `3.6.16`.
     pub minor: u16,
     /// The patch release.
     pub patch: u16,
@@ -32,73 +31,71 @@ pub struct Version {
 /// Why a text is not a version.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum VersionError {
-    /// A `v`, as image tags have it.
+    /// The version starts with `v`, like an image tag.
     #[error("`{0}` starts with a `v`; write `{rest}`", rest = .0.trim_start_matches('v'))]
     LeadingV(String),
-    /// Not three numbers.
+    /// The text is not of the form `MAJOR.MINOR.PATCH`.
     #[error("`{0}` is not a version; write three numbers, such as `{default}`", default = Version::DEFAULT)]
     NotThreeNumbers(String),
 }
 
 impl Version {
-    /// What a new cluster runs if its stack file sets no version.
+    /// The version that a new cluster runs if its stack file does not set one.
     pub const DEFAULT: Self = Self::new(3, 6, 16);
 
     /// The minor versions whose flags are known, oldest first.
     pub const MINORS: [u16; 3] = [5, 6, 7];
 
-    /// The oldest release of those that members can run: the first with `/livez` and `/readyz`,
-    /// which their probes ask.
+    /// The oldest supported release. It introduced `/livez` and `/readyz`, which the members' probes use.
     pub const OLDEST: Self = Self::new(3, 5, 11);
 
-    /// Older ones, only for clusters of other tools on their way to 3.5: etcd is upgraded by
-    /// one minor version at a time.
+    /// Older releases that are only allowed while upgrading an adopted cluster to 3.5. They are needed because etcd
+    /// must be upgraded one minor version at a time.
     pub const ON_THE_WAY: [Self; 2] = [Self::new(3, 3, 27), Self::new(3, 4, 35)];
 
-    /// Returns a version.
+    /// Creates a version from its three numbers.
     pub const fn new(major: u16, minor: u16, patch: u16) -> Self {
         Self { major, minor, patch }
     }
 
-    /// Reads the version that a tag starts with: `v3.6.16`, `3.6.4-0`,
-    /// `v3.6.16-debian-12-r3`. `None` for a tag that can move, such as `v3.6`.
+    /// Parses the version at the start of an image tag, such as `v3.6.16`, `3.6.4-0` or `v3.6.16-debian-12-r3`. Returns
+    /// `None` for a floating tag such as `v3.6`.
     pub fn of_tag(tag: &str) -> Option<Self> {
         tag.strip_prefix('v').unwrap_or(tag).split(['-', '_']).next()?.parse().ok()
     }
 
-    /// The same for the tag of an image, which may also have a digest.
+    /// Parses the version from the tag of a full image reference, ignoring any digest.
     pub fn of_image(image: &str) -> Option<Self> {
         Self::of_tag(image.split('@').next()?.rsplit_once(':')?.1)
     }
 
-    /// The newest release of a minor version such as `3.6`: the one that the table of
-    /// flags is based on.
+    /// Returns the newest known release of a minor version such as `3.6`. `flags.txt` is based on these releases.
     pub fn newest(minor: &str) -> Option<Self> {
         const ALL: [Version; 3] = [Version::new(3, 5, 35), Version::DEFAULT, Version::new(3, 7, 3)];
         ALL.into_iter().find(|version| minor == format!("{}.{}", version.major, version.minor))
     }
 
-    /// Says whether the flags of this version are known.
+    /// Returns true if this minor version is supported, which means that we know its flags.
     pub fn supported(self) -> bool {
         self.major == 3 && Self::MINORS.contains(&self.minor)
     }
 
-    /// Whether it is a release of 3.5 that is older than [`OLDEST`](Self::OLDEST).
+    /// Returns true for 3.5 releases older than [`OLDEST`](Self::OLDEST).
     pub fn lacks_probes(self) -> bool {
         self.supported() && self < Self::OLDEST
     }
 
-    /// The version to put into a stack file for members that run this one.
+    /// Returns the version to write into an imported stack file: this one, or the newest 3.5 if this one lacks probes.
     pub fn usable(self) -> Self {
         Self::newest("3.5").filter(|_| self.lacks_probes()).unwrap_or(self)
     }
 
-    /// Whether it is one that a cluster only has on its way to a supported version.
+    /// Returns true for 3.3 and 3.4, which are only allowed as steps in an upgrade to a supported version.
     pub fn is_on_the_way(self) -> bool {
         Self::ON_THE_WAY.iter().any(|one| (one.major, one.minor) == (self.major, self.minor))
     }
 
-    /// Whether it is 3.4 or older, and lacks some of the requests that this tool sends.
+    /// Returns true for 3.4 and older, which do not support some of the requests that this tool sends.
     pub fn is_before_3_5(self) -> bool {
         self < Self::new(3, 5, 0)
     }
@@ -137,29 +134,29 @@ impl Serialize for Version {
     }
 }
 
-/// The first two numbers of a version: `3.6` of `3.6.16`.
+/// Strips the patch number from a version: `3.6.16` becomes `3.6`.
 pub fn minor_of(version: &str) -> &str {
     version.match_indices('.').nth(1).map_or(version, |(at, _)| &version[..at])
 }
 
-/// What a version knows of a flag.
+/// Whether an etcd version supports a flag.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Known {
-    /// It defines the flag.
+    /// The version has the flag.
     Yes,
-    /// It has the flag under this other name.
+    /// The version has the flag under the given name instead.
     Renamed(String),
-    /// It has a feature gate of this name instead.
+    /// The version has replaced the flag with the given feature gate.
     Gate(&'static str),
-    /// Only these other minors define it.
+    /// The flag only exists in the given minor versions.
     OnlyIn(Vec<u16>),
-    /// No known version defines it.
+    /// No known version has the flag.
     No,
 }
 
-/// Returns what a version knows of a flag, named without dashes.
+/// Looks up whether `version` supports the flag `name`, given without leading dashes.
 pub fn flag_known(version: Version, name: &str) -> Known {
-    // Their flags are not listed: nearly all of them are in 3.5 as well.
+    // The table does not cover 3.3 and 3.4, but nearly all of their flags also exist in 3.5.
     let version = if version.is_on_the_way() { Version::new(3, 5, 0) } else { version };
     let minors = minors_with(name);
     if minors.contains(&version.minor) {
@@ -184,8 +181,8 @@ pub fn flags(version: Version) -> Vec<&'static str> {
     rows().filter(|row| row.1.contains(&version.minor)).map(|row| row.0).collect()
 }
 
-/// Returns the flag that etcd reads from an environment variable:
-/// `ETCD_LOG_LEVEL` is `log-level`. `None` if etcd does not read it.
+/// Converts an environment variable to a flag name: `ETCD_LOG_LEVEL` becomes `log-level`. Returns `None` if the
+/// variable does not start with `ETCD_`.
 pub fn flag_of_variable(name: &str) -> Option<String> {
     Some(name.strip_prefix("ETCD_")?.to_lowercase().replace('_', "-"))
 }
@@ -224,7 +221,7 @@ impl Feature {
     }
 }
 
-/// A feature gate, the minors that have it, and the flag that it was before.
+/// A feature gate, the flag that it replaced, and the minor versions that have the gate.
 struct Gate {
     name: &'static str,
     flag: Option<&'static str>,
@@ -255,16 +252,16 @@ pub fn gates(version: Version) -> Vec<&'static str> {
     GATES.iter().filter(|gate| gate.minors.contains(&version.minor)).map(|gate| gate.name).collect()
 }
 
-/// Returns the feature gate that a flag of older versions became.
+/// Returns the feature gate that replaced `flag` in newer versions.
 pub fn gate_of_flag(flag: &str) -> Option<&'static str> {
     GATES.iter().find(|gate| gate.flag == Some(flag)).map(|gate| gate.name)
 }
 
 /// Returns the arguments that enable features.
 ///
-/// 3.5 has a flag for each and no `--feature-gates`. 3.6 exits if a feature is
-/// set by both kinds of flag, and only uses the last `--feature-gates`. So there
-/// is a single one, which includes `extra_gates` (`Name=true,Other=false`).
+/// etcd 3.5 has a separate flag for each feature. 3.6 exits if a feature is set by both its old flag and its gate, and
+/// ignores all but the last `--feature-gates`. So from 3.6 on we pass a single `--feature-gates`, which also includes
+/// `extra_gates` (`Name=true,Other=false`).
 pub fn features(version: Version, on: &BTreeSet<Feature>, extra_gates: Option<&str>) -> Vec<String> {
     if version.is_on_the_way() {
         return Vec::new();

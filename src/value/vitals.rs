@@ -1,4 +1,4 @@
-//! What a member's metrics and log say that its status does not: whom it reaches, how fast, and how much it has logged.
+//! Parses a member's metrics and log for details that its status lacks: peer connections, latencies and WAL size.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,38 +12,38 @@ mod performance;
 pub use performance::{Latency, Performance, Recent};
 pub(crate) use performance::{MANY_ELECTIONS, WINDOW_SECONDS};
 
-/// What one member says about its connections and its write-ahead log.
+/// Connectivity, load and performance data from one member's metrics and log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Vitals {
-    /// The members that it counts as connected; `None` if it does not say.
+    /// The peers that the member reports as connected, or `None` if the metric is missing.
     ///
-    /// That alone proves nothing. A member that has joined counts the one that welcomed it twice, and
-    /// only takes one of them back. A late error can also mark a working connection as lost.
-    /// (`server/etcdserver/api/rafthttp/peer_status.go`)
+    /// This metric is unreliable on its own. A newly joined member counts the peer that first contacted it twice, but
+    /// subtracts only one on disconnect. A delayed error can also mark a working connection as lost. See
+    /// `server/etcdserver/api/rafthttp/peer_status.go`.
     pub connected: Option<BTreeSet<Id>>,
-    /// The members that its log has just called unreachable, each with the error.
+    /// The peers that the member recently logged as unreachable, each with the error.
     pub unreached: BTreeMap<Id, String>,
-    /// The connected members about which its log has no recent warning. That is only read if one does not answer.
+    /// The peers that do not respond to us, but that this member is connected to and has not recently warned about.
     pub heard: BTreeSet<Id>,
-    /// Whether no connection that it has opened to a peer has worked since it started. They may still dial it.
+    /// Whether every outgoing peer connection has failed since the member started. Incoming ones may still work.
     pub dials_nobody: bool,
-    /// How many snapshots it is sending to clients.
+    /// The number of snapshots that the member is currently sending to clients.
     pub snapshots: u64,
-    /// How many files and connections it has open.
+    /// The number of open file descriptors, including connections.
     pub open_files: u64,
-    /// A size in bytes that its write-ahead log has reached since it started. It may have been larger.
+    /// A lower bound on the peak size of the WAL since the member started, in bytes.
     pub log_bytes: u64,
-    /// How many requests it has answered with an error since it started, by gRPC method and code.
+    /// The number of failed requests since the member started, by gRPC method and status code.
     pub refused: BTreeMap<(String, String), u64>,
-    /// How fast its disk and its links are.
+    /// The member's disk and network latencies and other performance figures.
     pub performance: Performance,
 }
 
 impl Vitals {
-    /// Reads the page `/metrics`.
+    /// Parses a member's `/metrics` page.
     pub fn of_metrics(page: &str) -> Self {
         let refused = refused_requests(page);
-        // Most of the page is about gRPC, and the rest is searched many times.
+        // We search the page many times, so first drop the unused gRPC metrics that make up most of it.
         let is_read = |line: &&str| {
             ["etcd_", "go_memstats_", "process_"].iter().any(|start| line.starts_with(start))
                 || line.contains("\"Snapshot\"")
@@ -56,12 +56,13 @@ impl Vitals {
         let peers: Vec<(Id, bool)> = series(page, "etcd_network_active_peers").filter_map(peer).collect();
         let connected = peers.iter().filter(|(_, is_active)| *is_active).map(|(id, _)| *id);
         let total = |name: &str| total(page, name);
-        // etcd frees no log between two snapshots, so the longest such stretch is at least the average.
+        // etcd only trims the WAL after a Raft snapshot. So the WAL has been at least as large as the average number of
+        // bytes written between snapshots.
         let stretches =
             total("etcd_debugging_snap_save_total_duration_seconds_count").map(|saved| saved + 1.0);
         let average = total("etcd_disk_wal_write_bytes_total").zip(stretches).map(|(all, count)| all / count);
         let sum = |name: &str| series(page, name).map(|(_, count)| count).sum::<f64>();
-        // The heartbeats of a stream have no sender, and only arrive at the member that has dialled.
+        // Stream heartbeats are counted under sender 0, and only the member that opened the stream receives them.
         let has_dialled = page.contains("etcd_network_peer_received_bytes_total{From=\"0\"}");
         Vitals {
             refused,
@@ -76,7 +77,7 @@ impl Vitals {
         }
     }
 
-    /// Whether it says that it cannot reach this member.
+    /// Returns true if the member's log or metrics say that it cannot reach the peer `id`.
     pub(crate) fn lacks(&self, id: Id) -> bool {
         self.unreached.contains_key(&id) || self.connected.as_ref().is_some_and(|all| !all.contains(&id))
     }
@@ -98,10 +99,10 @@ fn label<'a>(labels: &'a str, name: &str) -> Option<&'a str> {
     labels.split_once(name)?.1.strip_prefix("=\"")?.split('"').next()
 }
 
-/// How many seconds of a log show every member that is unreachable: etcd repeats that every five.
+/// How many seconds of log to read to find all unreachable peers. etcd logs each of them every five seconds.
 pub(crate) const RECENT_SECONDS: u32 = 7;
 
-/// The members that a log calls unreachable, each with the latest error.
+/// Returns the peers that a log reports as unreachable, each with its latest error.
 pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
     let complaint = |line: &str| {
         let entry: Value = serde_json::from_str(line).ok()?;
@@ -112,17 +113,17 @@ pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
     log.lines().filter_map(complaint).collect()
 }
 
-/// The quota in bytes that the page `/metrics` names.
+/// Reads the database quota, in bytes, from a `/metrics` page.
 pub(crate) fn quota(page: &str) -> Option<u64> {
     total(page, "etcd_server_quota_backend_bytes").map(|bytes| bytes as u64)
 }
 
-/// Whether the page `/metrics` says that its member has a leader; `None` if it does not say.
+/// Reads from a `/metrics` page whether the member has a leader. Returns `None` if the metric is missing.
 pub(crate) fn has_leader(page: &str) -> Option<bool> {
     total(page, "etcd_server_has_leader").map(|value| value > 0.0)
 }
 
-/// The ID of the member whose page `/metrics` this is.
+/// Reads the member's ID from its `/metrics` page.
 pub(crate) fn member_id(page: &str) -> Option<Id> {
     series(page, "etcd_server_id").next()?.0.split('"').nth(1)?.parse().ok()
 }

@@ -1,9 +1,10 @@
-//! What the operating system has refused a process.
+//! Recognizes operating system errors, such as a full disk, in a member's log.
 //!
-//! etcd reports that in the words for lost data, as in "failed to read WAL, cannot be repaired: no space left on
-//! device". So a hindrance counts before anything else in a log, and such a log proves nothing about the data.
+//! etcd wraps these errors in messages that suggest data loss, such as "failed to read WAL, cannot be repaired: no
+//! space left on device". They therefore take precedence over everything else in the log, and a log that contains one
+//! is never proof of data loss.
 
-/// What the operating system has refused.
+/// An operating system error that keeps etcd from working.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Hindrance {
     DiskFull,
@@ -16,7 +17,7 @@ pub(crate) enum Hindrance {
     VolumeUnwritable,
 }
 
-/// The operating system's words. The first that a text contains counts.
+/// The message for each operating system error. The first matching entry wins.
 pub(super) const WORDS: &[(&str, Hindrance)] = &[
     ("no space left on device", Hindrance::DiskFull),
     ("disk quota exceeded", Hindrance::DiskFull),
@@ -30,26 +31,27 @@ pub(super) const WORDS: &[(&str, Hindrance)] = &[
 ];
 
 impl Hindrance {
-    /// The hindrance that a text reports, and the operating system's words for it.
+    /// Finds an operating system error in `text`, and returns the matched message along with it.
     pub(super) fn in_text(text: &str) -> Option<(&'static str, Hindrance)> {
-        // etcd refuses its own clients in the same words.
+        // etcd's own auth errors also say "permission denied".
         let text = text.replace("auth: permission denied", "").replace("etcdserver: permission denied", "");
         WORDS.iter().copied().find(|(words, _)| text.contains(words))
     }
 
-    /// The hindrance that a process which still runs reports in this line. A missing permission would have ended it.
+    /// Finds an operating system error in a log line of a running member. Ignores file permission errors, because etcd
+    /// would have exited on those.
     pub(crate) fn lasting(line: &str) -> Option<Hindrance> {
         let (_, hindrance) = Hindrance::in_text(line)?;
         let ends_it = matches!(hindrance, Hindrance::CertificatesUnreadable | Hindrance::VolumeUnwritable);
         (!ends_it).then_some(hindrance)
     }
 
-    /// Whether the hindrance is about what surrounds the data, so that there is no reason to give up the data.
+    /// Returns true if the error leaves the member's data intact, so that there is no reason to discard the data.
     pub(crate) fn spares_data(self) -> bool {
         self != Hindrance::DiskErrors
     }
 
-    /// What the hindrance means, for a person.
+    /// Returns an explanation of the error for the user.
     pub(crate) fn meaning(self) -> &'static str {
         match self {
             Hindrance::DiskFull => "the disk is full",

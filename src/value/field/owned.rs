@@ -1,4 +1,4 @@
-//! A field and its manager in one line, as users type them and a plan shows them.
+//! The `KIND/NAME:FIELD@MANAGER` notation, which plans print and `--take` accepts.
 
 use std::{fmt, str::FromStr};
 
@@ -17,23 +17,21 @@ use crate::value::{
 pub struct Owned {
     /// The object's kind.
     pub kind: Kind,
-    /// Its name, in the stack's namespace.
+    /// The object's name in the stack's namespace.
     pub name: String,
     /// The field, as shown in the plan.
     pub field: String,
-    /// The manager.
+    /// The name of the field manager.
     pub manager: String,
 }
 
-/// Fields of a StatefulSet that can never change.
 const KEPT: [&str; 3] = ["spec.volumeClaimTemplates", "spec.podManagementPolicy", "spec.serviceName"];
 
 impl Owned {
-    /// A field of an object that is written as `KIND/NAME`, with or without the
-    /// namespace before the name.
+    /// Builds an `Owned` from its parts. `object` is `KIND/NAME` or `KIND/NAMESPACE/NAME`.
     ///
     /// # Errors
-    /// What is wrong with the object, for a person.
+    /// Returns a message for the user if `object` is malformed or has an unknown kind.
     pub fn of(object: &str, field: &str, manager: &str) -> Result<Self, String> {
         let (kind, name) =
             object.split_once('/').ok_or("write it as `KIND/NAME`, such as `StatefulSet/orders`")?;
@@ -44,7 +42,7 @@ impl Owned {
         Ok(Owned { kind, name, field, manager: manager.to_owned() })
     }
 
-    /// Why the field cannot be left to another manager, if it cannot.
+    /// Returns the reason why the stack must own this field, or `None` if another manager may keep it.
     pub fn needed(&self) -> Option<&'static str> {
         let within = |whole: &str| is_in(&self.field, whole);
         match self.kind {
@@ -57,7 +55,7 @@ impl Owned {
             Kind::StatefulSet if KEPT.into_iter().any(within) => {
                 Some("it can never change, so the StatefulSet would have to be recreated without it")
             }
-            // The client Service of a stack never has such a name.
+            // The name of a stack's client Service never ends in `-peer`.
             Kind::Service if self.name.ends_with("-peer") && within("spec.clusterIP") => {
                 Some("it can never change, and members could not find each other without it")
             }
@@ -71,12 +69,12 @@ impl Owned {
         }
     }
 
-    /// The `--take` for this field, as it is typed in a shell.
+    /// Returns the shell-quoted `--take` flag for this field.
     pub(crate) fn take_flag(&self) -> String {
         format!("--take {}", in_quotes(&self.to_string()))
     }
 
-    /// Whether it is about this object.
+    /// Returns true if the field belongs to the object `key`.
     pub fn is_of(&self, key: &ObjectKey) -> bool {
         self.kind == key.kind && self.name == key.name
     }

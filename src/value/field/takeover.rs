@@ -1,9 +1,8 @@
-//! Adopting an object that another tool made.
+//! Transfers field ownership when we adopt an object that another tool created.
 //!
-//! If a manager has set a field that we set too, all of its fields are
-//! transferred to us, and the next apply removes those that we do not set. Other
-//! managers keep their fields, such as a user who added an annotation, and so do
-//! those that wrote through a subresource.
+//! A *predecessor* is a field manager that owns at least one field that we also set. All of its fields are transferred
+//! to us, and the next apply removes those that we do not set. All other managers keep their fields: for example, a
+//! user who added an annotation, or anyone who wrote through a subresource.
 //!
 //! ```text
 //! helm      spec.ports, spec.selector, metadata.labels.chart   transferred to us
@@ -17,7 +16,7 @@ use serde_json::{Map, Value, json};
 
 use super::{OURS, Owner, Path, owners};
 
-/// The API server's name for fields that were set before it recorded managers.
+/// The manager name that the API server gives to fields that were set before it started tracking managers.
 pub const NOBODY: &str = "before-first-apply";
 
 /// A manager whose object is adopted, and the fields that it set.
@@ -42,14 +41,13 @@ impl Predecessor {
         }
     }
 
-    /// Whether the other is the same manager and has set no more fields than this
-    /// one.
+    /// Returns true if `other` has the same manager and operation, and its fields are a subset of this one's.
     pub fn covers(&self, other: &Predecessor) -> bool {
         (&self.manager, &self.operation) == (&other.manager, &other.operation)
             && other.fields.iter().all(|field| self.fields.contains(field))
     }
 
-    /// Whether it set this field.
+    /// Returns true if this predecessor is `manager` and owns `field`. `NOBODY` owns every field.
     pub fn sets(&self, field: &str, manager: &str) -> bool {
         self.manager == manager && (manager == NOBODY || self.fields.iter().any(|one| one == field))
     }
@@ -59,15 +57,14 @@ impl Predecessor {
     }
 }
 
-/// All other managers that have set a field of an object, except its status.
+/// Returns an object's field managers, except this tool and writers of the `status` subresource.
 pub fn others(body: &Value) -> Vec<Predecessor> {
     let owners = owners(body).into_iter();
     let is_other = |owner: &Owner| owner.manager != OURS && owner.subresource.as_deref() != Some("status");
     owners.filter(is_other).map(|owner| Predecessor::of(&owner)).collect()
 }
 
-/// All managers that have set a field of a live object that an apply of `wanted`
-/// sets too.
+/// Returns the other managers that own a field of `live` that applying `wanted` would also set.
 pub fn predecessors(live: &Value, wanted: &Value) -> Vec<Predecessor> {
     let owners = owners(live);
     if owners.is_empty() {
@@ -81,17 +78,17 @@ pub fn predecessors(live: &Value, wanted: &Value) -> Vec<Predecessor> {
     owners.iter().filter(gives_way).map(Predecessor::of).collect()
 }
 
-/// Whether an apply of an object sets this field. Labels and annotations are
-/// shared maps, so only their entries count. The values of a Secret are always
-/// sent with it.
+/// Returns true if applying `wanted` sets the field at `path`.
+///
+/// The label and annotation maps are shared between managers, so only their entries count. A Secret's `data` always
+/// counts: it is missing from `wanted`, but is sent with every apply.
 fn is_set(path: &Path, wanted: &Value) -> bool {
     let shared = [Path::of(&["metadata", "labels"]), Path::of(&["metadata", "annotations"])];
     let is_value = wanted["kind"] == "Secret" && path.is_within(&Path::of(&["data"]));
     !shared.contains(path) && (is_value || path.get(wanted).is_some())
 }
 
-/// The managers of an object after its predecessors' fields were transferred to
-/// us.
+/// Returns the object's `managedFields` with the predecessors' fields transferred to us.
 pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
     let entries = body.pointer("/metadata/managedFields").and_then(Value::as_array);
     let owners = owners(body);
@@ -112,8 +109,8 @@ pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
     [ours].into_iter().chain(others).collect()
 }
 
-/// The union of two sets of fields. A set without children means the field
-/// itself, which is written as `.` if there are children.
+/// Merges two `fieldsV1` trees. An empty node means that the field itself is owned, so a node that gains children needs
+/// a `.` entry to keep that meaning.
 fn union(mut one: Map<String, Value>, other: Map<String, Value>, whole: bool) -> Map<String, Value> {
     if !whole && one.is_empty() != other.is_empty() {
         one.insert(".".to_owned(), json!({}));
@@ -130,9 +127,9 @@ fn union(mut one: Map<String, Value>, other: Map<String, Value>, whole: bool) ->
     one
 }
 
-/// The object after the adoption: its predecessors' fields are ours, and our
-/// apply has removed those that we do not set. `forced` is the result of a forced
-/// apply, with our fields and all others that the predecessors set.
+/// Predicts the object after adoption, when our apply has removed the fields that only the predecessors set.
+///
+/// `forced` is the result of a forced apply, so it contains both our fields and theirs.
 pub fn succeeded(forced: &Value, predecessors: &[Predecessor]) -> Value {
     let owners = owners(forced);
     let (theirs, kept): (Vec<&Owner>, Vec<&Owner>) =
@@ -149,7 +146,7 @@ pub fn succeeded(forced: &Value, predecessors: &[Predecessor]) -> Value {
     body
 }
 
-/// Annotations by which kubectl and Helm recognize their objects.
+/// Returns the names of the object's annotations that kubectl and Helm use to track it.
 pub fn release_annotations(body: &Value) -> Vec<String> {
     let all = body.pointer("/metadata/annotations").and_then(Value::as_object);
     let names = all.into_iter().flatten().map(|(name, _)| name);

@@ -1,52 +1,54 @@
-//! What is wrong with a member that etcd lists. Decisions look at the variant, and only output at its words.
+//! The reasons why a member can be unhealthy. Make decisions on the variant, and use its text only for output.
 
 use std::fmt;
 
 use super::{Id, Membership, Status, is_alarm};
 
-/// What keeps a listed member from being healthy. It prints as words that follow the member's name.
+/// Why a member in etcd's member list is unhealthy. Displays as a phrase that follows the member's name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Ailment {
-    /// The member does not belong to the stack, so it cannot be asked.
+    /// The member does not belong to the stack, so we cannot query it.
     Unknown,
-    /// etcd counts the member, but nobody knows what will start at its address.
+    /// The member was added but has never started, so we cannot tell which process will appear at its address.
     NeverStarted,
     /// The member has no pod.
     NoPod,
-    /// The member does not answer, for this reason.
+    /// The member is unresponsive. Contains the reason.
     Silent(String),
-    /// The member reports these errors, apart from alarms.
+    /// The member's status contains errors other than alarms.
     Errors(Vec<String>),
-    /// The member belongs to this other cluster.
+    /// The member belongs to a different cluster. Contains that cluster's ID.
     OtherCluster(Id),
     /// The member is not the one that etcd lists at its address.
     OtherMember {
-        /// The ID in its answer.
+        /// The ID in the member's status.
         reported: Id,
-        /// The ID in the list.
+        /// The ID in the member list.
         listed: Id,
     },
-    /// The member knows no leader.
+    /// The member has no leader.
     NoLeader,
-    /// The member names a leader, but no quorum agrees on one.
+    /// The member reports a leader, but no quorum agrees on a leader.
     UnconfirmedLeader,
-    /// The member names another leader than a quorum does.
+    /// The member reports a different leader than the quorum does.
     OtherLeader,
     /// The member has yet to apply this many entries.
     Behind(u64),
-    /// The member has another fault, which follows from a volume with the data of others. The words say whose.
+    /// The member is unhealthy because its volume holds the data of another member or cluster. Contains a description.
     Mixup(String),
     /// The member's data differs from that of the others. It still takes part in raft.
     Corrupt,
 }
 
 impl Ailment {
-    /// The words for [`Ailment::Corrupt`].
+    /// The message for [`Ailment::Corrupt`].
     pub(crate) const CORRUPT: &str = "has raised a CORRUPT alarm";
 
-    /// What a member's own status shows. It is listed as `id`, a quorum follows `leader`, and it must have applied the
-    /// entry `due`. Alarms are read separately.
+    /// Checks a member's status for problems other than alarms, which are read separately.
+    ///
+    /// `id` is the member's ID in the member list, and `due` is the Raft index that it must have applied. `leader` is
+    /// the leader that a quorum follows, or zero if there is none.
     pub(crate) fn in_answer(
         status: &Status,
         membership: &Membership,

@@ -1,4 +1,4 @@
-//! The kinds of objects, as one table.
+//! The table of object kinds that the tool works with.
 
 use std::{fmt, str::FromStr};
 
@@ -8,17 +8,17 @@ use serde::{Deserialize, Serialize};
 /// Where the objects of a kind live.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Scope {
-    /// In no namespace.
+    /// Cluster-scoped.
     Cluster,
-    /// In a namespace, but a stack file does not describe them.
+    /// Namespaced, but not generated from the stack file.
     Namespace,
-    /// In a stack's namespace, where runs create and prune them.
+    /// In the stack's namespace, and created and pruned by `apply`.
     Stack,
-    /// In etcd.
+    /// Stored in etcd instead of Kubernetes.
     Etcd,
 }
 
-/// One row for each kind: its API group, version, resource name and scope.
+/// Defines `Kind` from a table that lists each kind's API group, version, resource name and scope.
 macro_rules! kinds {
     ($($(#[$doc:meta])* $kind:ident: $group:literal, $version:literal, $plural:literal, $scope:ident;)*) => {
         /// A kind of object that the tool reads or writes.
@@ -106,7 +106,7 @@ impl Kind {
         if self == Kind::RbacRole { Kind::Role } else { self }.to_string()
     }
 
-    /// Whether only a stack with a guard has objects of this kind.
+    /// Returns true for the kinds that only stacks with a guard contain.
     pub(crate) fn is_of_guards(self) -> bool {
         matches!(self, Kind::Deployment | Kind::ServiceAccount | Kind::RbacRole | Kind::RoleBinding)
     }

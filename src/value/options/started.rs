@@ -1,10 +1,8 @@
-//! The options that a member of another tool was started with, wherever they were set, or why
-//! they are unknown.
+//! The options that the members of a cluster created by another tool are actually running with.
 //!
-//! A StatefulSet does not show them all: it may name a ConfigMap, a configuration file or a script,
-//! and any of these may have changed since. So the member is asked, and its answer is written as
-//! [a container](Started::container) that sets every option in the open. `init --from` and plans both
-//! read that container.
+//! The StatefulSet is not enough: options may come from a ConfigMap, a configuration file or a script, and those may
+//! have changed since etcd started. So we inspect the running member, and turn the result into [a container
+//! spec](Started::container) that sets every option explicitly. Both `init --from` and the planner read that spec.
 
 use std::{collections::BTreeMap, mem::discriminant};
 
@@ -14,26 +12,26 @@ use serde_json::{Value, json};
 use super::{LIMITS_ON_ACCESS, NEVER_SECRET, in_capitals, is_below, option_of_variable};
 use crate::value::object::{NOT_SHOWN, Object, etcd_container, items};
 
-/// What each member was started with, by the name of its pod.
+/// Each member's startup options, or the reason why they are unknown, by pod name.
 pub type Starts = BTreeMap<String, Result<Started, Unseen>>;
 
-/// What a member was started with.
+/// The options that a member was started with.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Started {
-    /// Every option that is set, named without dashes. A value from a Secret is [`NOT_SHOWN`]. `data-dir` is where
-    /// the process writes, whether or not it was set.
+    /// The options that are set, named without leading dashes. Values from a Secret are replaced with [`NOT_SHOWN`].
+    /// `data-dir` is the directory that etcd actually uses, even if the option was not set.
     pub options: BTreeMap<String, String>,
-    /// Those of [`OF_GO`](super::OF_GO) and [`OF_STOP_HOOKS`](super::OF_STOP_HOOKS) that its pod sets.
+    /// The variables in [`OF_GO`](super::OF_GO) and [`OF_STOP_HOOKS`](super::OF_STOP_HOOKS) that the pod sets.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub variables: BTreeMap<String, String>,
-    /// The mounts of its pod that `data-dir` is in. The template may have changed since the pod was made. `None` if
-    /// they were not read.
+    /// The pod's volume mounts that contain `data-dir`, or `None` if they were not read. They come from the pod,
+    /// because the template may have changed since the pod was created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data_mounts: Option<Vec<Value>>,
 }
 
 impl Started {
-    /// The same container, as if it ran etcd itself with each option as a variable.
+    /// Returns a copy of the container `declared` that runs etcd directly, with each option as an environment variable.
     pub fn container(&self, declared: &Value) -> Value {
         let options = self.options.iter().map(|(name, value)| (in_capitals(name), value.clone()));
         let known: BTreeMap<String, String> = options.chain(self.variables.clone()).collect();
@@ -51,7 +49,7 @@ impl Started {
         container.into()
     }
 
-    /// The same `spec` of a pod, with [that container](Started::container).
+    /// Returns a copy of a pod spec with its etcd container rewritten by [`container`](Started::container).
     pub fn pod(&self, spec: &Value) -> Value {
         let mut changed = spec.clone();
         let etcd = etcd_container(spec, "/containers");
@@ -60,7 +58,7 @@ impl Started {
         changed
     }
 
-    /// The same StatefulSet, with [that container](Started::container).
+    /// Returns a copy of a StatefulSet with its etcd container rewritten by [`container`](Started::container).
     pub fn stateful_set(&self, declared: &Object) -> Object {
         let mut changed = declared.clone();
         if let Some(spec) = changed.body.pointer_mut("/spec/template/spec") {
@@ -69,11 +67,11 @@ impl Started {
         changed
     }
 
-    /// Only what a plan reads, because plans and recordings are passed around.
+    /// Removes everything that planning does not need, because users share saved plans and recordings.
     pub fn for_plans(mut self) -> Started {
         self.options.retain(|name, value| match name.as_str() {
             name if NEVER_SECRET.contains(&name) || name == "wal-dir" => true,
-            // It only matters that these are set.
+            // For the access control options, a plan only needs to know that they are set.
             name => {
                 *value = NOT_SHOWN.to_owned();
                 LIMITS_ON_ACCESS.contains(&name) || name == "trusted-ca-file"
@@ -88,20 +86,20 @@ impl Started {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Unseen {
-    /// Its container does not run.
+    /// The etcd container is not running.
     NotRunning,
-    /// Its pod does not show them all, and it could not be asked.
+    /// Options may be set outside the pod spec, and we could not inspect the etcd process.
     Unasked {
-        /// The name of its container.
+        /// The name of the etcd container.
         container: String,
-        /// What may set options: "a start script".
+        /// Where other options may come from, such as "a start script".
         source: String,
-        /// Why its process could not be read.
+        /// Why the process could not be inspected.
         reason: String,
     },
-    /// Its configuration file may no longer be the one that it loaded.
+    /// The configuration file may have changed since etcd loaded it.
     Changed {
-        /// The object with that file: `ConfigMap/etcd`.
+        /// The object that contains the file, such as `ConfigMap/etcd`.
         object: String,
     },
 }
@@ -109,13 +107,14 @@ pub enum Unseen {
 /// A reason not to adopt a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refusal {
-    /// What is wrong.
+    /// A description of the problem.
     pub why: String,
-    /// What to do.
+    /// Advice on how to fix the problem.
     pub help: String,
 }
 
-/// One refusal for each kind of reason why the options of running members are unknown.
+/// Returns the reasons to refuse adoption because running members' options are unknown. Pods with the same kind of
+/// problem share one `Refusal`.
 pub fn unseen(namespace: &str, starts: &Starts) -> Vec<Refusal> {
     let mut kinds: Vec<(&Unseen, Vec<&str>)> = Vec::new();
     for (pod, why) in starts.iter().filter_map(|(pod, start)| Some((pod, start.as_ref().err()?))) {
@@ -152,7 +151,7 @@ fn refusal(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
     }
 }
 
-/// The commands that give these pods a shell which sees etcd's process.
+/// Returns `kubectl debug` commands that add a container to each pod, with a shell that can see the etcd process.
 pub(crate) fn with_a_shell(namespace: &str, container: &str, pods: &[impl AsRef<str>]) -> String {
     let debug = |pod: &str| {
         format!("debug {pod} --target={container} --profile=general --image=busybox -- sleep 86400")

@@ -1,11 +1,11 @@
-//! Compares with what Go's `resource.ParseQuantity` gives, and checks the laws.
+//! Compares `Quantity` with Go's `resource.ParseQuantity`, and property-tests parsing and ordering.
 
 use proptest::prelude::*;
 
 use super::{Quantity, QuantityError};
 
-/// Input, canonical form and whole value, printed by apimachinery 0.36.3. Left
-/// out is what it keeps as typed, such as `+5`, and what overflows there.
+/// Inputs with their canonical form and integer value according to apimachinery 0.36.3. Omits inputs that Go prints
+/// unchanged, such as `+5`, and inputs that overflow in Go.
 const GO: &[(&str, &str, i64)] = &[
     ("0", "0", 0),
     ("1", "1", 1),
@@ -131,7 +131,8 @@ proptest! {
         let first = quantity(&format!("{whole}.{fraction}{suffix}"));
         let again = quantity(&first.to_string());
         prop_assert_eq!(first, again);
-        // As in Kubernetes, bytes that no binary suffix divides are printed without one, and read as decimal.
+        // As in Kubernetes, a value that is not a multiple of 1024 loses its binary suffix and is parsed back as
+        // decimal, so the text is only stable after one round trip.
         prop_assert_eq!(again.to_string(), quantity(&again.to_string()).to_string());
     }
 

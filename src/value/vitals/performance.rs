@@ -1,4 +1,4 @@
-//! How fast a member's disk and links are, and how much memory it holds, by its own metrics and log.
+//! A member's disk latency, network latency and memory use, parsed from its metrics and log.
 
 use std::collections::BTreeMap;
 
@@ -7,67 +7,66 @@ use serde::Serialize;
 use super::{series, total};
 use crate::value::member::Id;
 
-/// How many seconds of a log show whether elections or slow writes are a matter of now. etcd's own alert
-/// about elections looks as far back.
+/// How many seconds of log to search for recent elections and slow writes. etcd's own alert on leader changes uses the
+/// same window.
 pub(crate) const WINDOW_SECONDS: u32 = 15 * 60;
-/// From this many elections in that time on, etcd's alert fires.
+/// The number of elections within `WINDOW_SECONDS` at which etcd's own alert fires.
 pub(crate) const MANY_ELECTIONS: u64 = 4;
 
-/// The figures of one member. Unless they say otherwise, they cover the time since it started.
+/// One member's performance figures. Unless noted otherwise, they cover the time since the member started.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Performance {
-    /// Writing its write-ahead log to the disk.
+    /// The latency of syncing the WAL to disk.
     pub wal_fsync: Option<Latency>,
-    /// Writing its database to the disk.
+    /// The latency of committing the database to disk.
     pub backend_commit: Option<Latency>,
-    /// The round trip to each other member.
+    /// The round-trip time to each peer.
     pub round_trip: BTreeMap<Id, Latency>,
-    /// How many leaders it has seen.
+    /// The number of leader changes that the member has seen, including the first leader after it started.
     pub leader_changes: u64,
-    /// The memory of its process that the kernel cannot take back.
+    /// The memory used by the etcd process that the kernel cannot reclaim.
     pub memory_bytes: u64,
-    /// How many watchers it has now; `None` if it does not say.
+    /// The current number of watchers, or `None` if the metric is missing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub watchers: Option<u64>,
-    /// What it has logged in the last 15 minutes; `None` if the figures gave no reason to read that, or it
-    /// could not be read.
+    /// Counts from the last 15 minutes of the log. `None` if the metrics looked fine or the log could not be read.
     pub recent: Option<Recent>,
 }
 
-/// The bucket of a histogram that has the 99th percentile.
+/// The bounds of the histogram bucket that contains the 99th percentile of a latency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Latency {
-    /// How often it was measured.
+    /// The total number of samples.
     pub samples: u64,
-    /// More than 1% took longer than this.
+    /// The bucket's lower bound. More than 1% of the samples took longer than this.
     pub p99_above_microseconds: u64,
-    /// 99% took at most this long; `None` beyond the last bucket.
+    /// The bucket's upper bound, or `None` for the `+Inf` bucket. 99% of the samples took at most this long.
     pub p99_at_most_microseconds: Option<u64>,
-    /// How many are in that bucket or a later one.
+    /// The number of samples above the bucket's lower bound.
     #[serde(skip)]
     pub(crate) slow: u64,
-    /// Whether any took more than a second, which etcd also logs.
+    /// Whether any sample took more than a second. etcd also logs WAL syncs that are this slow.
     #[serde(skip)]
     has_stalled: bool,
 }
 
-/// Counts from a member's log.
+/// Counts of recent events in a member's log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Recent {
-    /// New leaders.
+    /// The number of leader changes.
     pub elections: u64,
-    /// Writes of its write-ahead log that took more than a second.
+    /// The number of WAL syncs that took more than a second.
     pub stalled_writes: u64,
-    /// Whether it has logged so much that only the last part was read.
+    /// Whether the log was so long that only its end was read.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_partial: bool,
 }
 
 impl Performance {
-    /// Reads the page `/metrics`.
+    /// Parses a member's `/metrics` page.
     pub(super) fn of_metrics(page: &str) -> Self {
         let of_all = |name: &str| Latency::of(series(page, name));
         let trips = || series(page, "etcd_network_peer_round_trip_time_seconds_bucket");
@@ -91,7 +90,8 @@ impl Performance {
         }
     }
 
-    /// Whether only the log can tell if what has been counted is over. The first leader is no change.
+    /// Returns true if the metrics show many elections or a stalled write. Only the log can tell whether those are
+    /// recent. The comparison uses `>` because `leader_changes` also counts the first leader.
     pub(crate) fn needs_log(&self) -> bool {
         self.leader_changes > MANY_ELECTIONS || self.wal_fsync.is_some_and(|latency| latency.has_stalled)
     }
@@ -111,7 +111,7 @@ impl Recent {
 }
 
 impl Latency {
-    /// From the buckets of a histogram, in their order; `None` without a sample.
+    /// Finds the 99th percentile in a histogram's buckets, given in ascending order. Returns `None` without samples.
     fn of<'a>(buckets: impl Iterator<Item = (&'a str, f64)>) -> Option<Self> {
         let bucket =
             |(labels, count): (&str, f64)| Some((label(labels, "le")?.parse::<f64>().ok()?, count as u64));
