@@ -15,10 +15,8 @@ use crate::{
 /// namespace also deletes the backups.
 pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
     let Some(name) = desired.stack.backup_claim() else { return };
-    let (namespace, is_resumed) = (
-        &desired.names.namespace,
-        live.journal.found().is_some_and(|journal| journal.unfinished().is_some()),
-    );
+    let namespace = &desired.names.namespace;
+    let is_resumed = live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
     let configures_backup = is_due(desired, live, plan)
         && live.failed_backup_test.is_none()
         && !is_resumed

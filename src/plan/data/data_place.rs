@@ -62,8 +62,8 @@ fn check_recorded_location(
     active: Option<&String>,
 ) -> Option<Blocked> {
     let wanted = desired.names.data_place();
-    if let Some(reason) = check_data_folder(desired, parse_data_folder(&recorded.folder))
-        .filter(|_| recorded.claim == wanted.claim)
+    if recorded.claim == wanted.claim
+        && let Some(reason) = check_data_folder(desired, parse_data_folder(&recorded.folder))
     {
         return Some(reason);
     }

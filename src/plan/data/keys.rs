@@ -50,10 +50,11 @@ pub fn is_asked(desired: &Desired, intent: &Intent) -> bool {
 /// written the keys. Repeating the unfinished run's command keeps its `planned_at`.
 fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option<PutBack>, bool) {
     let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
-    let (unfinished, is_done) =
-        (run.and_then(|run| run.put_back.clone()), run.is_some_and(|run| run.keys_are_back));
-    let Some(request) = request_from_flags(desired, observed, intent).filter(|_| is_asked(desired, intent))
-    else {
+    let unfinished = run.and_then(|run| run.put_back.clone());
+    let is_done = run.is_some_and(|run| run.keys_are_back);
+    let from_flags =
+        if is_asked(desired, intent) { request_from_flags(desired, observed, intent) } else { None };
+    let Some(request) = from_flags else {
         return (unfinished, is_done);
     };
     // Repeating the command must not restore keys that clients have deleted since the first attempt.
@@ -99,7 +100,8 @@ pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Op
         _ if intent.show_keys && !is_asked(desired, intent) => {
             (request_from_flags(desired, observed, intent)?, true)
         }
-        (request, is_done) => (request.filter(|_| !is_done)?, false),
+        (_, is_done) if is_done => return None,
+        (request, _) => (request?, false),
     };
     let has_quorum = matches!(&observed.members, Members::Read(reading) if reading.linearizable);
     (has_quorum || request.cluster_id.is_none()).then_some((request, is_preview))
@@ -144,7 +146,10 @@ pub struct Planned {
 /// If `needs_snapshot` is true, the plan saves a snapshot first, unless this run creates the cluster.
 pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
     let Given { observed, intended, .. } = given;
-    let Some(request) = intended.put_back.as_ref().filter(|_| !intended.keys_are_back) else {
+    if intended.keys_are_back {
+        return Planned::default();
+    }
+    let Some(request) = intended.put_back.as_ref() else {
         return Planned::default();
     };
     let changes = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
@@ -156,7 +161,8 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
         return Planned { warnings, ..Planned::default() };
     }
     let resets = changes.is_some_and(|changes| changes.reset + changes.delete > 0);
-    let action = Action::PutKeysBack { keys: request.clone(), max_request: effective_limits(given).1 };
+    let action =
+        Action::PutKeysBack { keys: request.clone(), max_request: effective_limits(given).max_request };
     let step =
         Step::new(step_title(request, changes), vec![action]).costing(resets.then_some(Cost::Rollback));
     warnings.push(match request.cluster_id {
@@ -169,9 +175,8 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
 
 /// Builds the step's title. If the keys were not compared, `changes` is `None` and the title has no key counts.
 fn step_title(request: &PutBack, changes: Option<&KeyChanges>) -> String {
-    let (back, deleted) =
-        changes.map_or((None, 0), |changes| (Some(changes.create + changes.reset), changes.delete));
-    let back = back.map_or("the keys".to_owned(), |back| count(back, "key"));
+    let back = changes.map_or("the keys".to_owned(), |changes| count(changes.create + changes.reset, "key"));
+    let deleted = changes.map_or(0, |changes| changes.delete);
     let deleted =
         if deleted > 0 { format!(" and delete {}", count(deleted, "newer key")) } else { String::new() };
     let from = match &request.origin {
@@ -200,7 +205,10 @@ fn skipped_key_warnings(changes: &KeyChanges) -> Vec<String> {
 /// With `--keys`, describes how many keys a full restore recreates, resets and deletes, or why they could not be
 /// compared. A failed comparison does not block the plan.
 pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<String> {
-    let why = match observed.live.keys.as_ref().filter(|_| intent.show_keys) {
+    if !intent.show_keys {
+        return None;
+    }
+    let why = match observed.live.keys.as_ref() {
         Some(Ok(KeyChanges { create, reset, delete, compared_with, .. })) => {
             return Some(format!(
                 "compared with revision {compared_with}, this brings back {}, resets {reset}, and drops {delete}",
@@ -210,7 +218,7 @@ pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) ->
         Some(Err(NotCompared::Failed(why, _) | NotCompared::NoAnswer(why))) => why,
         _ => "that needs a snapshot, and a cluster with a quorum",
     };
-    intent.show_keys.then(|| format!("the keys were not compared: {why}"))
+    Some(format!("the keys were not compared: {why}"))
 }
 
 fn cannot_restore(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
@@ -342,21 +350,32 @@ fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> B
     }
 }
 
+/// etcd's size limits, in bytes.
+struct SizeLimits {
+    quota: u64,
+    max_request: u64,
+}
+
 /// Returns the database quota and the request size limit that apply while the keys are written.
 ///
 /// Each is the smaller of the running value and the stack file's value, because the keys are written before any
 /// member restarts with higher limits.
-fn effective_limits(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, u64) {
-    let (etcd, set) = (&desired.stack.etcd, observed.live.object(&desired.names.stateful_set()));
+fn effective_limits(Given { desired, observed, roster, .. }: Given<'_>) -> SizeLimits {
+    let etcd = &desired.stack.etcd;
+    let set = observed.live.object(&desired.names.stateful_set());
     let quotas = roster.members().filter_map(Known::answer).filter_map(|status| running_quota(status, set));
     let request = set.and_then(|set| option(set.etcd()?, "max-request-bytes")?.parse().ok());
-    (quotas.fold(etcd.quota, u64::min), request.unwrap_or(u64::MAX).min(etcd.max_request))
+    SizeLimits {
+        quota: quotas.fold(etcd.quota, u64::min),
+        max_request: request.unwrap_or(u64::MAX).min(etcd.max_request),
+    }
 }
 
 /// Blocks the plan if the keys exceed this tool's size limit, etcd's request size limit or the database quota.
 /// Hitting either of etcd's limits would leave the keys partly restored.
 fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> {
-    let (roster, (quota, max_request)) = (given.roster, effective_limits(given));
+    let roster = given.roster;
+    let SizeLimits { quota, max_request } = effective_limits(given);
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
     if limit::OLD_KEYS.admit(changes.old_bytes).is_err() {
         let reason = format!(

@@ -64,11 +64,10 @@ pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
             && member.pod.is_some_and(|pod| !pod.terminating)
     };
     // Any quorum includes a member that has every acknowledged write.
-    let name = &roster
-        .members()
-        .find(may_have_unsaved_data)
-        .filter(|_| responding_voters < quorum(roster.voters()))?
-        .name;
+    if responding_voters >= quorum(roster.voters()) {
+        return None;
+    }
+    let name = &roster.members().find(may_have_unsaved_data)?.name;
     Some(Blocked::because(
         Code::CannotRecover,
         format!("{name} does not answer, and its pod may have newer data than any other copy"),
@@ -110,7 +109,8 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     };
     let (with_data, lost): (Vec<_>, Vec<_>) =
         roster.members().filter(votes).partition(|member| member.has_data_in_pod());
-    let (voters, needed) = (with_data.len() + lost.len(), quorum(with_data.len() + lost.len()));
+    let voters = with_data.len() + lost.len();
+    let needed = quorum(voters);
     if !given.desired.names.data_in_pods || roster.has_quorum() || voters == 0 || with_data.len() >= needed {
         return None;
     }

@@ -128,11 +128,10 @@ pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
 /// Implements `instead` when the journal records no fence. Either the source has not been fenced yet, or the new
 /// cluster already exists and an ordinary plan can finish the run.
 fn plan_unfenced_move(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
-    let has_data = active_folder(desired, live).is_some();
-    if has_data && has_unfinished_move_run(live) {
+    if active_folder(desired, live).is_some() && has_unfinished_move_run(live) {
         None
     } else if is_move_requested(live, intent) {
-        require_ready_to_move(desired, live, has_data).err().map(Err)
+        require_ready_to_move(desired, live).err().map(Err)
     } else {
         let title = "give up the move; the source was not fenced";
         (has_unfinished_move_run(live) && intent.restore.is_none())
@@ -142,9 +141,8 @@ fn plan_unfenced_move(desired: &Desired, live: &Live, intent: &Intent) -> Option
 
 /// Checks that a move can begin. The stack must use volumes, and have no data and no PVCs except those that this move
 /// created. The source must be safe to move, and its data must be compatible with the stack file.
-///
-/// `has_data` is true if the stack has ever had a cluster.
-fn require_ready_to_move(desired: &Desired, live: &Live, has_data: bool) -> Result<(), Blocked> {
+fn require_ready_to_move(desired: &Desired, live: &Live) -> Result<(), Blocked> {
+    let has_data = active_folder(desired, live).is_some();
     let has_started_move = recorded_move(live).is_some() || has_unfinished_move_run(live);
     if has_data || !has_started_move && live.claims.found().is_some_and(|claims| !claims.is_empty()) {
         let reason = format!("stack `{}` already has a cluster or PVCs", desired.stack.name);
@@ -154,10 +152,9 @@ fn require_ready_to_move(desired: &Desired, live: &Live, has_data: bool) -> Resu
         return Err(cannot_move("members without volumes cannot keep revisions", "remove `storage.kind`")
             .about("storage.kind"));
     }
-    let (source, begun) = (
-        require_source_status(live)?,
-        recorded_move(live).filter(|moving| moving.phase > Phase::Open || has_unfinished_move_run(live)),
-    );
+    let source = require_source_status(live)?;
+    let begun =
+        recorded_move(live).filter(|moving| moving.phase > Phase::Open || has_unfinished_move_run(live));
     match unfit(source, begun.map(|moving| moving.fence)) {
         Some(Unfit { reason, help }) => Err(cannot_move(reason, help)),
         None => require_compatible_data(desired, source.demands()),
@@ -177,9 +174,10 @@ fn require_compatible_data(desired: &Desired, Demands { bytes, contents }: Deman
 /// The move is blocked if the source responds after it was confirmed stopped, because the source and the new cluster
 /// must never serve clients at the same time.
 fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished<'_>) -> Result<(), Blocked> {
-    let (phase, fence) = (unfinished.moving.phase, unfinished.moving.fence);
+    let phase = unfinished.moving.phase;
+    let fence = unfinished.moving.fence;
     if phase == Phase::Fenced {
-        return require_ready_to_move(desired, live, active_folder(desired, live).is_some());
+        return require_ready_to_move(desired, live);
     }
     if unfinished.stage == Stage::Serves {
         return Ok(());
@@ -213,10 +211,13 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
 /// Warns if the plan starts members on data copied by an earlier move whose run is no longer in the journal, and the
 /// source does not respond. The source may have accepted writes since it was copied, and we cannot check.
 pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
-    let unfinished =
-        Unfinished::of(desired, observed).filter(|_| !has_unfinished_move_run(&observed.live))?;
+    let unfinished = Unfinished::of(desired, observed)?;
+    if has_unfinished_move_run(&observed.live) {
+        return None;
+    }
     let is_unchecked = unfinished.moving.phase >= Phase::Stopping && unfinished.source.is_none();
-    let (id, revision) = (intended.moves_in()?, unfinished.copied_revision()?);
+    let id = intended.moves_in()?;
+    let revision = unfinished.copied_revision()?;
     (is_unchecked && unfinished.stage != Stage::Serves).then(|| {
         format!(
             "this plan starts the copy that an earlier move made of cluster {id} at revision {revision}. It leaves out \
@@ -242,7 +243,8 @@ pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
 
 /// Builds the step for one part of a move. Fencing counts as downtime, because writes to the source then fail.
 pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
-    let (first, pod) = (desired.names.member(0), moving_pod(&desired.stack, &desired.names));
+    let first = desired.names.member(0);
+    let pod = moving_pod(&desired.stack, &desired.names);
     let title = match part {
         MovePart::Prepare => format!("restore the source once as a trial, and prepare the volume of {first}"),
         MovePart::Fence => "fence the source: its writes fail from now on".to_owned(),
@@ -275,7 +277,8 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         return Vec::new();
     };
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();
-    let (members, size) = (count(source.members.len(), "member"), Quantity::in_mebibytes(source.bytes()));
+    let members = count(source.members.len(), "member");
+    let size = Quantity::in_mebibytes(source.bytes());
     let name = if desired.uses_tls() { ", whose name belongs in `tls.server.extra_dns_names`" } else { "" };
     let general = [
         format!(

@@ -268,8 +268,11 @@ pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
 ///
 /// `saves_snapshot` is true if the plan saves a snapshot. `deletes_claims` is true if it deletes undersized PVCs.
 pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> Option<String> {
-    let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
-    let (folder, journal) = (restored.instead_of.as_ref()?, live.journal.found()?);
+    let live = &given.observed.live;
+    let roster = given.roster;
+    let restored = given.restore?;
+    let folder = restored.instead_of.as_ref()?;
+    let journal = live.journal.found()?;
     if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
         return None;
     }
@@ -358,8 +361,8 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
         adopt_cluster::half_adopted(desired, live)
     });
     blocked.extend(check_restore_version(given));
-    let (set, has_pods) =
-        (desired.names.stateful_set(), live.pods.found().is_some_and(|pods| !pods.is_empty()));
+    let set = desired.names.stateful_set();
+    let has_pods = live.pods.found().is_some_and(|pods| !pods.is_empty());
     if live.object(&set).is_none() && has_pods && (roster.has_quorum() || roster.serves_unseen()) {
         let help = "first run `apply` without `--restore`, which creates it again";
         blocked.push(cannot_restore(format!("`{set}` does not exist, but its pods are running"), help));

@@ -245,7 +245,8 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
 /// Warns that this restore leaves out data that clients have used. Called when an earlier restore has left the
 /// members pointing at a data directory that may be outdated.
 fn omitted_data_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
-    let (journal, record) = (live.journal.found()?, record(desired, live).ok()?);
+    let journal = live.journal.found()?;
+    let record = record(desired, live).ok()?;
     let started = match &plan.intended.restore.as_ref()?.source {
         Source::Folder(folder) => folder.as_str(),
         _ => "",

@@ -44,7 +44,9 @@ pub fn saved_by<'a>(live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&
     // An upgrade across several minor versions saves a snapshot before each, so the saved snapshot may belong to an
     // earlier stage of the upgrade.
     let snapshot_hashes = action_hashes(&[Step::snapshot()]);
-    (run.actions.iter().filter(|hash| snapshot_hashes.contains(hash)).count() <= 1).then_some(())?;
+    if run.actions.iter().filter(|hash| snapshot_hashes.contains(hash)).count() > 1 {
+        return None;
+    }
     (live.has_snapshot && now.duration_since(run.snapshot.as_ref()?.saved_at) < MAX_SNAPSHOT_AGE)
         .then_some(run)
 }

@@ -16,7 +16,10 @@ use crate::{
 /// Returns the backup with the newest writes, if the stack is known not to exist. Ignores backups of an empty
 /// cluster.
 pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
-    let choices = is_stack_absent(desired, live).then(|| way_back::judge(desired, live).choices)?;
+    if !is_stack_absent(desired, live) {
+        return None;
+    }
+    let choices = way_back::judge(desired, live).choices;
     choices.into_iter().find(|backup| backup.revision > EMPTY_REVISION)
 }
 
@@ -33,7 +36,8 @@ fn is_stack_absent(desired: &Desired, live: &Live) -> bool {
 /// Warns if a plan creates an empty cluster although an earlier cluster has backups, or the backups could not be
 /// listed. Clients would find a healthy cluster without their keys. Returns `None` if the plan restores data.
 pub fn warning(given: Given<'_>) -> Option<String> {
-    let (desired, live) = (given.desired, &given.observed.live);
+    let desired = given.desired;
+    let live = &given.observed.live;
     if given.restore.is_some() || given.intended.put_back.is_some() || !is_stack_absent(desired, live) {
         return None;
     }

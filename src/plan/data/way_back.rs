@@ -75,7 +75,7 @@ pub fn help(desired: &Desired, live: &Live) -> Option<String> {
 /// data than any responding member, so that comparison waits until a run has read the volumes.
 pub fn beyond_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
     let best = roster.members().filter_map(Known::answer).map(|status| status.revision).max();
-    let revision = best.filter(|_| roster.has_quorum()).unwrap_or(i64::MAX);
+    let revision = if roster.has_quorum() { best.unwrap_or(i64::MAX) } else { i64::MAX };
     let cluster = recorded_cluster_id(desired, &observed.live).unwrap_or(Id(0));
     judge(desired, &observed.live).beyond(cluster, revision).into_iter().cloned().collect()
 }
@@ -96,7 +96,8 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
     if !intended.chooses_data() {
         return Vec::new();
     }
-    let (judge, beyond) = (judge(desired, &observed.live), beyond_members(given));
+    let judge = judge(desired, &observed.live);
+    let beyond = beyond_members(given);
     let left_out = match (source(intended), &intended.restore) {
         (Some(path), _) => judge.left_out_by(path),
         (_, Some(restored)) if !restored.is_recovery() => return Vec::new(),

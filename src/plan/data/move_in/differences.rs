@@ -108,8 +108,10 @@ fn v2_keys_warning(habits: &Habits) -> Option<&'static str> {
 /// Warns about each limit that may be higher at the source than in the stack. Always ends with a warning that the
 /// source's other options cannot be read.
 fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<String> {
-    let (etcd, limits) = (&desired.stack.etcd, desired.stack.etcd.request_limits());
-    let (bytes, quota) = (Quantity::from_bytes(limits.bytes), Quantity::from_bytes(etcd.quota));
+    let etcd = &desired.stack.etcd;
+    let limits = desired.stack.etcd.request_limits();
+    let bytes = Quantity::from_bytes(limits.bytes);
+    let quota = Quantity::from_bytes(etcd.quota);
     // Columns: whether the source's limit is higher (`None` if unknown), a description, and the key to raise.
     let compared = [
         (habits.takes_larger_requests, format!("requests above {bytes}"), "etcd.max_request"),

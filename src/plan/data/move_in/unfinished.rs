@@ -104,7 +104,8 @@ impl<'a> Unfinished<'a> {
         let unknown = || Served::by_journal(journal, desired.names.data_folder());
         let served = folders::record(desired, live).map_or_else(|_| unknown(), |record| record.served);
         let recorded = Unfinished::recorded(journal, &served, live.claims.found().map(Vec::as_slice))?;
-        let (fence, roster) = (recorded.moving.fence, Roster::of(&desired.names, observed));
+        let fence = recorded.moving.fence;
+        let roster = Roster::of(&desired.names, observed);
         let serves = roster.has_quorum()
             && roster.reading.is_some_and(|reading| !reading.alarms.contains(&fence.alarm()));
         // Check the cluster ID, because the source's address may already route to the new member.

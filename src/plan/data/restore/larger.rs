@@ -32,7 +32,8 @@ pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
 /// volumes, and only if every PVC ends up with the desired size. Every undersized PVC must be reachable from a node,
 /// or it would be deleted without being read.
 pub fn may_recreate(given: Given<'_>) -> bool {
-    let (size, small) = (given.desired.stack.storage.size, too_small(given, true));
+    let size = given.desired.stack.storage.size;
+    let small = too_small(given, true);
     let fits = |member: &Known<'_>| {
         small.contains(&member.ordinal) && !member.is_stranded()
             || member.claim.is_none_or(|claim| claim.requested == Some(size))
@@ -47,7 +48,9 @@ pub fn may_recreate(given: Given<'_>) -> bool {
 /// Blocks a recovery onto a full volume that cannot be expanded and is not being replaced. Suggests doubling its
 /// size.
 pub fn check_full_volumes(given: Given<'_>, recreated: bool) -> Option<Blocked> {
-    given.restore.filter(|restored| restored.is_recovery())?;
+    if !given.restore.is_some_and(Restored::is_recovery) {
+        return None;
+    }
     let small = too_small(given, recreated);
     let member = given
         .roster

@@ -49,28 +49,35 @@ pub struct Remains {
 /// Returns the recoverable data of a cluster that has permanently lost quorum. The error explains why a recovery is
 /// impossible or unnecessary.
 pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
-    find_recoverable_data(given, false)
+    find_recoverable_data(given, RecoverWhen::PermanentlyLost)
 }
 
 /// Returns the recoverable data when the user passes `--recover`. Unlike `remains`, this also accepts a cluster that
 /// might still regain quorum, once it has been down for two minutes.
 pub fn remains_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
-    find_recoverable_data(
-        given,
-        stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now),
-    )
+    let has_waited = stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now);
+    let when = if has_waited { RecoverWhen::Down } else { RecoverWhen::PermanentlyLost };
+    find_recoverable_data(given, when)
 }
 
-/// Finds the members to snapshot and the volumes to read. `has_waited` allows recovering a cluster that might still
-/// regain quorum.
+/// The state that a cluster must be in for a recovery to be allowed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum RecoverWhen {
+    /// The cluster can never regain quorum.
+    PermanentlyLost,
+    /// The cluster has no quorum now, although it might regain it.
+    Down,
+}
+
+/// Finds the members to snapshot and the volumes to read.
 ///
 /// Fails if a recovery would be premature, a required volume is unreachable, stopping the members would delete
 /// unsaved data, a backup is newer, or no data is left. Backups are only compared after every volume has been read,
 /// because an unread volume may be newer than all of them.
-fn find_recoverable_data(given: Given<'_>, has_waited: bool) -> Result<Remains, Blocked> {
+fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains, Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let all_voters = voters(desired, live, roster);
-    if let Some(reason) = check_recovery_is_needed(given, &all_voters, has_waited) {
+    if let Some(reason) = check_recovery_is_needed(given, &all_voters, when) {
         return Err(reason);
     }
     let stops_first = may_revive(desired, live, roster);
@@ -96,7 +103,7 @@ fn find_recoverable_data(given: Given<'_>, has_waited: bool) -> Result<Remains, 
     if stops_first
         && answering.is_empty()
         && !volumes.is_empty()
-        && let Some(reason) = check_terminating_pvcs(given, &all_voters, true)
+        && let Some(reason) = check_terminating_pvcs(given, &all_voters, &volumes)
     {
         return Err(reason);
     }
@@ -122,7 +129,7 @@ fn find_recoverable_data(given: Given<'_>, has_waited: bool) -> Result<Remains, 
 fn check_recovery_is_needed(
     given: Given<'_>,
     all_voters: &[&Known<'_>],
-    has_waited: bool,
+    when: RecoverWhen,
 ) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
@@ -165,7 +172,7 @@ fn check_recovery_is_needed(
     }
     // Stopped members have no logs to show that they cannot start.
     let begun = run.and_then(|run| pending(desired, live, &run.intended));
-    if has_waited
+    if when == RecoverWhen::Down
         || is_mostly_lost(desired, live, roster)
         || begun.is_some_and(Restored::is_recovery) && is_scaled_to_zero(desired, live)
     {
@@ -193,11 +200,11 @@ fn check_recovery_is_needed(
 }
 
 /// Blocks the recovery if a member's PVC is being deleted. No other pod can mount that PVC, and its data is deleted
-/// as soon as the member's pod stops. If `has_other_volumes` is true, the help offers to recover from those instead.
+/// as soon as the member's pod stops. If there are `other_volumes`, the help offers to recover from those instead.
 fn check_terminating_pvcs(
     given: Given<'_>,
     all_voters: &[&Known<'_>],
-    has_other_volumes: bool,
+    other_volumes: &[&Known<'_>],
 ) -> Option<Blocked> {
     let is_kept_by_its_pod = |member: &&Known<'_>| {
         member.pod.is_some_and(|pod| !pod.terminating)
@@ -205,9 +212,11 @@ fn check_terminating_pvcs(
             && member.claim_is_terminating()
     };
     let kept: Vec<&Known<'_>> = all_voters.iter().copied().filter(is_kept_by_its_pod).collect();
-    kept.first()?;
+    if kept.is_empty() {
+        return None;
+    }
     let mut help = "keep its pod, because the data is deleted with it. Follow \"Copying a member's database\" in docs/runbooks.md".to_owned();
-    if has_other_volumes {
+    if !other_volumes.is_empty() {
         let pods: Vec<&str> = kept.iter().map(|member| member.name.as_str()).collect();
         let give_up = format!(
             "give that data up with `kubectl -n {} delete pod {}`, and recover from the other volumes",
@@ -227,7 +236,7 @@ fn check_terminating_pvcs(
 /// that still mounts its volume, an interrupted run's snapshot, or a backup.
 fn data_gone_error(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
-    if let Some(reason) = check_terminating_pvcs(given, all_voters, false) {
+    if let Some(reason) = check_terminating_pvcs(given, all_voters, &[]) {
         return reason;
     }
     let reason = match all_voters {
@@ -318,7 +327,8 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
 pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
     let behind = |member: &Known<'_>| member.evidence()?.database_behind;
     let (databases, logs): (Vec<u64>, Vec<u64>) = roster.members().filter_map(behind).unzip();
-    let (database, log) = (databases.into_iter().max()?, logs.into_iter().max()?);
+    let database = databases.into_iter().max()?;
+    let log = logs.into_iter().max()?;
     let has_others = roster.members().any(|member| member.may_hold_data() && behind(member).is_none());
     (!roster.has_answers()).then(|| {
         format!(

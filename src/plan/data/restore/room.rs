@@ -44,8 +44,10 @@ pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
     let (member, free) = first_member_short_of_space(
         given,
         snapshot_bytes(intent).saturating_add(NEW_LOG - PREALLOCATED_WAL_BYTES),
-    )
-    .filter(|_| given.roster.has_quorum())?;
+    )?;
+    if !given.roster.has_quorum() {
+        return None;
+    }
     let reason = format!(
         "the volume of {} (PVC {}) has {free} free, but the restore needs {}",
         member.name,
@@ -59,7 +61,10 @@ pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
 /// Returns a warning that says how much space the restore needs on each volume, and whether that much is free.
 /// Returns `None` if the restore writes no new data directory, or if the first member has no PVC yet.
 pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
-    let claim = given.roster.at(0)?.claim.filter(|_| needs_etcdutl(given))?;
+    let claim = given.roster.at(0)?.claim?;
+    if !needs_etcdutl(given) {
+        return None;
+    }
     let free = &given.observed.live.free_bytes;
     let unmeasured = |member: &Known<'_>| match free.get(&member.name) {
         Some(Ok(_)) => None,
@@ -99,7 +104,10 @@ fn remaining_members_with_pvcs<'a>(
 /// Finds the first member with less than `needs` bytes free, and returns it with its free space in whole MiB. Ignores
 /// members that are being removed. Returns `None` if the restore writes no new data directory.
 fn first_member_short_of_space<'a>(given: Given<'a>, needs: u64) -> Option<(&'a Known<'a>, Quantity)> {
-    remaining_members_with_pvcs(given).filter(|_| needs_etcdutl(given)).find_map(|member| {
+    if !needs_etcdutl(given) {
+        return None;
+    }
+    remaining_members_with_pvcs(given).find_map(|member| {
         let free = *given.observed.live.free_bytes.get(&member.name)?.as_ref().ok()?;
         (free < needs).then(|| (member, Quantity::in_mebibytes(free >> 20 << 20)))
     })

@@ -69,7 +69,8 @@ pub fn saves_again(desired: &Desired, live: &Live) -> bool {
 /// members are already stopped. Separately, a run resumed with the same approval keeps its snapshot until it saves
 /// another.
 pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
-    let (desired, live) = (given.desired, &given.observed.live);
+    let desired = given.desired;
+    let live = &given.observed.live;
     let (begun, saved) = interrupted_restore_with_snapshot(desired, live)?;
     let counts =
         if given.restore?.is_recovery() { begun.is_recovery() } else { is_scaled_to_zero(desired, live) };
@@ -83,8 +84,9 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
 /// If the members are already stopped, the only error that still blocks the resumed recovery is a newer backup.
 fn unsaved_recovery_data(given: Given<'_>) -> Result<Remains, Blocked> {
     let Given { desired, observed, roster, intended, .. } = given;
-    let (Some(saved), false) = (already_saved(given), roster.has_quorum()) else {
-        return remains_on_request(given);
+    let saved = match already_saved(given) {
+        Some(saved) if !roster.has_quorum() => saved,
+        _ => return remains_on_request(given),
     };
     let is_stopped = is_scaled_to_zero(desired, &observed.live);
     let Remains { mut answering, mut volumes, stops_first } = match remains_on_request(given) {

@@ -58,11 +58,13 @@ impl Delivery {
 
     /// Describes the expected downtime, as in "about 30 s". Returns `None` if the snapshot's size is unknown.
     pub fn downtime(&self) -> Option<String> {
-        let time =
-            match (self.bytes > 0).then_some(POD_RESTART_SECONDS + self.bytes / RESTORE_BYTES_PER_SECOND)? {
-                seconds @ ..=90 => format!("{} s", seconds.next_multiple_of(5)),
-                seconds => format!("{} min", seconds.div_ceil(60)),
-            };
+        if self.bytes == 0 {
+            return None;
+        }
+        let time = match POD_RESTART_SECONDS + self.bytes / RESTORE_BYTES_PER_SECOND {
+            seconds @ ..=90 => format!("{} s", seconds.next_multiple_of(5)),
+            seconds => format!("{} min", seconds.div_ceil(60)),
+        };
         let sending = if self.staged.is_some() { "" } else { ", plus the time to send the snapshot" };
         Some(format!("about {time}{sending}"))
     }
@@ -178,7 +180,8 @@ pub(super) fn snapshot_bytes(intent: &Intent) -> u64 {
 /// no pod is Ready, the user passed `--stop-first` or `--recover`, or the pod could be scheduled on a node that
 /// cannot reach the first member's volume.
 fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&str>) -> Option<Object> {
-    let (stack, names) = (&desired.stack, &desired.names);
+    let stack = &desired.stack;
+    let names = &desired.names;
     let has_ready_members = live.object(&names.stateful_set()).is_some_and(|set| replicas(set) > 0)
         && live.pods.found().is_some_and(|pods| pods.iter().any(|pod| pod.ready));
     if !has_ready_members || intent.stop_first || intent.restore == Some(Restore::Survivors) {

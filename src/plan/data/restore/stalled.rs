@@ -24,13 +24,11 @@ pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
         return None;
     }
     let pods = roster.members().filter_map(|member| member.pod);
-    Some(
-        pods.map(|pod| if pod.ready { pod.created } else { pod.unready_since })
-            .collect::<Option<Vec<_>>>()?
-            .into_iter()
-            .max()?
-            + MIN_DOWNTIME_BEFORE_RECOVERY,
-    )
+    let down_since = pods
+        .map(|pod| if pod.ready { pod.created } else { pod.unready_since })
+        .collect::<Option<Vec<_>>>()?;
+    let last_went_down = down_since.into_iter().max()?;
+    Some(last_went_down + MIN_DOWNTIME_BEFORE_RECOVERY)
 }
 
 /// Explains why it is too early for `--recover`: a member may be serving clients, or the members have only just gone

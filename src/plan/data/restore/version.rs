@@ -36,7 +36,8 @@ pub(super) fn version_for_data(
     reading: Option<&EtcdReading>,
 ) -> Option<Version> {
     let reported = reading.map(EtcdReading::versions).unwrap_or_default();
-    let (replaced, configured) = (version_of_replaced_data(desired, live), configured_version(desired, live));
+    let replaced = version_of_replaced_data(desired, live);
+    let configured = configured_version(desired, live);
     let wanted = reported.iter().copied().find(|version| version.minor == desired.stack.version.minor);
     let chosen = wanted.or(replaced).or(reported.first().copied()).or(configured)?;
     // The patch version is part of the plan's digest, so it should not depend on which members respond.
@@ -71,7 +72,8 @@ fn version_of_replaced_data(desired: &Desired, live: &Live) -> Option<Version> {
 /// Returns the etcd version of the members' data, if this plan performs or abandons a restore. The StatefulSet may
 /// show a different version, because a restore updates the pod template first.
 pub fn old_version(given: Given<'_>) -> Option<Version> {
-    let (desired, live) = (given.desired, &given.observed.live);
+    let desired = given.desired;
+    let live = &given.observed.live;
     match given.restore {
         Some(restored) => restored.old_version.as_deref()?.parse().ok(),
         None => {
@@ -91,7 +93,9 @@ fn version_at_start(desired: &Desired, live: &Live) -> Option<Version> {
 /// Returns true if the restore changes etcd's minor version and is allowed to do so.
 pub fn changes_version(given: Given<'_>) -> bool {
     let Some(Restored { source, .. }) = given.restore else { return false };
-    let (desired, live, wanted) = (given.desired, &given.observed.live, given.desired.stack.version);
+    let desired = given.desired;
+    let live = &given.observed.live;
+    let wanted = given.desired.stack.version;
     // A restore that began with this version was already allowed. That cannot be checked again,
     // because stopped members have no logs to show that their data is lost.
     let was_allowed = matches!(source, Source::Snapshot { .. })
@@ -119,16 +123,21 @@ pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
 pub(super) fn check_restore_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let current = old_version(given).unwrap_or(wanted);
-    let (reason, help) = match () {
-        () if changes_version(given) => return None,
-        () if needs_etcdutl(given) && current.is_before_3_5() => (
+    if changes_version(given) {
+        return None;
+    }
+    let (reason, help) = if needs_etcdutl(given) && current.is_before_3_5() {
+        (
             format!("etcd {current} has no `etcdutl`, so the restored cluster has to run 3.5"),
             format!(
                 "set `cluster.version` to \"{}\", and remove any old `repository`, `tag` or `digest` under `[image]`",
                 Version::newest("3.5")?
             ),
-        ),
-        () if current.minor != wanted.minor && can_roll_back_version(given) => (
+        )
+    } else if current.minor == wanted.minor {
+        return None;
+    } else if can_roll_back_version(given) {
+        (
             format!(
                 "the upgrade or downgrade to etcd {current} is unfinished and no member answers, so {wanted} may no \
                  longer be able to read the data"
@@ -137,12 +146,12 @@ pub(super) fn check_restore_version(given: Given<'_>) -> Option<Blocked> {
                 "to restore now, set `cluster.version` to \"{current}\". To try {wanted} first, apply with `--abandon` \
                  and without `--restore`, then restore once the members are running"
             ),
-        ),
-        () if current.minor != wanted.minor => (
+        )
+    } else {
+        (
             format!("a restore cannot also change etcd from {current} to {wanted}"),
             format!("first set `cluster.version` to \"{current}\", and change it after the restore"),
-        ),
-        () => return None,
+        )
     };
     Some(Blocked::because(Code::CannotRestore, reason, help))
 }
