@@ -1,9 +1,9 @@
 //! Works out which members a plan stops, and checks that stopping them is safe.
 //!
-//! The safety rules live in `rules::stopping`: a member must be able to start again, and the rest of the cluster must
-//! keep working while it is down. This module applies those rules to a whole plan, so that the user sees any problems
-//! before approving it. The executor applies them again before each step, because the cluster may have changed by
-//! then.
+//! The safety rules live in `rules::stopping`: a member must be able to start again, and the rest of the
+//! cluster must keep working while it is down. This module applies those rules to a whole plan, so that the
+//! user sees any problems before approving it. The executor applies them again before each step, because the
+//! cluster may have changed by then.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use crate::{
     desired::{Desired, Names, ORDINALS},
     value::{certificate::Side, object::ObjectKey},
     world::{
-        observed::{Lookup, Observed, Pod, Proposal},
+        observed::{EtcdReading, Lookup, Observed, Pod, Proposal},
         roster::Roster,
         rules::{
             admission::{self, Admission},
@@ -29,44 +29,80 @@ use crate::{
 
 /// Returns the members that `steps[0]` stops, removes or pauses for defragmentation.
 ///
-/// Pass the rest of the plan as well. The later steps determine whether a member starts again and whether its PVC is
-/// deleted.
+/// Pass the rest of the plan as well. The later steps determine whether a member starts again and whether its
+/// PVC is deleted.
 pub(crate) fn stops(names: &Names, steps: &[Step]) -> Vec<Stop> {
     let Some(step) = steps.first() else { return Vec::new() };
-    let later = || steps.iter().flat_map(|step| &step.actions);
-    let stop = |ordinal: usize, returns: bool, others_serve: bool| {
-        let deletes_claim = later().any(|action| deleted_claim(names, action) == Some(ordinal));
-        Stop { ordinal, name: names.member(ordinal), deletes_pod: true, deletes_claim, returns, others_serve }
+    step.actions.iter().flat_map(|action| stops_for_action(names, action, step, steps)).collect()
+}
+
+/// Returns the members stopped by one action of `step`. `remaining_steps` starts with `step` itself.
+fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps: &[Step]) -> Vec<Stop> {
+    let remaining_actions = || remaining_steps.iter().flat_map(|step| &step.actions);
+    // The baseline is a permanent shutdown. Each arm below spells out how its action differs from that.
+    let shutdown = |ordinal: usize| Stop {
+        ordinal,
+        name: names.member(ordinal),
+        deletes_pod: true,
+        deletes_claim: remaining_actions().any(|action| deleted_pvc_ordinal(names, action) == Some(ordinal)),
+        returns: false,
+        others_serve: false,
     };
-    let starts = |wait: &Wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. });
-    let gone = |wait: &Wait| if let Wait::Gone { ordinal } = wait { Some(*ordinal) } else { None };
-    let of_action = |action: &Action| match action {
-        Action::Restart { ordinal, why, .. } => vec![stop(*ordinal, true, *why != RestartReason::Refusing)],
-        Action::RestartTogether { ordinals } => ordinals.iter().map(|one| stop(*one, true, false)).collect(),
-        Action::EndPods { ordinals } => ordinals.iter().map(|one| stop(*one, false, false)).collect(),
+
+    match action {
+        Action::Restart { ordinal, why, .. } => {
+            // `Refusing` members have loaded an invalid CA and reject each other. They all restart at once,
+            // so the cluster is not expected to stay available.
+            let others_serve = *why != RestartReason::Refusing;
+            vec![Stop { returns: true, others_serve, ..shutdown(*ordinal) }]
+        }
+        Action::RestartTogether { ordinals } => {
+            ordinals.iter().map(|&ordinal| Stop { returns: true, ..shutdown(ordinal) }).collect()
+        }
+        Action::EndPods { ordinals } => ordinals.iter().map(|&ordinal| shutdown(ordinal)).collect(),
         Action::StopMembers { .. } => {
-            let returns = steps.iter().flat_map(|step| &step.after).any(starts);
-            step.after.iter().filter_map(gone).map(|one| stop(one, returns, false)).collect()
+            // This action scales the StatefulSet to zero and names no members, so we read them off the
+            // step's waits. They start again if the plan goes on to wait for a running cluster.
+            let returns = remaining_steps
+                .iter()
+                .flat_map(|step| &step.after)
+                .any(|wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. }));
+            step.after
+                .iter()
+                .filter_map(|wait| match wait {
+                    Wait::Gone { ordinal } => Some(Stop { returns, ..shutdown(*ordinal) }),
+                    _ => None,
+                })
+                .collect()
         }
         Action::RemoveMember { name, .. } => {
-            let leaves =
-                later().any(|one| matches!(one, Action::ForgetMember { name: left } if left == name));
-            names.ordinal_named(name).map(|one| stop(one, !leaves, true)).into_iter().collect()
+            let Some(ordinal) = names.ordinal_named(name) else { return Vec::new() };
+            // A member that is also dropped from the journal is leaving for good. Otherwise it will rejoin.
+            let is_leaving = remaining_actions()
+                .any(|action| matches!(action, Action::ForgetMember { name: dropped } if dropped == name));
+            vec![Stop { returns: !is_leaving, others_serve: true, ..shutdown(ordinal) }]
         }
-        Action::Defragment { ordinal, .. } => {
-            vec![Stop { deletes_pod: false, deletes_claim: false, ..stop(*ordinal, true, true) }]
-        }
-        Action::Empty { ordinal, .. } => vec![stop(*ordinal, true, false)],
-        _ => deleted_claim(names, action).map(|one| stop(one, false, false)).into_iter().collect(),
-    };
-    step.actions.iter().flat_map(of_action).collect()
+        // Defragmentation deletes nothing, but the member cannot serve requests until it finishes.
+        Action::Defragment { ordinal, .. } => vec![Stop {
+            deletes_pod: false,
+            deletes_claim: false,
+            returns: true,
+            others_serve: true,
+            ..shutdown(*ordinal)
+        }],
+        Action::Empty { ordinal, .. } => vec![Stop { returns: true, ..shutdown(*ordinal) }],
+        _ => match deleted_pvc_ordinal(names, action) {
+            Some(ordinal) => vec![shutdown(ordinal)],
+            None => Vec::new(),
+        },
+    }
 }
 
 /// If `action` deletes a member's PVC, returns that member's ordinal.
-fn deleted_claim(names: &Names, action: &Action) -> Option<usize> {
+fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
     match action {
         Action::DeleteClaim { ordinal, .. } | Action::Empty { ordinal, .. } => Some(*ordinal),
-        Action::Delete { key, .. } => (0..ORDINALS).find(|one| names.claim(*one) == *key),
+        Action::Delete { key, .. } => (0..ORDINALS).find(|&ordinal| names.claim(ordinal) == *key),
         _ => None,
     }
 }
@@ -88,23 +124,35 @@ pub(crate) struct Wanted {
 /// Returns the data to fetch before this plan's stops can be checked.
 pub(crate) fn wanted(desired: &Desired, observed: &Observed, plan: &Plan) -> Wanted {
     let stops = all(&desired.names, plan);
-    let is_asked = admission(desired, observed, &stops).is_some();
+    let has_dry_run = pod_dry_run(desired, observed, &stops).is_some();
     Wanted {
         links: stops.iter().any(|stop| stop.others_serve),
-        pod: first_to_return(observed, &stops).filter(|_| !is_asked),
+        pod: if has_dry_run { None } else { first_to_return(observed, &stops) },
     }
 }
 
-/// Picks the member whose replacement pod we dry-run. All members share a pod template, so one dry run is enough.
+/// Picks the member whose replacement pod we dry-run: the lowest ordinal whose pod exists and will be
+/// recreated. All members share a pod template, so one dry run stands in for all of them.
 fn first_to_return(observed: &Observed, stops: &[Stop]) -> Option<usize> {
-    let returning = stops.iter().filter(|stop| stop.needs_a_pod() && observed.live.pod(&stop.name).is_some());
-    returning.map(|stop| stop.ordinal).min()
+    stops
+        .iter()
+        .filter(|stop| stop.needs_a_pod() && observed.live.pod(&stop.name).is_some())
+        .map(|stop| stop.ordinal)
+        .min()
 }
 
 /// Returns the API server's response to a dry run of a member pod, if we have one.
-fn admission<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) -> Option<&'a Proposal> {
-    let of_new_template = next_pod(desired, &observed.live).and_then(|pod| observed.proposals.get(&pod.key));
-    of_new_template.or_else(|| observed.proposals.get(&desired.names.pod(first_to_return(observed, stops)?)))
+///
+/// A plan that adds pods or changes the pod template has its own dry run. We prefer that one, because it uses
+/// the template that the members will restart with.
+fn pod_dry_run<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) -> Option<&'a Proposal> {
+    if let Some(pod) = next_pod(desired, &observed.live)
+        && let Some(response) = observed.proposals.get(&pod.key)
+    {
+        return Some(response);
+    }
+    let ordinal = first_to_return(observed, stops)?;
+    observed.proposals.get(&desired.names.pod(ordinal))
 }
 
 /// Checks every stop in the plan, and adds the results to its `blocked`, `warnings` and `checks`.
@@ -117,84 +165,162 @@ pub(super) fn check(
 ) {
     let names = &desired.names;
     let stops = all(names, plan);
-    let answer = admission(desired, observed, &stops);
-    let is_told = |codes: &[Code]| plan.blocked.iter().any(|one| codes.iter().any(|code| one.is(*code)));
-    let (pod_is_told, secrets_are_told) =
-        (is_told(&[Code::PodRefused, Code::Quota]), is_told(&[Code::ExistingCertificate]));
-    let health_is_told = is_told(&[Code::Unhealthy]);
-    let issued: BTreeSet<ObjectKey> =
-        plan.steps.iter().flat_map(|step| &step.actions).filter_map(issued).collect();
-    let is_known = |key: &ObjectKey| {
-        !secrets_are_told
-            && !issued.contains(key)
-            && !matches!(observed.live.objects.get(key), Some(Lookup::Failed(_)))
-    };
-    let mounted = Side::BOTH.map(|side| names.mounted(side)).into_iter().filter(is_known);
-    let mut evidence = Evidence {
-        reading: roster.reading,
-        pod: None,
-        claim: None,
-        admission: answer.filter(|_| !pod_is_told),
-        mounted: mounted.map(|key| (key.clone(), observed.live.secrets.get(&key))).collect(),
-        misfit: fit::misfit(desired, observed).filter(|_| !secrets_are_told),
-        trusted_finalizers: &names.trusted_finalizers,
-        now,
-    };
-    let mut found: Vec<(Obstacle, &Stop, bool)> = Vec::new();
-    let mut serving = Vec::new();
-    for (index, stop) in stops.iter().enumerate() {
-        let Some(known) = roster.at(stop.ordinal) else { continue };
-        (evidence.pod, evidence.claim) = (known.pod, known.claim);
-        let is_renewed = |name: &str| stops[..index].iter().any(|one| one.deletes_pod && one.name == name);
-        let serves = evidence.serves();
-        serving.extend(serves.then_some(stop));
-        for obstacle in obstacles(stop, &evidence) {
-            // Recreating a pod may restore its peer connections. The executor checks again before the next stop.
-            let may_pass =
-                matches!(&obstacle, Obstacle::Cut(cut) if cut.ends.iter().any(|end| is_renewed(end)));
-            let blocks = serves && !may_pass && stop.is_binding();
-            match found.iter_mut().find(|(other, ..)| *other == obstacle) {
-                Some(told) if blocks && !told.2 => *told = (obstacle, stop, true),
-                Some(_) => {}
-                None => found.push((obstacle, stop, blocks)),
-            }
-        }
-    }
-    for (obstacle, stop, blocks) in &found {
-        if *blocks {
-            plan.blocked.push(blocked(obstacle, stop, &names.namespace));
+    let dry_run = pod_dry_run(desired, observed, &stops);
+    let evidence = shared_evidence(plan, desired, observed, roster, dry_run, now);
+    let Assessment { findings, serving } = assess(&stops, roster, evidence);
+
+    for Finding { obstacle, stop, is_blocking } in findings {
+        if is_blocking {
+            plan.blocked.push(blocked_by(&obstacle, stop, &names.namespace));
         } else {
-            plan.warnings.push(warning(obstacle, &names.namespace));
+            plan.warnings.push(warning_about(&obstacle, &names.namespace));
         }
     }
-    let unseen = roster.members().filter(|known| known.votes_unseen() && !health_is_told);
-    for known in
-        unseen.filter(|known| stops.iter().any(|stop| stop.ordinal == known.ordinal && stop.needs_a_pod()))
-    {
-        let reason = format!("{} still votes, but no kubelet would stop it or start it again", known.name);
-        plan.blocked.push(Blocked::because(
-            Code::Unhealthy,
-            reason,
-            "first bring the kubelet of its node back, or switch that machine off",
-        ));
+    if !is_blocked_by(plan, Code::Unhealthy) {
+        plan.blocked.extend(voters_without_kubelet(&stops, roster));
     }
+
     if roster.is_out_of_reach() {
         let detail = "too few members answer this tool".to_owned();
         plan.checks.push(Check { name: Check::QUORUM.to_owned(), outcome: Outcome::Unchecked, detail });
     } else if serving.iter().any(|stop| stop.others_serve) {
-        plan.checks.extend(links_check(roster));
+        plan.checks.extend(peer_connectivity_check(roster));
     }
-    let is_checked = plan.checks.iter().any(|check| check.name == Check::DRY_RUNS[0]);
-    if let Some(stop) = serving.iter().find(|stop| stop.needs_a_pod() && !is_checked) {
-        plan.checks.push(admission_check(answer, observed.live.pod(&stop.name)));
+    let [pod_check_name, _] = Check::DRY_RUNS;
+    let has_pod_check = plan.checks.iter().any(|check| check.name == pod_check_name);
+    if !has_pod_check && let Some(stop) = serving.iter().find(|stop| stop.needs_a_pod()) {
+        plan.checks.push(admission_check(dry_run, observed.live.pod(&stop.name)));
     }
 }
 
-fn issued(action: &Action) -> Option<ObjectKey> {
-    if let Action::Issue { object, .. } = action { Some(object.key.clone()) } else { None }
+fn is_blocked_by(plan: &Plan, code: Code) -> bool {
+    plan.blocked.iter().any(|blocked| blocked.is(code))
 }
 
-fn blocked(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
+/// Collects the evidence that is the same for every member. `assess` fills in the pod and the PVC.
+///
+/// If the plan is already blocked by a rejected pod or a bad certificate, we leave that evidence out so that
+/// the problem is not reported twice.
+fn shared_evidence<'a>(
+    plan: &Plan,
+    desired: &'a Desired,
+    observed: &'a Observed,
+    roster: &'a Roster<'_>,
+    dry_run: Option<&'a Proposal>,
+    now: Timestamp,
+) -> Evidence<'a> {
+    let mut evidence = Evidence {
+        reading: roster.reading,
+        pod: None,
+        claim: None,
+        admission: None,
+        mounted: Vec::new(),
+        misfit: None,
+        trusted_finalizers: &desired.names.trusted_finalizers,
+        now,
+    };
+    if !is_blocked_by(plan, Code::PodRefused) && !is_blocked_by(plan, Code::Quota) {
+        evidence.admission = dry_run;
+    }
+    if !is_blocked_by(plan, Code::ExistingCertificate) {
+        evidence.misfit = fit::misfit(desired, observed);
+        let reissued = secrets_issued_by(plan);
+        for key in Side::BOTH.map(|side| desired.names.mounted(side)) {
+            // Skip a Secret that the plan overwrites anyway, or that we failed to read.
+            let is_unreadable = matches!(observed.live.objects.get(&key), Some(Lookup::Failed(_)));
+            if !reissued.contains(&key) && !is_unreadable {
+                let secret = observed.live.secrets.get(&key);
+                evidence.mounted.push((key, secret));
+            }
+        }
+    }
+    evidence
+}
+
+fn secrets_issued_by(plan: &Plan) -> BTreeSet<ObjectKey> {
+    plan.steps
+        .iter()
+        .flat_map(|step| &step.actions)
+        .filter_map(|action| match action {
+            Action::Issue { object, .. } => Some(object.key.clone()),
+            _ => None,
+        })
+        .collect()
+}
+
+struct Assessment<'a> {
+    /// One entry per distinct obstacle, in the order they were found.
+    findings: Vec<Finding<'a>>,
+    /// The stops whose member is currently serving clients.
+    serving: Vec<&'a Stop>,
+}
+
+struct Finding<'a> {
+    obstacle: Obstacle,
+    /// The first stop that the obstacle blocks or, if it blocks none, the first that it affects.
+    stop: &'a Stop,
+    /// Whether the obstacle blocks the plan. If not, it is reported as a warning.
+    is_blocking: bool,
+}
+
+/// Finds the obstacles to each stop, and decides which of them block the plan.
+///
+/// An obstacle only blocks if the member is serving clients. Stopping a member that is already down costs
+/// nothing, and blocking the plan could prevent its repair.
+fn assess<'s, 'e>(stops: &'s [Stop], roster: &'e Roster<'_>, mut evidence: Evidence<'e>) -> Assessment<'s> {
+    let mut findings: Vec<Finding<'s>> = Vec::new();
+    let mut serving = Vec::new();
+    for (index, stop) in stops.iter().enumerate() {
+        let Some(member) = roster.at(stop.ordinal) else { continue };
+        evidence.pod = member.pod;
+        evidence.claim = member.claim;
+        let is_serving = evidence.serves();
+        if is_serving {
+            serving.push(stop);
+        }
+        for obstacle in obstacles(stop, &evidence) {
+            let is_blocking = is_serving && stop.is_binding() && !may_be_fixed_by(&obstacle, &stops[..index]);
+            let finding = Finding { obstacle, stop, is_blocking };
+            match findings.iter_mut().find(|earlier| earlier.obstacle == finding.obstacle) {
+                Some(earlier) if is_blocking && !earlier.is_blocking => *earlier = finding,
+                Some(_) => {}
+                None => findings.push(finding),
+            }
+        }
+    }
+    Assessment { findings, serving }
+}
+
+/// Returns true if the obstacle is a broken peer connection and an earlier stop deletes the pod at either end.
+///
+/// Recreating that pod may restore the connection, so a warning is enough. The executor checks again before
+/// it stops the next member.
+fn may_be_fixed_by(obstacle: &Obstacle, earlier_stops: &[Stop]) -> bool {
+    let Obstacle::Cut(cut) = obstacle else { return false };
+    earlier_stops.iter().any(|stop| stop.deletes_pod && cut.ends.contains(&stop.name))
+}
+
+/// Returns a reason to block the plan for each voter that it restarts but Kubernetes has lost contact with.
+///
+/// The other voters still hear from such a member, so its etcd is running. Deleting its pod would neither
+/// stop that process nor start a new one.
+fn voters_without_kubelet(stops: &[Stop], roster: &Roster<'_>) -> Vec<Blocked> {
+    let needs_new_pod =
+        |ordinal: usize| stops.iter().any(|stop| stop.ordinal == ordinal && stop.needs_a_pod());
+    roster
+        .members()
+        .filter(|member| member.votes_unseen() && needs_new_pod(member.ordinal))
+        .map(|member| {
+            Blocked::because(
+                Code::Unhealthy,
+                format!("{} still votes, but no kubelet would stop it or start it again", member.name),
+                "first bring the kubelet of its node back, or switch that machine off",
+            )
+        })
+        .collect()
+}
+
+fn blocked_by(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
     let code = match obstacle {
         Obstacle::Cut(_) => Code::MembersCut,
         Obstacle::Refused(_) => Code::PodRefused,
@@ -206,7 +332,7 @@ fn blocked(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
     Blocked::because(code, reason, obstacle.help()).with_facts(command)
 }
 
-fn warning(obstacle: &Obstacle, namespace: &str) -> String {
+fn warning_about(obstacle: &Obstacle, namespace: &str) -> String {
     match obstacle.command(namespace) {
         Some(command) => format!("{obstacle}, so `apply` will wait for its program, or for `{command}`"),
         None => format!("{obstacle}, so `apply` may stop part way: {}", obstacle.help()),
@@ -214,31 +340,52 @@ fn warning(obstacle: &Obstacle, namespace: &str) -> String {
 }
 
 /// Builds the "links" check, which reports whether the voters can reach each other.
-fn links_check(roster: &Roster<'_>) -> Option<Check> {
-    let reading = roster.reading.filter(|reading| reading.membership.voters() > 2)?;
-    let check = |outcome, detail: String| Some(Check { name: "links".to_owned(), outcome, detail });
-    let gaps = links::gaps(reading);
-    let unread = links::answering(reading).find_map(|(name, _)| match reading.vitals.get(name) {
-        None => Some(NOBODY_ASKED.to_owned()),
-        Some(Err(reason)) => Some(format!("the metrics of {name} cannot be read: {reason}")),
-        Some(Ok(vitals)) => {
-            vitals.connected.is_none().then(|| format!("{name} does not report its connections"))
-        }
-    });
-    let what = "links between members".to_owned();
-    match unread.or_else(|| gaps.first().map(ToString::to_string)) {
-        _ if gaps.iter().any(|gap| gap.is_cut) => check(Outcome::Fail, what),
-        Some(why) => check(Outcome::Unchecked, why),
-        None => check(Outcome::Pass, what),
+///
+/// Returns `None` if etcd could not be queried, or if there are fewer than three voters. With two voters, their
+/// statuses already show whether they are connected.
+fn peer_connectivity_check(roster: &Roster<'_>) -> Option<Check> {
+    let reading = roster.reading?;
+    if reading.membership.voters() <= 2 {
+        return None;
     }
+    let gaps = links::gaps(reading);
+    let (outcome, detail) = if gaps.iter().any(|gap| gap.is_cut) {
+        (Outcome::Fail, "links between members".to_owned())
+    } else if let Some(reason) = missing_peer_metrics(reading) {
+        (Outcome::Unchecked, reason)
+    } else if let Some(unconfirmed) = gaps.first() {
+        (Outcome::Unchecked, unconfirmed.to_string())
+    } else {
+        (Outcome::Pass, "links between members".to_owned())
+    };
+    Some(Check { name: "links".to_owned(), outcome, detail })
 }
 
-fn admission_check(answer: Option<&Proposal>, present: Option<&Pod>) -> Check {
-    let judged = answer.map(|answer| admission::of_successor(answer, present.map(|pod| &pod.counted)));
-    let (outcome, detail) = match judged.unwrap_or(Admission::Unknown(NOBODY_ASKED)) {
+/// If we have no connection metrics for one of the responding voters, returns the reason.
+fn missing_peer_metrics(reading: &EtcdReading) -> Option<String> {
+    links::answering(reading).find_map(|(name, _)| match reading.vitals.get(name) {
+        None => Some(NOBODY_ASKED.to_owned()),
+        Some(Err(reason)) => Some(format!("the metrics of {name} cannot be read: {reason}")),
+        Some(Ok(vitals)) if vitals.connected.is_none() => {
+            Some(format!("{name} does not report its connections"))
+        }
+        Some(Ok(_)) => None,
+    })
+}
+
+/// Builds the "new pods" check, which reports whether the API server would admit a replacement pod.
+///
+/// `current_pod` still counts against any ResourceQuota during the dry run. It will be deleted before its
+/// replacement is created, so we credit its share back.
+fn admission_check(dry_run: Option<&Proposal>, current_pod: Option<&Pod>) -> Check {
+    let verdict = match dry_run {
+        Some(response) => admission::of_successor(response, current_pod.map(|pod| &pod.counted)),
+        None => Admission::Unknown(NOBODY_ASKED),
+    };
+    let (outcome, detail) = match verdict {
         Admission::Admitted => (Outcome::Pass, "Pod dry-run"),
         Admission::Refused(_) => (Outcome::Fail, "Pod refused"),
-        Admission::Unknown(why) => (Outcome::Unchecked, why),
+        Admission::Unknown(reason) => (Outcome::Unchecked, reason),
     };
     Check { name: "new pods".to_owned(), outcome, detail: detail.to_owned() }
 }
