@@ -314,7 +314,7 @@ fn voters_without_kubelet(stops: &[Stop], roster: &Roster<'_>) -> Vec<Blocked> {
             Blocked::because(
                 Code::Unhealthy,
                 format!("{} still votes, but no kubelet would stop it or start it again", member.name),
-                "first bring the kubelet of its node back, or switch that machine off",
+                "first get the kubelet on its node running again, or switch that machine off",
             )
         })
         .collect()
@@ -334,7 +334,9 @@ fn blocked_by(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
 
 fn warning_about(obstacle: &Obstacle, namespace: &str) -> String {
     match obstacle.command(namespace) {
-        Some(command) => format!("{obstacle}, so `apply` will wait for its program, or for `{command}`"),
+        Some(command) => format!(
+            "{obstacle}, so `apply` will wait until the finalizer's controller removes it, or you run `{command}`"
+        ),
         None => format!("{obstacle}, so `apply` may stop part way: {}", obstacle.help()),
     }
 }

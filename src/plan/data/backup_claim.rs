@@ -45,7 +45,7 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
             ""
         };
         plan.warnings.push(format!(
-            "the backups on PVC `{name}` are lost with namespace {namespace}, unless its volume has the reclaim policy Retain{guard}"
+            "the backups on PVC `{name}` will be lost if namespace {namespace} is deleted, unless the volume has the reclaim policy Retain{guard}"
         ));
     }
 }

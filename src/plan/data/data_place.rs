@@ -77,7 +77,7 @@ fn check_recorded_location(
         _ if recorded.folder != wanted.folder => {
             let place = match active {
                 Some(restored) if *restored != recorded.folder => format!(
-                    "in the folder {}, which a restore has put in the place of {}",
+                    "in the folder {}, which a restore created to replace {}",
                     backquoted(restored),
                     backquoted(&recorded.folder)
                 ),

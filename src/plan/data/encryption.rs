@@ -19,7 +19,7 @@ pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<String> {
         ),
         (_, true) => format!("new backups will NOT be encrypted. {older}"),
         _ => format!(
-            "backups will be encrypted to other keys: add the private one to {VARIABLE} first, and keep a copy \
+            "backups will be encrypted to other keys: add the new private key to {VARIABLE} first, and keep a copy \
              outside this Kubernetes cluster. {older}"
         ),
     })

@@ -192,11 +192,10 @@ fn step_title(request: &PutBack, changes: Option<&KeyChanges>) -> String {
 /// Warns about keys that the plan skips, and warns if there are no keys to write.
 fn skipped_key_warnings(changes: &KeyChanges) -> Vec<String> {
     let stay = format!(
-        "left alone, because they were written since: {}. `--overwrite` resets or deletes them",
+        "skipping {} written after the restore point. `--overwrite` resets or deletes such keys",
         count(changes.stay, "key")
     );
-    let leased =
-        format!("left to their owners, because they had or have a lease: {}", count(changes.leased, "key"));
+    let leased = format!("skipping {} with a current or former lease", count(changes.leased, "key"));
     let nothing = format!("no key{} has to be put back", changes.prefix.under());
     let warnings = [(changes.writes() == 0, nothing), (changes.stay > 0, stay), (changes.leased > 0, leased)];
     warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
@@ -383,12 +382,16 @@ fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> 
             Quantity::in_mebibytes(changes.old_bytes),
             limit::OLD_KEYS
         );
-        return no_room(reason, "choose a longer `--prefix`, and repeat that for the others".to_owned());
+        return no_room(
+            reason,
+            "choose a longer `--prefix`, and restore the keys in several runs".to_owned(),
+        );
     }
     let written = changes.listed.iter().filter(|(fate, ..)| *fate <= Fate::Delete);
     let largest = written.map(|(_, key, size)| REQUEST + size_in_a_request(key, *size)).max()?;
     if largest > max_request {
-        let reason = "a value does not fit into a request together with the check that its key is unchanged";
+        let reason =
+            "a value is too large: the transaction that restores it would exceed etcd's request size limit";
         return no_room(
             reason.to_owned(),
             format!(

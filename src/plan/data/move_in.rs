@@ -81,7 +81,7 @@ fn require_source_status(live: &Live) -> Result<&SourceReading, Blocked> {
         .as_ref()
         .ok_or_else(|| cannot_move("the source was not asked", "plan against the cluster"))?;
     let otherwise = ". If it is gone for good, `--restore` the newest file of `moved/` in your snapshot folder into \
-                     a stack with another name; that lacks any later change";
+                     a stack with another name; changes made after that file was saved are lost";
     let help = [help, if recorded_phase(live) > Phase::Open { otherwise } else { "" }].concat();
     read.as_ref().map_err(|why| cannot_move(format!("the source cannot be read: {why}"), help))
 }
@@ -192,7 +192,8 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
         ));
     }
     if phase == Phase::Stopped && unfinished.source.is_some() {
-        let reason = "the source answers again, and its copy is never served beside it";
+        let reason =
+            "the source answers again, and this stack must not serve the copied data while the source runs";
         return Err(cannot_move(reason, format!("{}. {}", unfinished.way_on(), unfinished.way_back())));
     }
     if let (Phase::Stopping, Some(Ok(source))) = (phase, &live.source)
@@ -279,13 +280,14 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();
     let members = count(source.members.len(), "member");
     let size = Quantity::in_mebibytes(source.bytes());
-    let name = if desired.uses_tls() { ", whose name belongs in `tls.server.extra_dns_names`" } else { "" };
+    let name =
+        if desired.uses_tls() { ", and its host name must be in `tls.server.extra_dns_names`" } else { "" };
     let general = [
         format!(
-            "the source is cluster {id}: etcd {version}, {members}, {size}. The trial says how long writes will pause"
+            "the source is cluster {id}: etcd {version}, {members}, {size}. A trial restore estimates how long writes will pause"
         ),
         format!(
-            "its clients must find {} at their old address{name}. Suspend any job that disarms the source's alarms",
+            "the address that the source's clients use must route to {}{name}. Suspend any job that disarms the source's alarms",
             desired.address()
         ),
         "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`".to_owned(),

@@ -78,7 +78,7 @@ fn missing_writes_in_active_folder(desired: &Desired, live: &Live) -> Option<Gap
         Ok(record) => record,
         Err(why) => {
             let what = format!(
-                "the data in the folder {}, which may be older than what clients were last served: {why}",
+                "the data in the folder {}, which may be older than the data that clients last used: {why}",
                 backquoted(&folder)
             );
             return Some(Gap { what, way_back: None });

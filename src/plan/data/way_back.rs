@@ -52,7 +52,7 @@ pub fn has_more(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option
     let what = if newest.is_log() { "the change log" } else { "a snapshot" };
     Some(Blocked::because(
         Code::SnapshotIsNewer,
-        format!("what the members have left is at revision {best}, but {what} has more: {newest}"),
+        format!("the members' remaining data is at revision {best}, but {what} is newer: {newest}"),
         format!("{}. If it is damaged, move it away and plan again", help(desired, &observed.live)?),
     ))
 }
@@ -104,7 +104,7 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
         _ => beyond.iter().collect(),
     };
     let left_out = only_in(&left_out).map(|writes| {
-        format!("this may leave out {writes}. Their backups stay, but are no longer advised: `etcdctl-stack backups FILE` lists them")
+        format!("this may leave out {writes}. The backups with those writes are kept, but no longer recommended: `etcdctl-stack backups FILE` lists them")
     });
     let accepts = if intended.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
         ". `--allow-rollback` accepts that risk"
@@ -116,7 +116,7 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
         .snapshots
         .unread
         .as_ref()
-        .map(|why| format!("a backup may have more, as {why}{accepts}"));
+        .map(|why| format!("a newer backup may exist, because {why}{accepts}"));
     left_out.into_iter().chain(unread).collect()
 }
 

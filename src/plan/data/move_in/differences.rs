@@ -48,7 +48,7 @@ fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> 
         Shows::Certificate => return None,
     };
     let needs =
-        if desired.checks_certificates() { "a certificate, as `[[tls.users]]` issues" } else { "TLS" };
+        if desired.checks_certificates() { "a certificate, which `[[tls.users]]` can issue" } else { "TLS" };
     // With auth enabled, this tool logs in with a certificate, so we cannot suggest a weaker TLS mode.
     let otherwise = if has_auth || desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled) {
         ". With auth, that also holds for clients with a password".to_owned()
@@ -135,7 +135,7 @@ fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<String> {
     });
     let history = etcd.auto_compaction.describe();
     let other_options = format!(
-        "the source's other options cannot be read, and stay behind. This stack {history}: if the source does \
+        "the source's other options cannot be read, and are not copied. This stack {history}: if the source does \
          otherwise, set `etcd.auto_compaction`"
     );
     warnings.chain([other_options]).collect()

@@ -153,7 +153,7 @@ impl<'a> Unfinished<'a> {
                 format!("both this stack and the source of its move, cluster {id}, accept writes")
             }
             Stage::MayServe if self.has_source_changed() => format!(
-                "the move from cluster {id} is unfinished. Its source has been open since the copy, and the copy here \
+                "the move from cluster {id} is unfinished. Its source became writable after it was copied, and the copy here \
                  may have accepted writes too"
             ),
             Stage::Serves => {
@@ -172,14 +172,14 @@ impl<'a> Unfinished<'a> {
                 "the move from cluster {id} cannot be finished, because the PVC with its copy was deleted or replaced"
             ),
             Stage::Stopped => format!(
-                "a move has fenced its source, cluster {id}, and that was stopped: writes stay down until the move is \
+                "a move has fenced its source, cluster {id}, which was then stopped: writes stay down until the move is \
                  finished"
             ),
             Stage::BeforeTheStop if self.source.is_some() => format!(
                 "a move has fenced its source, cluster {id}: writes stay down until the move is finished or abandoned"
             ),
             Stage::BeforeTheStop => format!(
-                "a move has fenced its source, cluster {id}, or was about to. While that has the alarm CORRUPT, writes \
+                "a move has fenced its source, cluster {id}, or was about to. While the source has the alarm CORRUPT, writes \
                  stay down until the move is finished or abandoned"
             ),
         }
@@ -201,7 +201,7 @@ impl<'a> Unfinished<'a> {
         match self.stage {
             Stage::BeforeTheStop => format!(
                 "set the source's ETCDCTL_ variables. Then finish the move with {} and the flags that began it, \
-                 or give the source back with {}",
+                 or let the source accept writes again with {}",
                 move_in_command(),
                 Command::abandon()
             ),

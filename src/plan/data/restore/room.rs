@@ -86,10 +86,13 @@ pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
         remaining_members_with_pvcs(given).find_map(unmeasured),
     ) {
         (Some((member, free)), _) => {
-            format!("That of {} has only {free}, besides what its member frees by stopping", member.name)
+            format!(
+                "The volume of {} has only {free} free, plus what its member frees by stopping",
+                member.name
+            )
         }
         (None, Some(why)) => format!("Check that yourself, because it was not measured{why}{earlier}"),
-        (None, None) => "The kubelets have measured that much".to_owned(),
+        (None, None) => "The kubelets report enough free space".to_owned(),
     };
     Some(format!("on each member's volume, the restore needs {}. {verdict}", describe_required_space(intent)))
 }

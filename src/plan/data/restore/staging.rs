@@ -127,8 +127,8 @@ impl Delivery {
     }
 }
 
-const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk and takes the members' place, but \
-                          keeps the cluster down while the snapshot is sent";
+const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk space and runs no pod beside the members, but \
+                               keeps the cluster down while the snapshot is sent";
 
 /// Returns the objects to dry-run: the pods that restore or save snapshots, and the staging pod's PVC. Each requests
 /// as much disk space as it would in a real run.
