@@ -1,4 +1,4 @@
-//! What happens to the members: joining, leaving, restarting, upgrading and hibernating.
+//! Plans changes to the etcd members: joining, leaving, restarting, upgrading and hibernating.
 
 pub mod budget;
 pub mod cluster_health;

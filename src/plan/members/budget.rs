@@ -1,8 +1,7 @@
-//! The disruption budget while the number of voters changes: at no step may a drain take the quorum.
+//! Adjusts the PodDisruptionBudget while members join or leave, so that a node drain can never break quorum.
 //!
-//! The stack file gives the budget for the end. Until then it follows the voters that etcd has. The
-//! pod of a member that was just removed may still count as Ready, so one more pod must stay up until
-//! that one is deleted.
+//! The stack file determines the final `minAvailable`. Until then, the value follows the current number of voters.
+//! A removed member's pod may still count as Ready, so the value is one higher until that pod is deleted.
 //!
 //! ```text
 //! 5 -> 3 members   minAvailable 3, raised to 4, remove 4, remove 3, lowered to 2
@@ -29,18 +28,18 @@ const FIELD: &str = "spec.minAvailable";
 /// When the budget is applied, and with which `minAvailable`.
 #[derive(Debug, Default)]
 pub struct Schedule {
-    /// Before any move, together with the other objects.
+    /// The value to apply along with the other objects, before the first move.
     first: Option<usize>,
-    /// At the start of the move with this index.
+    /// An increase, applied at the start of a move.
     raise: Option<(usize, usize)>,
-    /// After the move with this index.
+    /// A decrease, applied after a move.
     lower: Option<(usize, usize)>,
-    /// Whether the lowering is part of what the stack file asks for, and so worth a step of its own.
+    /// Whether `minAvailable` ends up below its live value. Such a decrease always gets its own step.
     is_lasting: bool,
 }
 
-/// Schedules the budget around the moves. A lower budget that has to wait for a later plan is taken
-/// out of the changes.
+/// Decides when the budget changes during the moves. If a decrease must wait for a later plan, it is removed from
+/// the comparison's changes.
 pub fn schedule(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> Schedule {
     let Some(budget) = &given.desired.budget else { return Schedule::default() };
     let live = given.observed.live.object(&budget.key);
@@ -65,7 +64,8 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> Sc
     }
     let first = (has_other_changes || is_changed && has.is_none() || has.is_some_and(|has| has != first))
         .then_some(first);
-    // The dry-run only finds other owners if the value that it asks about differs.
+    // The dry run only reports a field manager conflict if it changes the value. Here the value only changes
+    // temporarily, so we look for other managers ourselves.
     if let Some(live) = live
         && has == Some(wanted)
         && held != wanted
@@ -78,12 +78,12 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> Sc
 }
 
 impl Schedule {
-    /// The apply that comes with the other objects, if there is one.
+    /// Returns the action that applies the budget before the first move, if one is needed.
     pub fn first(&self, inputs: &Inputs<'_>) -> Option<Action> {
         set_to(inputs, self.first?)
     }
 
-    /// The step of a move with what the budget needs of it, and the step that follows it, if any.
+    /// Adds the scheduled budget changes to the step of move `index`. A decrease may become a second step.
     pub fn with_budget_steps(&self, inputs: &Inputs<'_>, index: usize, mut step: Step) -> Vec<Step> {
         let due =
             |entry: Option<(usize, usize)>| entry.filter(|(at, _)| *at == index).map(|(_, value)| value);
@@ -92,7 +92,8 @@ impl Schedule {
         else {
             return vec![step];
         };
-        // A pod that the step itself has deleted no longer counts. Any other must be waited for.
+        // The budget can only be lowered once the pod no longer counts as Ready. Unless this step deletes the pod
+        // itself, that takes a separate step, which runs after this step's waits.
         let deletes_pod =
             |action: &Action| matches!(action, Action::Empty { .. } | Action::DeleteClaim { .. });
         if !self.is_lasting && step.actions.iter().any(deletes_pod) {
@@ -117,7 +118,8 @@ fn min_available(budget: &Object) -> Option<usize> {
     usize::try_from(budget.body.pointer("/spec/minAvailable")?.as_u64()?).ok()
 }
 
-/// Whether the budget changes in more than its number. Foreign fields are removed without an apply.
+/// Returns true if the budget has changes besides `minAvailable`. Removing foreign fields does not count, because
+/// it needs no apply.
 fn other_changes(found: &Comparison, budget: &Object) -> bool {
     let mut changes = found.changes.iter().filter(|change| change.key == budget.key);
     changes.any(|change| change.verb != Verb::Update || change.fields.iter().any(|field| field.path != FIELD))
@@ -133,7 +135,7 @@ fn postpone(found: &mut Comparison, budget: &Object) {
     }
 }
 
-/// What the members need as they are. If none answers, the journal knows how many vote.
+/// Returns the `minAvailable` that the current voters need. Uses the journal's count if no member responds.
 fn needed_now(Given { desired, observed, roster, .. }: Given<'_>) -> usize {
     let recorded = || observed.live.journal.found().map_or(0, |journal| journal.members.len());
     let voters = if roster.reading.is_some() { roster.voters() } else { recorded() };
@@ -145,7 +147,7 @@ fn needed_in(given: Given<'_>, state: &State) -> usize {
     if state.replicas == 0 && state.recreate.gone.is_none() {
         return 0;
     }
-    // The members that a restore stops are not part of its state.
+    // During a restore, `state` does not list the members that are about to stop.
     if state.restore.is_some() {
         return needed_now(given);
     }
@@ -156,7 +158,7 @@ fn needed_in(given: Given<'_>, state: &State) -> usize {
 }
 
 fn needed_during(given: Given<'_>, Moved { before, after, .. }: &Moved) -> usize {
-    // Such a move removes the voter first, and its pod second.
+    // Scaling down removes the voter before its pod, so there is briefly one extra Ready pod.
     let retires = after.voters() < before.voters() && after.replicas < before.replicas;
     needed_in(given, before).max(needed_in(given, after) + usize::from(retires))
 }

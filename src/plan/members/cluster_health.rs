@@ -1,4 +1,4 @@
-//! The etcd cluster as it is, for display and as a reason not to start.
+//! Summarizes the etcd cluster's health, and blocks changes that are unsafe while it is unhealthy.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,11 +32,11 @@ use crate::{
     },
 };
 
-/// The help for members that only this tool cannot reach.
+/// The advice for when the members appear to be running but this tool cannot reach them.
 pub(super) const TRY_AGAIN: &str =
     "their pods are Ready, and only this tool's own connections are known to fail, so try again";
 
-/// The cluster in a few numbers; `None` while no member can be asked.
+/// Summarizes the cluster for the plan's header. Returns `None` if no member could be queried.
 pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Option<Etcd> {
     let (reading, live) = (roster.reading?, &observed.live);
     let stateful_set = live.object(&desired.names.stateful_set()).map(|set| live.as_started(set));
@@ -65,10 +65,11 @@ fn largest(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i64 {
     reading.statuses.values().flatten().map(size).max().unwrap_or(0)
 }
 
-/// Whether the largest database fits the wanted quota. Each member compares its own file
-/// with its quota, free pages included. One without room stops writes for the whole
-/// cluster until the alarm is cleared by hand. The first request that does not fit raises
-/// it, when a little room is still left.
+/// Checks whether the largest database fits within the desired quota.
+///
+/// Each member compares its file size, including free pages, with its quota. The first request that does not fit
+/// raises the NOSPACE alarm, which blocks writes on all members until it is cleared. A full database can therefore
+/// be slightly smaller than the quota.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota>
 pub fn space(given: Given<'_>) -> Space {
     let Some(reading) = given.roster.reading else { return Space::Free };
@@ -85,7 +86,7 @@ pub fn space(given: Given<'_>) -> Space {
     }
 }
 
-/// Why the database does not fit the quota, in numbers, and what helps.
+/// Returns the reason and the help text for a database that does not fit within the quota.
 fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
     let largest =
         |of: fn(&Status) -> i64| Quantity::in_mebibytes(u64::try_from(largest(reading, of)).unwrap_or(0));
@@ -118,10 +119,11 @@ fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
     (reason, help)
 }
 
-/// Why membership changes and restarts may not start. Every voter must answer, agree on a
-/// leader and report no error, and no alarm may be active. Otherwise only dead members
-/// may be removed, and only members that serve nothing may restart. etcd itself would
-/// refuse most changes; the tool does not try.
+/// Returns the health problems that block the planned membership changes and restarts.
+///
+/// Every voter must respond, agree on the leader and report no errors, and no alarm may be active. Otherwise the
+/// plan may only remove dead members and restart members that are already down. etcd would reject most other
+/// changes anyway.
 pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let roster = given.roster;
     let Some(reading) = roster.reading else { return Vec::new() };
@@ -137,7 +139,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let asked = || guarded.iter().map(|(state, precondition)| (health(given, state), *precondition));
     let leads = moves.iter().find_map(|one| unknown_member_leads(roster, one));
     let few = asked().find_map(|(health, precondition)| {
-        // The alarm is reported below, with its cure.
+        // If every voter still votes and an alarm is the obstacle, report only the alarm (below).
         let is_told = health.voters.iter().all(Voter::votes) && !health.forbidding(precondition).is_empty();
         if is_told { None } else { Some(too_few(given, &health.too_few(precondition)?, &health)) }
     });
@@ -151,7 +153,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let is_full = guarded
         .iter()
         .any(|(state, precondition)| state.space == Space::Full && needs_room(state, precondition));
-    // Nobody knows how much maintenance frees until it has run.
+    // A lower quota cannot rely on `--maintain` in the same plan, since we cannot predict how much it frees.
     let hopes = given.intended.maintain && space(given) == Space::Full && lowers_quota(given);
     let full = (is_full || hopes).then(|| {
         let (reason, help) = no_room(given.desired, reading);
@@ -163,15 +165,15 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         Blocked::because(Code::QuotaReached, reason, help).about("etcd.quota")
     });
     let raised = asked().find_map(|(health, precondition)| raised(roster, &health.forbidding(precondition)));
-    // A restart may be what brings the members back to one version.
+    // Version skew does not block restarts, because they may be what resolves it.
     let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
     let changes_members = guarded.iter().any(|(_, precondition)| changes(precondition));
     let skew = size_to_keep(moves).filter(|_| changes_members).and_then(|size| skew(reading, size));
     leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
 }
 
-/// A learner can be neither restarted with a larger quota nor defragmented, so it would raise
-/// the alarm again.
+/// Blocks a plan that keeps a learner while the NOSPACE alarm is active. A learner can neither restart with a
+/// larger quota nor be defragmented, so it would raise the alarm again.
 fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
     let (first, last) = (&moves.first()?.before, &moves.last()?.after);
     if !first.has_alarm || !first.quorum {
@@ -197,8 +199,7 @@ fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {
         .is_some_and(|has| desired.stack.etcd.quota < has)
 }
 
-/// Whether the guarded action needs healthy voters: restarting a member that serves
-/// nothing need not wait for the others.
+/// Returns true if a precondition requires healthy voters. Restarting a member that is already down does not.
 fn needs_health(state: &State, precondition: &Precondition) -> bool {
     match precondition {
         Precondition::VotersHealthy | Precondition::Removable { .. } | Precondition::MayPause { .. } => true,
@@ -207,11 +208,11 @@ fn needs_health(state: &State, precondition: &Precondition) -> bool {
     }
 }
 
-/// The voters as they will be by then.
+/// Predicts the voters' health and the active alarms at the point where the plan reaches `state`.
 fn health(given: Given<'_>, state: &State) -> Health {
     let Given { desired, roster, .. } = given;
     let ours = state.members.keys().filter(|ordinal| !state.learns(**ordinal)).map(|ordinal| {
-        // Nothing is wrong with members that join along the way.
+        // Members that join during the plan are assumed to be healthy.
         let known = roster.at(*ordinal).filter(|known| known.listed.is_some());
         let sick = if state.is_dead(*ordinal) { known } else { None };
         Voter {
@@ -238,16 +239,17 @@ fn health(given: Given<'_>, state: &State) -> Health {
         let whose = roster.with_id(alarm.member_id);
         alarm.is_of_corruption() && whose.is_some_and(|known| state.left.contains(&known.ordinal))
     };
-    // While the wanted quota has no room, that is reported in numbers instead.
+    // A database that exceeds the desired quota gets its own message, so its NOSPACE alarm is skipped here.
     let is_told = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
-    // The first member of a move is freed of it before any other joins.
+    // `--move-in` blocks writes to its source with a CORRUPT alarm (the fence), which is copied with the data. It
+    // is cleared before a second member joins, so it blocks nothing.
     let fence = given.observed.live.journal.found().and_then(|it| Some(it.moving.as_ref()?.fence.alarm()));
     let alarms = alarms.filter(|alarm| !has_left(alarm) && !is_told(alarm) && Some(*alarm) != fence.as_ref());
     Health { voters: ours.chain(others).collect(), alarms: alarms.cloned().collect() }
 }
 
-/// An unknown member that leads does not hand over leadership by itself.
+/// Blocks the removal of an unknown member that is the leader. The user must transfer leadership first.
 fn unknown_member_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
     let leader = roster.reading?.leader().filter(|id| roster.with_id(*id).is_none())?;
     let goes = |action: &Action| matches!(action, Action::RemoveMember { id: Some(id), .. } if *id == leader);
@@ -296,7 +298,7 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
     )
 }
 
-/// What a plan that leaves members alone should still say about them.
+/// Warns about a full database and unhealthy members. Used for plans that do not change the members.
 pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, roster, .. } = given;
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
@@ -310,7 +312,7 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
             None if what == Ailment::Corrupt => {
                 format!("{name} {what}; {} rebuilds it from the other members", Command::replace(name))
             }
-            // Its data is most likely intact, and a new member would meet the same fault.
+            // Do not suggest `--replace`: the data is probably intact, and a new member would fail the same way.
             None if known.evidence().is_some() && known.pod.is_some_and(Pod::runs) => {
                 format!("{name} {what}")
             }
@@ -330,7 +332,7 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     full.into_iter().chain(sick.filter_map(say)).collect()
 }
 
-/// Why the first member of a cluster that is being bootstrapped does not run, if that is known.
+/// During bootstrap, explains why the first member is not running, if the cause is known.
 pub fn founder_is_down(given: Given<'_>) -> Option<String> {
     let founder = given.roster.at(0)?;
     (!given.bootstrapped).then_some(format!(
@@ -351,7 +353,7 @@ fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
     Some(Blocked::because(Code::Alarm, reason, remedy(first, roster.with_id(first.member_id))))
 }
 
-/// What clears the cause of an alarm.
+/// Returns advice on how to resolve an alarm.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/>
 /// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
 fn remedy(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
@@ -368,25 +370,25 @@ fn remedy(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     }
 }
 
-/// The number of members with which a change of version has to end first, if the moves lead to another number.
+/// If the moves resize the cluster, returns the current size, at which a version change must finish first.
 ///
-/// A cluster that can lose no voter grows before its members restart, so the new members already have the next
-/// version. Such a run must be able to resume.
+/// Returns `None` when growing a cluster that tolerates no failures. Such a cluster grows before its members
+/// restart, so mixed versions are expected, and an interrupted run must be able to resume.
 fn size_to_keep(moves: &[Moved]) -> Option<usize> {
     let (first, last) = (&moves.first()?.before, &moves.last()?.after);
     let grows_first = can_lose(first.voters()) == 0 && last.size() > first.size();
     (!grows_first && first.size() != last.size()).then_some(first.size())
 }
 
-/// Members that run two minor versions: an upgrade or downgrade is half done, and until
-/// it is finished the cluster keeps this `size`.
+/// Blocks resizing while members run different minor versions. The cluster must stay at `size` until the upgrade or
+/// downgrade has finished.
 /// <https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/>
 fn skew(reading: &EtcdReading, size: usize) -> Option<Blocked> {
     let minor = |version: &str| version.rsplit_once('.').map(|(minor, _)| minor.to_owned());
     let answers = || reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     let minors: BTreeSet<Option<String>> = answers().map(|(_, status)| minor(&status.version)).collect();
     let all: Vec<String> = answers().map(|(name, status)| format!("{name} {}", status.version)).collect();
-    // An adopted cluster gets its next version and its volumes in one go.
+    // Allow skew when adopting a cluster with an old etcd version, which is upgraded and given volumes at once.
     let is_on_the_way = |status: &Status| status.version.parse().is_ok_and(Version::is_on_the_way);
     let adopts = answers().any(|(_, status)| is_on_the_way(status));
     (minors.len() > 1 && !adopts).then(|| {
@@ -398,18 +400,18 @@ fn skew(reading: &EtcdReading, size: usize) -> Option<Blocked> {
     })
 }
 
-/// Voters that are not healthy, and those of them that do not answer at all.
+/// Returns the ordinals of the unhealthy voters, and the subset that shows no sign of life.
 pub fn sick(roster: &Roster<'_>, members: &BTreeMap<usize, Listed>) -> (BTreeSet<usize>, BTreeSet<usize>) {
     let votes =
         |known: &&Known<'_>| matches!(members.get(&known.ordinal), Some(Listed::Voter | Listed::Unstarted));
-    // Without a member list, none counts as healthy.
+    // Without a member list, every voter counts as unhealthy.
     let is_sick = |known: &&Known<'_>| roster.reading.is_none() || roster.ailment(known).is_some();
     let sick: Vec<&Known<'_>> = roster.members().filter(votes).filter(is_sick).collect();
     let silent = sick.iter().filter(|known| !known.may_be_serving()).map(|known| known.ordinal).collect();
     (sick.iter().map(|known| known.ordinal).collect(), silent)
 }
 
-/// Voters that do not keep up with the leader.
+/// Returns the voters that have fallen behind the leader.
 pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
     let lags = |known: &&Known<'_>| {
         let answer = roster.reading.zip(known.answer());
@@ -418,7 +420,7 @@ pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
     roster.members().filter(lags).map(|known| known.ordinal).collect()
 }
 
-/// Members that have raised a CORRUPT alarm.
+/// Returns the members that have a CORRUPT alarm.
 pub fn corrupt(roster: &Roster<'_>) -> BTreeSet<usize> {
     roster.members().filter(|known| known.is_corrupt()).map(|known| known.ordinal).collect()
 }

@@ -1,4 +1,4 @@
-//! What a plan shows about members that do not serve.
+//! Adds diagnostics, such as Events and log lines, to a plan for members that are not serving clients.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use crate::world::{
     rules::causes::Cause,
 };
 
-/// A warning for each, with a line for its cause and for each piece of evidence.
+/// Returns one warning per member that has evidence. It lists the cause, if known, followed by the evidence.
 pub fn warnings(roster: &Roster<'_>) -> Vec<String> {
     let mut shown = BTreeSet::new();
     let warning = |known: &Known<'_>| {

@@ -1,10 +1,10 @@
-//! Which members count as healthy? `status`, the head of a plan and the metrics all ask here.
+//! Decides which members count as healthy in `status`, the plan's header and the metrics.
 //!
-//! A member is healthy if etcd lists it, its volume has its own data, nothing in its answer is wrong, and it accepts
+//! A member is healthy if etcd lists it, its volume holds its own data, its status shows no problem, and it accepts
 //! new connections.
 //!
-//! For example, `orders-1` answers this tool and follows the leader, but the CA that it has loaded has expired. It
-//! refuses every new client, so only two of three voters are healthy.
+//! For example, `orders-1` responds to this tool and follows the leader, but the CA that it loaded has expired. It
+//! rejects every new client, so only two of three voters are healthy.
 
 use jiff::Timestamp;
 
@@ -19,8 +19,8 @@ use crate::{
     },
 };
 
-/// The healthy members, learners too, by ordinal; none if no member list was read. Without `now`, a member that has
-/// loaded an expired CA counts as healthy.
+/// Returns the healthy voters and learners in ordinal order, or nothing if the member list could not be read. The
+/// CAs that members have loaded are only checked if `now` is given.
 pub fn members<'a>(
     desired: &Desired,
     observed: &Observed,
@@ -40,7 +40,7 @@ pub fn members<'a>(
     roster.members().filter_map(if_healthy).collect()
 }
 
-/// The names of the voters among the healthy members.
+/// Returns the names of the healthy voters.
 pub fn voters<'a>(
     desired: &Desired,
     observed: &Observed,

@@ -1,4 +1,4 @@
-//! What a cluster cannot do while it goes to sleep, or sleeps: everything that needs running members.
+//! Prevents hibernation from being combined with changes that need running members.
 
 use super::{peer_urls, procedures::State, upgrade};
 use crate::{
@@ -11,8 +11,8 @@ use crate::{
     value::certificate::Side,
 };
 
-/// Why the cluster cannot hibernate with this plan. The request would be dropped, or take effect on
-/// all members at once when they wake.
+/// Blocks hibernation while another change is pending. That change would otherwise be dropped, or reach all members
+/// at once when they start again.
 pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Option<Blocked> {
     let has_learner = state.members.keys().any(|ordinal| state.learns(*ordinal));
     let is_joining = has_learner || state.window != Some(Window::Sealed) || !state.unrecorded.is_empty();

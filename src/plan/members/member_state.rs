@@ -1,5 +1,5 @@
-//! What membership is decided from: the live objects and everything known about the
-//! members, as a state, or the reasons why there is none.
+//! Builds the `State` from which member changes are planned, using the live objects, the journal and etcd's
+//! responses.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,19 +43,18 @@ mod reasons;
 
 pub use reasons::to_replace;
 
-/// Whether membership can be decided.
+/// The result of determining the members' state.
 pub enum MemberState {
-    /// It is decided from this.
+    /// Member changes can be planned from this state.
     Known(Box<State>),
-    /// It cannot be, for these reasons.
+    /// Member changes are blocked for these reasons.
     Blocked(Vec<Blocked>),
-    /// Nothing is decided: the members could not be read, are cut off or would move to another port, which is
-    /// reported elsewhere.
+    /// The members could not be queried, need new certificates first, or would change their peer port. Each of
+    /// these is reported elsewhere.
     Unknown,
 }
 
 impl MemberState {
-    /// The state, unless there is a reason against it.
     fn unless(reasons: Vec<Blocked>, state: State) -> Self {
         if reasons.is_empty() { MemberState::Known(Box::new(state)) } else { MemberState::Blocked(reasons) }
     }
@@ -69,7 +68,7 @@ impl MemberState {
     }
 }
 
-/// The state of members that keep their data, or every reason why it cannot be determined.
+/// Determines the members' state for any plan other than a restore.
 pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> MemberState {
     let Given { desired, observed, roster, intended, now, .. } = given;
     let live = &observed.live;
@@ -86,7 +85,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
     plain.recreate.is_due = found.recreated.contains_key(&desired.names.stateful_set());
     plain.rollout.rotations = rotation::rotations(given, &found.issues);
     let Some(id) = recorded else {
-        // A founder that refuses every connection never shows that it leads.
+        // If the first member rejects all connections, it must restart before we can see it become the leader.
         let state = State { refusing: outlived.refusing, ..plain };
         return MemberState::unless(
             reasons::against_bootstrap(given, |claim| restore::is_elsewhere(live, claim)),
@@ -112,7 +111,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
     blocked.extend(reasons::lost_volumes(roster, &state));
     blocked.extend(reasons::members_in_doubt(given, &state));
     blocked.extend(volumes::refused(given, &state));
-    // A lost quorum that a move would restore blocks nothing, unless something else does.
+    // Report a lost quorum only if no move could help, or if the plan is blocked anyway.
     let sleeps = state.hibernates && !state.has_pods;
     if !sleeps && !state.quorum && (!blocked.is_empty() || procedures::next(&state).is_none()) {
         match &observed.members {
@@ -120,7 +119,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
             Members::NotRunning
                 if state.recreate.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
             Members::NotRunning => blocked.push(reasons::not_running(desired, &state, id)),
-            // Reported once, as something that could not be read.
+            // The failed read is reported elsewhere.
             Members::Failed(_) if blocked.is_empty() => return MemberState::Unknown,
             Members::Failed(_) => {}
         }
@@ -128,8 +127,8 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
     MemberState::unless(blocked, state)
 }
 
-/// Members that will refuse the certificates that this plan issues. Those that keep their data in their
-/// pods are left to the next plan.
+/// Returns the members that will reject the new certificates when this plan replaces a lost CA. Members that keep
+/// their data in their pods are handled by the next plan.
 fn with_lost_authority(given: Given<'_>) -> BTreeSet<usize> {
     if given.desired.names.data_in_pods || !lost_authority::is_pending(given) {
         return BTreeSet::new();
@@ -141,7 +140,7 @@ fn with_lost_authority(given: Given<'_>) -> BTreeSet<usize> {
     given.ordinals(may_run)
 }
 
-/// What the objects alone say.
+/// Builds the part of the state that depends only on the stack file and Kubernetes objects, not on etcd.
 pub fn objects(given: Given<'_>) -> State {
     let Given { desired, observed, .. } = given;
     let names = &desired.names;
@@ -174,7 +173,7 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
     let (sick, silent) = cluster_health::sick(roster, &members);
     let has_lost_claim =
         |known: &Known<'_>| members.contains_key(&known.ordinal) && known.lost_claim().is_some();
-    // A list that no quorum confirmed may be incomplete.
+    // Without a quorum, the member list may be incomplete, so it does not prove that a member has left.
     let has_left = |known: &Known<'_>| {
         let (ordinal, recorded) = (known.ordinal, known.record.is_some());
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
@@ -208,11 +207,11 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
     State { lost: reasons::dispensable(given, &state), ..state }
 }
 
-/// `reloading` are the members that must load other authorities.
+/// Works out the pending restarts and volume expansions. `reloading` are the members that must load new CAs.
 fn rollout(given: Given<'_>, template: &Template, reloading: &BTreeSet<usize>, state: &State) -> Rollout {
     let (outdated, small) = (outdated(given, template), volumes::small(given, state));
     Rollout {
-        // A member that has lost its claim would not survive a restart.
+        // A member that has lost its PVC would not survive a restart.
         outdated: &(&outdated | reloading) - &state.without_claim,
         reloading: reloading - &outdated,
         rotations: state.rollout.rotations.clone(),
@@ -223,8 +222,8 @@ fn rollout(given: Given<'_>, template: &Template, reloading: &BTreeSet<usize>, s
     }
 }
 
-/// Members that refuse each other restart together. A member that would lose its data with that
-/// stays as it is, and is dead to the others from then on.
+/// Excludes members that have lost their PVC from the joint restart that reloads the CAs, provided that the rest
+/// form a quorum. Restarting would delete their data. They count as dead, since the others will reject them.
 fn without_those_left_behind(mut state: State) -> State {
     let left: BTreeSet<usize> = state.refusing.intersection(&state.without_claim).copied().collect();
     if !state.in_pods && state.voters().saturating_sub(left.len()) >= quorum(state.voters()) {
@@ -235,7 +234,7 @@ fn without_those_left_behind(mut state: State) -> State {
     state
 }
 
-/// What no run has done since maintenance was requested.
+/// Returns the work that remains for `--maintain`, skipping what an interrupted run has already done.
 fn maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenance {
     // A learner refuses to defragment.
     let is_due = |known: &Known<'_>| {
@@ -244,9 +243,10 @@ fn maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenan
     Maintenance { is_compacted: given.intended.is_past_compaction(), members: given.ordinals(is_due) }
 }
 
-/// The StatefulSet that is gone. It needs a replica for every member's pod that may exist
-/// or must come back: with too few, it would delete pods of members. A list that no
-/// quorum confirmed may be incomplete.
+/// If the StatefulSet was deleted, works out how to recreate it.
+///
+/// It needs a replica for every member pod that exists or must return, or it would delete running members. Without
+/// a quorum, the member list may be incomplete, so pods and journal records count too.
 fn gone(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
     let Given { desired, observed, roster, .. } = given;
     if !observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent) {
@@ -261,8 +261,7 @@ fn gone(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
     Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: given.ordinals(has_pod) })
 }
 
-/// Members by ordinal, with their IDs: from etcd's list if there is one, otherwise as
-/// last recorded.
+/// Returns each member's ID and status by ordinal. Uses etcd's member list, or else the journal and the PVCs.
 fn listed(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     let Given { observed, roster, .. } = given;
     let by_claims = known_by_claims(given);
@@ -289,20 +288,20 @@ fn listed(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     roster.members().filter_map(|known| Some((known.ordinal, listed(known)?))).collect()
 }
 
-/// The ID of a member that is known only by its claim: etcd never assigns it.
+/// A placeholder ID for a member that is inferred from its PVC. etcd never assigns this ID.
 const NOT_KNOWN: Id = Id(0);
 
-/// Members known only by their claims, because the journal was deleted, as after a
-/// `destroy` that kept the claims. Either each claim says which cluster's data it holds,
-/// or none counts as a member's. A member that left is included if its claim stayed: etcd
-/// does not let it in again.
+/// Infers the members from their PVCs if the journal lists none, for example after a `destroy` that kept the PVCs.
+///
+/// Returns nothing unless every PVC is annotated with a cluster ID. A former member whose PVC was kept is included,
+/// which is safe because etcd will not let it rejoin.
 fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let none = Journal::default();
     let journal = match &live.journal {
         Lookup::Found(journal) => journal,
         Lookup::Absent => &none,
-        // A journal that could not be read may know them.
+        // The unreadable journal may still list the members, so do not guess.
         Lookup::Failed(_) => return BTreeSet::new(),
     };
     if !journal.members.is_empty() || journal.founding.is_some() && journal.cluster_id.is_none() {
@@ -310,7 +309,7 @@ fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
     }
     let counts = |claim: &&Claim| !claim.cluster_id.is_some_and(|id| journal.is_dormant(id));
     let mut claims = live.claims.found().into_iter().flatten();
-    // A run records the cluster, and then its first member. In between, that member is the only one.
+    // Bootstrap records the cluster ID before it records the first member. In between, only ordinal 0 exists.
     if let Some(first) = journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref()) {
         let is_there = claims.clone().any(|claim| claim.uid == *first && !claim.terminating);
         let is_alone = claims.filter(counts).all(|claim| claim.uid == *first);
@@ -319,13 +318,13 @@ fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
     if claims.any(|claim| counts(&claim) && (claim.cluster_id.is_none() || claim.terminating)) {
         return BTreeSet::new();
     }
-    // Ordinals have no gaps, so a lower one without a claim has lost it.
+    // Ordinals are contiguous, so a lower ordinal without a PVC is a member that has lost its PVC.
     let highest =
         roster.members().filter(|known| known.claim.iter().any(counts)).map(|known| known.ordinal).max();
     highest.into_iter().flat_map(|highest| 0..=highest).collect()
 }
 
-/// Says that the members are known by their claims, if nothing else records them.
+/// Warns that the journal was deleted and that the members were inferred from their PVCs.
 pub fn known_by_claims_warning(given: Given<'_>) -> Option<String> {
     let Given { observed, roster, .. } = given;
     let ordinals = known_by_claims(given);
@@ -356,7 +355,7 @@ fn unknown_member_roles(given: Given<'_>) -> BTreeMap<Id, Role> {
     asked.map(|member| (member.id, member.role)).collect()
 }
 
-/// Unfinished replacements: the old member is still listed, or none is.
+/// Returns the requested replacements whose new member has not been added to etcd yet.
 fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<usize, Replacing> {
     let how = |(name, old): (&String, &Replaced)| {
         let ordinal = given.desired.names.ordinal_named(name)?;
@@ -372,8 +371,8 @@ fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<us
     given.intended.replace.iter().filter_map(how).collect()
 }
 
-/// Voters that the journal does not have, or has with another ID or URL, or whose claims do not name this
-/// cluster and its folder.
+/// Returns the voters that must be recorded: their journal entry is missing or has a different ID or peer URL, or
+/// their PVC is not annotated with the current cluster ID and data directory.
 fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
     let folder = data_folder(given.desired, &given.observed.live);
     let misleads = |claim: &Claim| {
@@ -386,14 +385,14 @@ fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet
         let is_there = known.listed.is_some_and(|member| member.peer_urls == [url.as_str()]);
         known.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
     };
-    // A member without a volume joins again.
+    // Skip members without a PVC. They are recorded when they rejoin.
     given.ordinals(|known| match (ids.get(&known.ordinal), known.claim) {
         (Some((id, Listed::Voter)), Some(claim)) => misleads(claim) || !is_known(known, *id),
         _ => false,
     })
 }
 
-/// Claims with data of dormant clusters, and no other.
+/// Returns the PVCs that only hold data from before a restore, in inactive data directories.
 fn claims_with_dormant_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let is_elsewhere =
@@ -401,7 +400,7 @@ fn claims_with_dormant_data(given: Given<'_>) -> impl Iterator<Item = (usize, Vo
     roster.members().filter(is_elsewhere).map(unused)
 }
 
-/// A claim that the next member can use as it is, unless its volume was deleted.
+/// Classifies a PVC that the current cluster has not used. A new member can reuse it unless its volume was deleted.
 pub fn unused(known: &Known<'_>) -> (usize, Volume) {
     (known.ordinal, if known.volume_is_gone() { Volume::Old } else { Volume::Elsewhere })
 }
@@ -417,7 +416,7 @@ fn claims(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize
             return Some(match members.contains_key(&known.ordinal) {
                 true if replaced.is_some_and(|old| old.id == known.id() && is_new(old)) => Volume::Fresh,
                 true => Volume::Held,
-                // A pod that no member has started in waits without data.
+                // Only the recorded pod holds old data. Any other pod is empty and waiting to join.
                 false if is_recorded => Volume::Old,
                 false => Volume::Fresh,
             });
@@ -442,9 +441,8 @@ fn claims(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize
     all.chain(elsewhere).collect()
 }
 
-/// Members whose pods were not made from the template as it will be, or that someone
-/// asked to restart. With a new template, this includes members whose pods the old
-/// template kept from being created.
+/// Returns the members whose pods do not match the desired template, or that the user asked to restart. If the
+/// template changes, this includes missing pods, which the old template may have prevented from being created.
 fn outdated(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let stateful_set = live.object(&desired.names.stateful_set());
@@ -462,8 +460,10 @@ fn outdated(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
     given.ordinals(|known| known.pod.is_some_and(|pod| older(pod) || goes(pod)))
 }
 
-/// The revision of the current template; `None` if nothing tells. A template that the
-/// controller has not seen yet has an older revision, or `Some("")`, which no pod has.
+/// Returns the controller revision of the StatefulSet's current pod template, or `None` if it has no status yet.
+///
+/// If the controller has not observed the template yet, returns an earlier revision with the same template or,
+/// failing that, `Some("")`, which matches no pod.
 pub fn current_revision<'a>(live: &'a Live, stateful_set: &'a Object) -> Option<&'a str> {
     let body = &stateful_set.body;
     let seen = body.pointer("/status/observedGeneration").and_then(Value::as_i64)?;

@@ -1,5 +1,4 @@
-//! What happens to the members: the remaining moves, and what a reviewer should know
-//! about them.
+//! Plans the changes to the members, and collects the related warnings and blocking reasons.
 
 use std::ops::Range;
 
@@ -24,21 +23,20 @@ use crate::{
     world::observed::Unread,
 };
 
-/// What happens to the members.
+/// The planned changes to the members.
 pub struct Moves {
-    /// The moves.
     pub moves: Vec<Moved>,
-    /// Voters before the first move and after the last.
+    /// The number of voters before the first move and after the last.
     pub voters: BeforeAfter,
     /// How many voters can be lost before the first move.
     pub can_lose: usize,
     /// Whether nothing is left to do after the last move.
     pub complete: bool,
-    /// If all members of a cluster that serves stop: those that must find a node to end the outage.
+    /// If the plan stops a serving cluster, the ordinals whose pods must be scheduled again to end the outage.
     pub to_return: Range<usize>,
 }
 
-/// What the members add to the comparison of objects.
+/// The changes, warnings and blocking reasons that member planning adds to the `Comparison`.
 #[derive(Default)]
 pub struct MemberFindings {
     changes: Vec<Change>,
@@ -57,14 +55,14 @@ impl MemberFindings {
     }
 }
 
-/// Plans the members of a cluster that keeps its data.
+/// Plans the member changes for any plan other than a restore.
 pub fn membership(
     given: Given<'_>,
     state: &MemberState,
     inputs: &Inputs<'_>,
     found: &Comparison,
 ) -> (Moves, MemberFindings) {
-    // Pods are brought back without asking any member.
+    // Without a quorum, the plan only brings pods back, which needs no response from etcd.
     let is_emergency = state.known().is_some_and(|state| state.recorded && !state.quorum);
     let must_answer = given.bootstrapped && !found.cut_off && !is_emergency;
     let draft = DraftMoves::new(given, state, inputs, found, must_answer);
@@ -79,19 +77,19 @@ pub fn membership(
     draft.finish(state.known().map_or_else(|| given.roster.voters(), State::voters), warnings, unhealthy)
 }
 
-/// The moves from a state, before their warnings and reasons are known.
+/// Planned moves whose warnings and blocking reasons have not been collected yet.
 pub struct DraftMoves<'a> {
     given: Given<'a>,
     state: &'a MemberState,
     found: &'a Comparison,
     moves: Vec<Moved>,
-    /// Why there are no moves, although there is a state.
+    /// Set if planning hit the limit on the number of moves.
     endless: Option<Blocked>,
     unread: Option<Unread>,
 }
 
 impl<'a> DraftMoves<'a> {
-    /// `must_answer` says whether nothing can be planned unless the members could be asked.
+    /// Plans the moves. If `must_answer` is true and the members could not be queried, no moves are planned.
     pub fn new(
         given: Given<'a>,
         state: &'a MemberState,
@@ -114,8 +112,8 @@ impl<'a> DraftMoves<'a> {
         draft
     }
 
-    /// Adds the findings that all plans share to this plan's own `warnings` and `reasons`. `before` is the
-    /// number of voters now.
+    /// Combines the caller's `warnings` and `reasons` with the findings common to all plans. `before` is the
+    /// current number of voters.
     pub fn finish(
         self,
         before: usize,
@@ -138,10 +136,10 @@ impl<'a> DraftMoves<'a> {
         }
         let DraftMoves { found, moves, endless, unread, .. } = self;
         findings.blocked.extend(endless.into_iter().chain(reasons));
-        // Scaling up by hand settles who owns the replicas, too.
+        // If the user must scale up by hand, skip the field conflicts: scaling changes who owns `spec.replicas`.
         let too_few = needs_our_stateful_set(given, &moves);
         let shared = too_few.map_or_else(|| shared_fields(given, &moves), |reason| vec![reason]);
-        // The dry run of an object may have met the same fields.
+        // An object's dry run may already have reported the same conflicts.
         findings.blocked.extend(shared.into_iter().filter(|reason| !found.blocked.contains(reason)));
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
         findings.warnings.extend(tolerates_no_failure(voters));
@@ -158,7 +156,7 @@ impl<'a> DraftMoves<'a> {
         }
     }
 
-    /// Warnings about where the members and their data come from.
+    /// Returns warnings about the existing cluster, such as a deleted journal or settings lost in an adoption.
     fn about_the_cluster(&self) -> Vec<String> {
         let given = self.given;
         let mut all = Vec::from_iter(match self.state {
@@ -172,7 +170,7 @@ impl<'a> DraftMoves<'a> {
         all
     }
 
-    /// Warnings about what the moves leave behind, or leave as it is.
+    /// Returns warnings about problems that will remain after the moves.
     fn about_the_moves(&self, state: &State) -> Vec<String> {
         let given @ Given { desired, observed, .. } = self.given;
         let (last, mut all) = match self.moves.last() {
@@ -190,12 +188,12 @@ impl<'a> DraftMoves<'a> {
         all
     }
 
-    /// Whether only a quorum is missing, and changed objects may be just what the members need for one. No object
-    /// helps once too many members have lost their data.
+    /// Returns true if a lost quorum is the only blocker and the planned object changes might restore it. They
+    /// cannot if too many members have lost their data.
     fn may_regain_quorum(&self) -> bool {
         let Given { desired, observed, roster, .. } = self.given;
         let MemberState::Blocked(reasons) = self.state else { return false };
-        // Only a move recreates the StatefulSet.
+        // A deleted StatefulSet does not count: recreating it takes a move, and a blocked state has no moves.
         let gone = Some(desired.names.stateful_set()).filter(|key| observed.live.object(key).is_none());
         let may_help = |change: &Change| {
             change.key != desired.names.budget()
@@ -220,8 +218,8 @@ fn tolerates_no_failure(BeforeAfter { before, after }: BeforeAfter) -> Option<St
         .then(|| format!("afterwards the cluster tolerates no failures: every restart means downtime{copy}"))
 }
 
-/// Whether nothing is left after the last move. If pods outlived their StatefulSet, their
-/// template is unknown until the new one has adopted them.
+/// Returns true if no further plan is needed after these moves. Orphaned pods always need one, because we cannot
+/// tell whether they are outdated until the new StatefulSet has adopted them.
 fn is_complete(state: &State, moves: &[Moved]) -> bool {
     let last = moves.last().map_or(state, |last| &last.after);
     !state.has_orphans()
@@ -230,8 +228,8 @@ fn is_complete(state: &State, moves: &[Moved]) -> bool {
         && (state.hibernates || !state.recorded || last.quorum)
 }
 
-/// Another tool's StatefulSet is only replaced while it has a pod for each member. Until then, this
-/// tool cannot change it.
+/// Blocks an adoption that would have to scale the other tool's StatefulSet. We cannot change that StatefulSet
+/// before recreating it, and only recreate it when it has a pod for every member.
 fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
     let key = given.desired.names.stateful_set();
     let changes_it = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == key);
@@ -240,8 +238,8 @@ fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> 
     Some(adopt_cluster::too_few_replicas(given.desired, first.after.replicas))
 }
 
-/// Fields that the moves change and that others own too: without force, an apply would be
-/// rejected in the middle of the run.
+/// Blocks the plan if the moves change fields that another field manager owns. Server-side apply would otherwise
+/// fail with a conflict in the middle of the run.
 fn shared_fields(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let contested =
         |wanted: &Object, live: &Object, fields: &[Path]| field_owner::contested(given, wanted, live, fields);

@@ -1,4 +1,4 @@
-//! What a plan may do while pods have data that is not their members'.
+//! Restricts plans while a member's volume may hold the data of another member or cluster (a `Mixup`).
 
 use crate::{
     plan::{Blocked, Code, Plan},
@@ -8,7 +8,8 @@ use crate::{
     },
 };
 
-/// Blocks a plan unless it deals with each such pod. A restart would let it serve again.
+/// Blocks the plan unless it replaces each affected member, restores the cluster or ends the stack. Otherwise a
+/// restart could let such a member serve the wrong data again.
 pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
     let (intended, mut reasons) = (&plan.intended, Vec::new());
     for known in roster.members() {
@@ -17,7 +18,8 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
         };
         let restores =
             intended.restore.as_ref().is_some_and(|it| !it.is_recovery() || known.stopped_for().is_some());
-        // No restart lets that one serve, and the plan may be what brings the others back.
+        // With `Mixup::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may also be
+        // needed to bring the other members back.
         let is_harmless = known.mixup() == Some(&Mixup::Unseen) && plan.blocked.is_empty();
         if !is_harmless && !restores && intended.end.is_none() && !intended.replace.contains_key(&known.name)
         {
@@ -37,7 +39,7 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
             ));
         }
     }
-    // The other reasons would take these members for dead ones.
+    // Drop the plan's other blocking reasons, which would wrongly describe these members as dead.
     if !reasons.is_empty() {
         plan.blocked = reasons;
     }

@@ -1,8 +1,8 @@
-//! Switches TLS between members on or off while the cluster serves.
+//! Turns peer TLS on or off without downtime.
 //!
-//! etcd lists the URL at which each member is reached by the others. A member that restarts
-//! with another scheme no longer listens there. So each gets both URLs first: the others try
-//! the next one when the first fails.
+//! Members dial each other at the peer URLs in etcd's member list. Once a member restarts with a different scheme,
+//! its old URL stops working. We therefore register both URLs before the restarts, because peers try the second URL
+//! when the first fails.
 //!
 //! ```text
 //! http://orders-0…   http://orders-0…, https://orders-0…   https://orders-0…
@@ -22,14 +22,13 @@ use crate::{
 /// Changes to the peer URLs in etcd's member list.
 #[derive(Debug, Default)]
 pub struct PeerUrls {
-    /// Before the template is applied.
+    /// The step to run before the pod template is applied.
     pub first: Option<Step>,
-    /// After the last restart.
+    /// The step to run after the last restart.
     pub last: Option<Step>,
 }
 
-/// Plans them around the moves. What prevents them is added to the result of comparing
-/// objects.
+/// Plans the peer URL updates before and after the moves. Adds any blocking reason to the comparison.
 pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> PeerUrls {
     let Given { desired, roster, bootstrapped, .. } = given;
     let names = &desired.names;
@@ -40,14 +39,14 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     let alone = || {
         let title = format!("list each member only at its peer URL {how}");
         let step = set(given, title, wanted, |member, urls| member.peer_urls != urls)?;
-        // A member that is lost could never be replaced if this waited for it.
+        // Do not require healthy voters during a replacement, or a lost member could never be replaced.
         let replaces = !given.intended.replace.is_empty();
         Some(if replaces { Step { before: vec![Precondition::PeersSpeak { tls }], ..step } } else { step })
     };
     let is_sick = moves.first().is_some_and(|one| !one.before.sick.is_empty());
     if !is_switched(given) {
         let step = if bootstrapped && is_confirmed { alone() } else { None };
-        // It needs every voter, so a restart that may heal one comes first.
+        // The update requires healthy voters, so it runs after any restart that might fix an unhealthy one.
         return if is_sick && !changes_members(moves) {
             PeerUrls { first: None, last: step }
         } else {
@@ -74,15 +73,16 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     PeerUrls { first, last: last.map(|last| last.requires([Precondition::PeersSpeak { tls }])) }
 }
 
-/// Whether members have the other mode: in their pods, or if none runs, in the URLs in their data.
+/// Returns true if members use a different peer TLS mode than the stack file asks for. Looks at the pods or, if
+/// there are none, at the peer URLs in the journal.
 pub fn is_switched(given: Given<'_>) -> bool {
     let (roster, tls) = (given.roster, given.desired.names.peer_tls);
-    // The pod of a member that was removed is recreated before another one joins.
+    // Ignore a removed member's pod, because it is recreated before the replacement joins.
     let counts = |known: &&Known<'_>| known.listed.is_some() || !roster.has_quorum();
     let mut pods = roster.members().filter(counts).filter_map(|known| known.pod).peekable();
     match pods.peek() {
         Some(_) => pods.any(|pod| pod.plain.contains(&Side::Peer) == tls),
-        // Most of them decide: a member that was removed during a switch keeps its old URL.
+        // Go by the majority, because a member that was removed during a switch keeps its old URL in the journal.
         None => {
             let records = || roster.members().filter_map(|known| known.record);
             2 * records().filter(|one| one.peer_url.starts_with("http:") == tls).count() > records().count()
@@ -90,16 +90,16 @@ pub fn is_switched(given: Given<'_>) -> bool {
     }
 }
 
-/// Whether members are listed at both URLs and have yet to restart. A new member is only told one
-/// URL of each, so it could not join.
+/// Returns true if a peer TLS switch has begun and some members still have to restart. No member can join during
+/// that time, because a new member is only given one of each peer's two URLs.
 pub fn is_under_way(given: Given<'_>) -> bool {
     let mut listed = given.roster.members().filter_map(|known| known.listed);
     let has_begun = has_no_old_mode(given) || listed.all(|member| member.peer_urls.len() > 1);
     given.roster.has_quorum() && is_switched(given) && has_begun
 }
 
-/// Whether an adoption has begun whose members use self-signed certificates, which no stack file
-/// can describe. If one is lost now, it can only be replaced after the switch.
+/// Returns true while adopting a cluster with self-signed peer certificates. A stack file cannot express that mode,
+/// so the switch cannot be reverted, and a lost member can only be replaced afterwards.
 fn has_no_old_mode(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
     let live = &observed.live;
     let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
@@ -108,7 +108,7 @@ fn has_no_old_mode(Given { desired, observed, intended, .. }: Given<'_>) -> bool
         && adopt_cluster::half_adopted(desired, live).is_none()
 }
 
-/// A step that sets the peer URLs of all members that need it.
+/// Builds a step that updates the peer URLs of the selected members, or `None` if there are none.
 fn set(
     given: Given<'_>,
     title: String,
@@ -137,8 +137,7 @@ fn changes_members(moves: &[Moved]) -> bool {
     moves.iter().flat_map(|one| &one.step.actions).any(joins_or_leaves)
 }
 
-/// Why TLS between members cannot be switched now. `begins_sick` says whether members have yet to be
-/// listed at both URLs, and one of them is unhealthy.
+/// Returns the reason why the peer TLS mode cannot change now, if any.
 fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Moved]) -> Option<Blocked> {
     let (bootstrapped, names) = (given.bootstrapped, &given.desired.names);
     let (why, help) = match () {

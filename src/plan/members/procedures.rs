@@ -1,33 +1,31 @@
-//! Decides on one membership change at a time, from what is there.
+//! Chooses the next change to the members, based only on their current state.
 //!
-//! [`next`] looks at a [`State`] and returns the single next [`Move`], or nothing if none
-//! is left. A plan is the result of calling it repeatedly, each time on the state that
-//! the last move leaves behind. So an interrupted plan resumes by itself: the state says
-//! how far it got.
+//! A *move* is a single change, such as promoting a learner, and becomes one step of the plan. [`next`] takes a
+//! [`State`] and returns the next [`Move`]. The planner calls it repeatedly, simulating each move on the state,
+//! until none is left. An interrupted run is resumed simply by planning again.
 //!
-//! Each procedure is a file. It says when it applies and which move is next, and for each
-//! move its preconditions, steps, waits, costs and resulting state. This file only says
-//! which procedure comes first.
+//! Each submodule implements one *procedure*: it decides when its moves apply, and defines their steps and their
+//! effect on the state. This file only sets the procedures' priority. The numbers below are ordinals.
 //!
 //! ```text
-//! bootstrap   open the founding window, start 0, record the cluster
-//! grow        invite 1 (learner, window), start 1, seal, promote 1, invite 2 ...
-//! shrink      save a snapshot, retire 4, delete its claim, retire 3 ...
-//! replace     save a snapshot, remove 1, empty 1; then it grows again
-//! restart     restart 2, restart 1, restart 0, the leader last
-//! resize      grow the volumes of 0, 1 and 2
-//! recreate    the StatefulSet, around its pods
-//! disarm      clear the alarm of a database that was full
-//! rotate      issue certificates by the next authority, trust only that one
-//! stop        all members, to hibernate or for a restore
-//! restore     bring a snapshot in, stop all members, and start them with other data
-//! maintain    delete the history, defragment 2, defragment 1, defragment 0
+//! bootstrap   allow 0 to bootstrap, start 0, record the cluster ID
+//! grow        add 1 as a learner, start 1, seal the cluster, promote 1, add 2 ...
+//! shrink      save a snapshot, remove 4, delete its PVC, remove 3 ...
+//! replace     save a snapshot, remove 1, delete its PVC and pod, continue with grow
+//! restart     restart 2, restart 1, restart 0 (the leader goes last)
+//! resize      expand the volumes of 0, 1 and 2
+//! recreate    recreate the StatefulSet while its pods keep running
+//! disarm      clear the NOSPACE alarm
+//! rotate      issue certificates from the new CA, then stop trusting the old CA
+//! stop        stop all members, for hibernation or a restore
+//! restore     stage a snapshot, stop all members, switch them to the restored data
+//! maintain    compact, defragment 2, defragment 1, defragment 0
 //! ```
 //!
-//! What helps a cluster that is not serving comes first, then what is in progress, then
-//! what is wanted. Members join as learners, one at a time: a voter that is added before
-//! it runs can freeze the cluster for good. They leave before their pods do, and a dead
-//! one leaves before another is added.
+//! Ending an outage has the highest priority, followed by finishing a change that is in progress, and then starting
+//! a new one. Members join one at a time as learners, because adding a voter that never starts can cost the cluster
+//! its quorum. A member is removed from etcd before its pod is deleted, and dead members are removed before new
+//! ones are added.
 //! <https://etcd.io/docs/v3.6/learning/design-learner/>
 //! <https://etcd.io/docs/v3.6/op-guide/runtime-configuration/>
 
@@ -60,7 +58,7 @@ pub use state::{
     Space, State, Volume,
 };
 
-/// The single next move; `None` if nothing is left.
+/// Returns the next move, or `None` if this plan can do nothing more.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     if let Some(restoring) = &state.restore {
         return Some(restore::next(state, restoring));
@@ -99,12 +97,12 @@ fn seal(state: &State) -> Option<Box<dyn Move>> {
     (state.window != Some(Window::Sealed)).then(grow::seal)
 }
 
-/// The next move of a cluster that serves.
+/// Returns the next move for a cluster that has a quorum.
 fn with_quorum(state: &State) -> Option<Box<dyn Move>> {
     let when =
         |applies: bool, next: fn(&State) -> Option<Box<dyn Move>>| if applies { next(state) } else { None };
     let may_join = !state.joins_wait && state.space != Space::Regained;
-    // No member pauses while another is dead.
+    // Defragmentation pauses a member, so dead members are removed first.
     maintain::next(state)
         .map(|next| replace::dead(state).unwrap_or(next))
         .or_else(|| disarm::next(state))
@@ -132,25 +130,22 @@ fn with_quorum(state: &State) -> Option<Box<dyn Move>> {
         .or_else(|| rotate::next(state))
 }
 
-/// A move as a step, with the state before and after it.
+/// The step for one move, with the states before and after it.
 #[derive(Clone, Debug)]
 pub struct Moved {
-    /// Before.
     pub before: State,
-    /// What is done.
     pub step: Step,
-    /// After.
     pub after: State,
 }
 
-/// Whether every member has the current template after these moves. Pods that have outlived their
-/// StatefulSet only restart in the next plan.
+/// Returns true if every member has the current pod template after these moves. Orphaned pods count as outdated,
+/// because only the next plan can restart them.
 pub fn leaves_no_restarts(moves: &[Moved]) -> bool {
     let outlived = moves.first().is_some_and(|first| first.before.has_orphans());
     !outlived && moves.last().is_none_or(|last| last.after.quorum && last.after.rollout.outdated.is_empty())
 }
 
-/// All remaining moves, as steps, or the reason that they do not end.
+/// Plans all remaining moves. Fails if they do not converge, which would be a bug.
 pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
     let all: Vec<_> = every(state).take(MOST).collect();
     if all.len() == MOST {
@@ -168,10 +163,10 @@ pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
     Ok(steps.collect())
 }
 
-/// More moves than any plan has: seven members, each replaced and restarted.
+/// Guards against an endless loop. Even replacing and restarting seven members takes fewer moves.
 const MOST: usize = 200;
 
-/// Each move, between the states before and after it.
+/// Simulates the remaining moves, yielding each as `(state before, move, state after)`.
 fn every(mut state: State) -> impl Iterator<Item = (State, Box<dyn Move>, State)> {
     std::iter::from_fn(move || {
         let (one, before) = (next(&state)?, state.clone());

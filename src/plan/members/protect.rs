@@ -1,7 +1,7 @@
-//! Stacks of earlier releases get the annotations that keep Argo CD from pruning them.
+//! Adds the annotations that prevent Argo CD from pruning to stacks created by earlier releases.
 //!
-//! For most objects, that is a change like any other. Claims are not applied from the stack file,
-//! so they need a step of their own.
+//! Most objects get them through a normal update. PVCs are not generated from the stack file, so they need a
+//! separate step.
 
 use crate::{
     desired::{STACK_LABEL, is_protection, missing_protection},
@@ -9,7 +9,7 @@ use crate::{
     value::quantity::count,
 };
 
-/// Protects the claims with data of this stack, including those of members that have left.
+/// Returns a step that annotates the unprotected data PVCs, including those of former members.
 pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
     let exposed = inputs.roster.members().filter_map(|known| {
         let claim =
@@ -21,7 +21,7 @@ pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
     (!actions.is_empty()).then(|| Step::new(title, actions))
 }
 
-/// Warns if the StatefulSet is recreated around pods that are only safe while it owns them.
+/// Warns if recreating the StatefulSet would briefly orphan unprotected pods, which Argo CD could then prune.
 pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
     let names = &inputs.desired.names;
     let set =
@@ -38,7 +38,7 @@ pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
     })
 }
 
-/// Whether a change only adds the protection, and so makes no difference to the members.
+/// Returns true if a change only adds prune protection, and so does not affect the members.
 pub fn only_protects(change: &Change) -> bool {
     change.verb == Verb::Update
         && change.notes.is_empty()

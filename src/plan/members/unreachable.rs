@@ -1,5 +1,7 @@
-//! A change that leaves a member running, but makes it refuse this tool: a wrong revocation list,
-//! or cipher suites that only etcd has. Reverting it must not wait for that member to answer.
+//! Detects members that are running but have rejected this tool's connections since a configuration change.
+//!
+//! Possible causes include a wrong revocation list, or cipher suites that this tool does not support. A plan that
+//! reverts the change must not wait for such a member to respond.
 
 use std::collections::BTreeSet;
 
@@ -12,17 +14,17 @@ use crate::{
     },
 };
 
-/// Members that are Ready, but have not answered since they got another pod template.
+/// Returns the members that are Ready but have not responded since their pod template changed.
 pub fn silent_since_restart(given: Given<'_>) -> BTreeSet<usize> {
     let answering = given.roster.members().filter(|known| known.answer().is_some());
     let answering: Vec<&Pod> = answering.filter_map(|known| known.pod).collect();
     let since = given.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
-    // Pods are dated in whole seconds.
+    // A pod's creation time has a resolution of one second.
     let is_from_unfinished_run =
         |pod: &Pod| since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second());
-    // Otherwise, only our connection to it may be broken.
+    // If the pod has not changed, the fault may lie with our own connection.
     let has_changed = |pod: &Pod| match answering.as_slice() {
-        // If several members are all silent, our connection is the likelier cause.
+        // If there are several members and none responds, our connection is the more likely cause.
         [] => {
             is_from_unfinished_run(pod)
                 && given.roster.members().filter(|known| known.record.is_some()).count() == 1
@@ -36,8 +38,8 @@ pub fn silent_since_restart(given: Given<'_>) -> BTreeSet<usize> {
     given.ordinals(|known| known.answer().is_none() && known.pod.is_some_and(runs_changed))
 }
 
-/// What to do about such a member while the stack file still has the change. `restarted` are the members
-/// that the plan restarts anyway.
+/// Advises reverting the stack file if a member has been unresponsive since its pod changed. Ignores the members in
+/// `restarted`, which the plan restarts anyway.
 pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String> {
     let name = given.desired.names.member(*silent_since_restart(given).difference(restarted).next()?);
     Some(format!(
@@ -46,8 +48,8 @@ pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String
     ))
 }
 
-/// Warns of an outdated learner that runs but does not answer. Learners are not restarted until
-/// they are promoted.
+/// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix it, because
+/// learners are not restarted until they are promoted.
 pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
     let is_it = |known: &&Known<'_>| {
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());

@@ -1,13 +1,12 @@
-//! Takes a running cluster to the next minor version of etcd, or back to the one before.
+//! Upgrades or downgrades a running cluster by one minor version of etcd.
 //!
 //! ```text
 //! up     save a snapshot · prepare the data, template · restarts · wait for the new format
 //! down   save a snapshot · change the format · template · restarts · wait for etcd to finish
 //! ```
 //!
-//! Members of two adjacent versions work together. So an interrupted change can continue, or
-//! return to the old version, with nothing but restarts. Once all members run the new version,
-//! etcd changes the format of the data, and the old one no longer starts on it.
+//! Adjacent minor versions can run side by side, so restarts alone can finish or roll back an interrupted change.
+//! Once all members run the new version, etcd migrates the data format, which the old version cannot read.
 //! <https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/>
 //! <https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/>
 
@@ -35,20 +34,20 @@ use crate::{
     },
 };
 
-/// What is done about the minor version besides restarting members.
+/// The steps that a minor version change needs in addition to the restarts.
 #[derive(Debug, Default)]
 pub struct Upgrade {
-    /// Before the template is applied.
+    /// The steps to run before the pod template is applied.
     pub first: Vec<Step>,
-    /// In the step that applies the template.
+    /// Extra work for the step that applies the pod template.
     preparation: Option<Preparation>,
-    /// Right after the template is applied.
+    /// The step to run right after the pod template is applied.
     pub second: Option<Step>,
-    /// After the last restart.
+    /// The step to run after the last restart.
     pub last: Option<Step>,
 }
 
-/// What older versions leave in the data, and the next one cannot run with.
+/// A check or cleanup for data left by older etcd versions that would break the next version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Preparation {
     /// When it replays a log from 3.4, etcd 3.5 can mark current members as removed. 3.6 rejects them.
@@ -67,8 +66,8 @@ pub fn is_under_way(given: Given<'_>) -> bool {
     Now::of(given).is_some_and(|now| !now.is_at(given.desired.stack.version) || now.downgrade.is_some())
 }
 
-/// Whether etcd is being downgraded, or is about to be. A new member refuses to start until that is
-/// over. (`server/etcdserver/cluster_util.go`, `allowedVersionRange`)
+/// Returns true if a downgrade is in progress or about to begin. New members refuse to start until it finishes (see
+/// `allowedVersionRange` in etcd's `server/etcdserver/cluster_util.go`).
 pub fn is_downgrade(given: Given<'_>) -> bool {
     let wanted = given.desired.stack.version;
     Now::of(given).is_some_and(|now| {
@@ -78,8 +77,7 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
     })
 }
 
-/// Plans the steps around the moves. What prevents them is added to the result of comparing
-/// objects.
+/// Plans the version change steps before and after the moves. Adds warnings and blocking reasons to the comparison.
 pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mut Comparison) -> Upgrade {
     let Some(now) = Now::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
@@ -94,13 +92,13 @@ pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mu
         found.warnings.push(only_if_never_started(now.oldest, wanted));
     }
     if !now.oldest.supported() {
-        // These versions change the format of their data by themselves, and never back.
+        // Versions before 3.5 migrate their data format automatically, and cannot be downgraded.
         if begins && wanted.minor == 5 {
             found.warnings.push(WRITE_A_KEY.to_owned());
         }
         return Upgrade { first: snapshot.into_iter().collect(), ..Upgrade::default() };
     }
-    // Another reason would only say the same.
+    // Avoid reporting the same version problem twice.
     let is_said = |reason: &Blocked| reason.is(Code::UnknownVersion) || (begins && reason.is(Code::Upgrade));
     if found.blocked.iter().any(is_said) {
         return Upgrade::default();
@@ -114,7 +112,8 @@ pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mu
     if preparation == Some(Preparation::CheckMarks) {
         found.warnings.push(keys_of_v2(given));
     }
-    // Until the template has changed, only the downgrade tells a later run that this is no upgrade.
+    // Cancel an abandoned downgrade only after the template is applied. Otherwise a resumed run would see the old
+    // template and no downgrade, and would mistake this for a new upgrade.
     let second = now.abandons_downgrade(wanted).then(cancel_downgrade);
     let mut first: Vec<Step> = snapshot.into_iter().collect();
     if second.is_none() {
@@ -125,7 +124,7 @@ pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mu
     Upgrade { first, preparation, second, last }
 }
 
-/// What the data needs before an upgrade begins.
+/// Returns the preparation that the data needs, if this plan begins an upgrade.
 fn preparation(given: Given<'_>, now: &Now) -> Option<Preparation> {
     let wanted = given.desired.stack.version;
     preparation_for(given, wanted).filter(|_| now.begins(wanted) && now.is_up(wanted))
@@ -140,15 +139,15 @@ fn preparation_for(given: Given<'_>, wanted: Version) -> Option<Preparation> {
     }
 }
 
-/// The steps that give the data a format that the wanted version starts with.
+/// Returns the steps that convert the data to a format that the desired version can read.
 fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) -> Vec<Step> {
     let is_other_downgrade = now.downgrade.as_deref().is_some_and(|to| to != text(wanted));
     match now.is_up(wanted) {
         true if now.is_deadlocked(wanted) => vec![cancel_downgrade()],
         true if is_other_downgrade && preparation != Some(Preparation::FlushLogs) => vec![cancel_downgrade()],
-        // etcd 3.5 would accept the request, and no member would start again.
+        // etcd 3.5 would accept a downgrade request, but no member could start afterwards.
         false if !wanted.supported() => Vec::new(),
-        // With all members up, etcd is about to change the format.
+        // All members run the newer version, so etcd is about to migrate the format. Wait for that, then downgrade.
         false if now.begins(wanted) && now.is_early(wanted) && !now.is_anybody_silent => {
             vec![settle(now.oldest, true), lower_data_format(wanted)]
         }
@@ -158,15 +157,15 @@ fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) ->
 }
 
 impl Upgrade {
-    /// The same for a minor version that follows another upgrade in the same plan.
+    /// Plans an upgrade to `wanted` that follows another upgrade in the same plan.
     pub fn later(given: Given<'_>, wanted: Version, warnings: &mut Vec<String>) -> Self {
         let preparation = preparation_for(given, wanted);
         warnings.extend((preparation == Some(Preparation::CheckMarks)).then(|| keys_of_v2(given)));
         Upgrade { preparation, last: Some(settle(wanted, true)), ..Upgrade::default() }
     }
 
-    /// Adds the preparation to the first step that applies the StatefulSet while members run. It is
-    /// in the same step, because nothing else would tell a later run that it was done.
+    /// Adds the preparation to the first step that applies the StatefulSet while members are running. They share a
+    /// step because the changed template is a resumed run's only evidence that the preparation was done.
     pub fn prepare(&self, steps: &mut [Step], set: &ObjectKey) {
         let applies = |one: &Action| matches!(one, Action::Apply { object, .. } if object.key == *set);
         let stops = |one: &Action| matches!(one, Action::StopMembers { .. });
@@ -180,7 +179,8 @@ impl Upgrade {
             }
             Some(Preparation::FlushLogs) => {
                 step.before.insert(0, Precondition::VotersHealthy);
-                // Without that record, a resumed run would take the switch for a downgrade of the version before.
+                // Record the version first, or a resumed run would mistake the temporary format switch for a
+                // downgrade.
                 let is_recorded = matches!(step.actions[0], Action::RecordVersion { .. });
                 step.actions.insert(usize::from(is_recorded), Action::FlushLogs);
                 "switch the data format to 3.5 and back, which clears log entries that 3.7 cannot read"
@@ -190,21 +190,21 @@ impl Upgrade {
     }
 }
 
-/// What the members say about their version and the format of their data.
+/// The etcd versions and data formats that the members report.
 struct Now {
     is_anybody_silent: bool,
     /// The roles of the stack's own members that do not answer; unknown members are not included.
     silent_roles: Vec<Role>,
     minors: BTreeSet<u16>,
     oldest: Version,
-    /// What members start with.
+    /// The version in the live pod template.
     template: Option<Version>,
     downgrade: Option<String>,
     formats: BTreeSet<String>,
 }
 
 impl Now {
-    /// `None` if nobody answers, or if no cluster is recorded.
+    /// Returns `None` if no member reports a version, or if the cluster is not bootstrapped.
     fn of(given: Given<'_>) -> Option<Now> {
         let (true, Some(reading)) = (given.bootstrapped, given.roster.reading) else { return None };
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
@@ -235,7 +235,7 @@ impl Now {
         self.minors == BTreeSet::from([wanted.minor])
     }
 
-    /// Whether the data format is already final. Before 3.5, there is no way to ask.
+    /// Returns true if etcd has finished changing to `wanted`. Always true before 3.5, which cannot report this.
     fn is_settled(&self, wanted: Version) -> bool {
         !wanted.supported() || (self.is_at(wanted) && self.downgrade.is_none() && self.has_format_of(wanted))
     }
@@ -245,12 +245,12 @@ impl Now {
         self.is_at(wanted) && self.downgrade == Some(text(wanted)) && self.silent_roles == [Role::Learner]
     }
 
-    /// Whether a new change of version begins.
+    /// Returns true if this plan starts a new version change, as opposed to resuming or abandoning one.
     fn begins(&self, wanted: Version) -> bool {
         self.is_unasked(wanted) && !self.abandons_downgrade(wanted)
     }
 
-    /// Whether no member has been asked to change yet.
+    /// Returns true if all members run one minor version, and neither they nor the template are at `wanted` yet.
     fn is_unasked(&self, wanted: Version) -> bool {
         let is_other = |minor: u16| minor != wanted.minor;
         self.minors.len() == 1
@@ -258,19 +258,18 @@ impl Now {
             && self.template.is_none_or(|template| is_other(template.minor))
     }
 
-    /// Whether a downgrade is given up whose last member did not start.
+    /// Returns true if the user is reverting a downgrade that is stuck because its last member did not start.
     fn abandons_downgrade(&self, wanted: Version) -> bool {
         let is_stuck = self.is_anybody_silent && self.downgrade == Some(text(self.oldest));
         is_stuck && wanted > self.oldest && self.is_unasked(wanted)
     }
 
-    /// Whether members can return to an older version with nothing but restarts, because etcd
-    /// has not changed the format yet.
+    /// Returns true if restarts alone can roll back to `wanted`, because etcd has not migrated the data format yet.
     fn is_early(&self, wanted: Version) -> bool {
         wanted < self.oldest && self.downgrade.is_none() && self.has_format_of(wanted)
     }
 
-    /// Before 3.6, members do not say.
+    /// Members before 3.6 do not report their data format, and count as a match.
     fn has_format_of(&self, version: Version) -> bool {
         self.formats.iter().all(|format| format.is_empty() || *format == text(version))
     }
@@ -285,7 +284,7 @@ const WRITE_A_KEY: &str = "if no key has been written since the last member join
                            Otherwise, etcd 3.5 can mark that member as removed, and you have to replace it \
                            before an upgrade to 3.6";
 
-/// What the data of an adopted cluster may have from before 3.5.
+/// Warns that an adopted cluster may hold v2 API data, which prevents etcd 3.6 from starting.
 fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
     let path = match theirs(desired, &observed.live, &intended.adopt) {
         Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
@@ -303,7 +302,7 @@ fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
     )
 }
 
-/// Why the members cannot get to the wanted version from those that they run.
+/// Blocks the plan if there is no path from the running versions to the desired version.
 fn unreachable_version(given: Given<'_>, now: &Now) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
@@ -317,7 +316,7 @@ fn unreachable_version(given: Given<'_>, now: &Now) -> Option<Blocked> {
         .then(|| no_way_back(now.oldest, wanted))
 }
 
-/// Members before 3.6 do not say whether etcd has finished the upgrade.
+/// Warns that a rollback may fail. We cannot check, because members before 3.6 do not report their data format.
 fn only_if_never_started(runs: Version, wanted: Version) -> String {
     format!(
         "going back to {wanted} only works if at least one member has never run {}. Otherwise, `apply` stops at \
@@ -330,7 +329,7 @@ fn refusal(reason: String, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::Upgrade, reason, help).about("cluster.version")
 }
 
-/// etcd 3.5 accepts the request to downgrade, and then no member starts again.
+/// Blocks a downgrade below 3.5. etcd 3.5 would accept the request, but no member could start afterwards.
 fn no_way_back(runs: Version, wanted: Version) -> Blocked {
     refusal(
         format!("etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data", text(wanted)),
@@ -341,8 +340,8 @@ fn no_way_back(runs: Version, wanted: Version) -> Blocked {
     )
 }
 
-/// On the way back from a half-done upgrade, a member without the new version must stay listed.
-/// Otherwise etcd finishes the upgrade within seconds, and the old version can no longer join.
+/// Blocks the rollback of a partial upgrade if it removes the last member that has the old version. etcd would then
+/// finish the upgrade within seconds, and the old version could no longer join.
 fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
     if is_downgrade(given) {
         return None;
@@ -352,7 +351,7 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
         let version: Version = given.roster.at(ordinal)?.answer()?.version.parse().ok()?;
         Some(version).filter(|version| version.minor > wanted.minor)
     };
-    // A member that does not answer counts as old: etcd waits for it too.
+    // An unresponsive member counts as old, because it also keeps etcd from finishing the upgrade.
     let old = |state: &State| {
         state
             .members
@@ -383,8 +382,8 @@ fn half_done(now: &Now, wanted: Version) -> Blocked {
     refusal(reason, "first set `cluster.version` to one of these and apply")
 }
 
-/// Why the minor version cannot change now. `is_told` says whether it is already known that
-/// members are not healthy.
+/// Returns the reason why a minor version change cannot begin now, if any. Unhealthy members are not reported again
+/// if they already block the plan.
 fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let refuse = |why: &str, help: &str| {
@@ -412,7 +411,7 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
             ),
         );
     }
-    // Members that did not get to the newer version may be why.
+    // Unhealthy members do not block a rollback by restarts, since the newer version may be what broke them.
     let is_early = now.is_early(wanted);
     let sick = given.roster.members().find_map(|known| {
         known.listed?;
@@ -433,13 +432,13 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
     refuse("members join or leave in the same plan", "first apply one of the two changes, then the other")
 }
 
-/// Cancels a downgrade that is no longer wanted, or that cannot finish. That only needs a quorum:
-/// the cause may be a member that does not start.
+/// Cancels a downgrade that is no longer wanted or cannot finish. The step does not require healthy voters, because
+/// a member that fails to start may be the reason for cancelling.
 fn cancel_downgrade() -> Step {
     Step::new("cancel the unfinished downgrade", vec![Action::Downgrade { to: None }])
 }
 
-/// An older version only starts on data that has its format.
+/// Converts the data to the older version's format, without which that version cannot start.
 fn lower_data_format(wanted: Version) -> Step {
     let minor = text(wanted);
     let title = format!("change the format of the data to {minor}, which both versions read");

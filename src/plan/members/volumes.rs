@@ -1,8 +1,8 @@
 //! Compares the volumes that members have with those that the stack file asks for.
 //!
-//! A StatefulSet's claim template affects only new claims. So existing claims grow one by
-//! one, before the template does, if their StorageClass allows it. Nothing shrinks a
-//! volume or moves it to another class, except a member that rejoins on a new one.
+//! A StatefulSet's volume claim template only affects new PVCs. Existing PVCs are therefore expanded one at a time
+//! before the template changes, if their StorageClass allows it. The only way to shrink a volume or change its
+//! StorageClass is to replace the member.
 //! <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#expanding-persistent-volumes-claims>
 
 use std::collections::BTreeSet;
@@ -23,21 +23,20 @@ use crate::{
     },
 };
 
-/// Members that stay, each with its claim.
+/// Returns the ordinal and PVC of each member that is neither removed nor replaced.
 fn claims<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
     let stays = |ordinal: &usize| *ordinal < state.wanted && !state.replace.contains_key(ordinal);
     let members = state.members.keys().copied().filter(stays);
     members.filter_map(|ordinal| Some((ordinal, given.roster.at(ordinal)?.claim?))).collect()
 }
 
-/// Whether a volume is smaller than the stack file says. One that is larger than
-/// requested is large enough.
+/// Returns true if a bound volume is smaller than `size`. Uses its actual capacity, which may exceed the request.
 fn is_small(claim: &Claim, size: Quantity) -> bool {
     let has = claim.capacity.or(claim.requested);
     claim.phase == "Bound" && !claim.terminating && has.is_some_and(|has| has < size)
 }
 
-/// Members whose volumes must grow, and can.
+/// Returns the members whose volumes are too small and can be expanded.
 pub fn small(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let size = given.desired.stack.storage.size;
     let all = claims(given, state).into_iter();
@@ -46,9 +45,8 @@ pub fn small(given: Given<'_>, state: &State) -> BTreeSet<usize> {
         .collect()
 }
 
-/// Those of them whose volumes have grown except for the file system, and wait for a
-/// restart. With some drivers the file system grows only when the pod starts. With others
-/// it is done soon, and no restart is needed by then.
+/// Returns the members in `small` whose file system resize is waiting for a pod restart. Some drivers only resize
+/// the file system when the pod starts. Others finish online, which makes the restart unnecessary.
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#resizing-an-in-use-persistentvolumeclaim>
 pub fn resizing(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     let waits = |ordinal: &usize| {
@@ -58,7 +56,7 @@ pub fn resizing(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     small.iter().copied().filter(waits).collect()
 }
 
-/// Whether the stack file asks for another size than the StatefulSet has.
+/// Returns true if `storage.size` differs from the size in the live StatefulSet's volume claim template.
 fn is_resized(given: Given<'_>) -> bool {
     let wanted = &given.desired.stateful_set;
     let live = given.observed.live.object(&wanted.key);
@@ -66,8 +64,8 @@ fn is_resized(given: Given<'_>) -> bool {
     unchangeable.iter().any(|one| one.path.ends_with("requests.storage"))
 }
 
-/// Volumes that would have to grow and cannot, or would have to shrink. This blocks only
-/// a newly requested size: a stack that has lived with its old one carries on.
+/// Blocks a change of `storage.size` that would shrink a volume or expand one that cannot grow. An existing
+/// mismatch does not block the plan if the size is unchanged.
 pub fn refused(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     if !is_resized(given) {
@@ -111,7 +109,7 @@ fn cannot_shrink(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -
     Blocked::because(Code::VolumeCannotShrink, reason, help).about("storage.size")
 }
 
-/// Claims with their sizes: `claim data-orders-0 has 8Gi`.
+/// Lists PVCs with their sizes, such as "PVC `data-orders-0` has 8Gi".
 fn listed(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>) -> String {
     let one = |(_, claim): &&(usize, &Claim)| {
         let size = size(claim).map_or("an unknown size".to_owned(), |size| size.to_string());
@@ -120,8 +118,8 @@ fn listed(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>
     claims.iter().map(one).collect::<Vec<_>>().join(", ")
 }
 
-/// A member that rejoins gets a volume as the file says. A single member has no copy to
-/// rejoin from, and none can join without a quorum.
+/// Appends the option of replacing the members, which gives them volumes of the desired size. That requires a
+/// quorum and another member to copy the data from.
 fn with_replace(Given { desired, roster, .. }: Given<'_>, help: &str, claims: &[&(usize, &Claim)]) -> String {
     if desired.stack.members < 2 || !roster.has_quorum() {
         return help.to_owned();
@@ -131,8 +129,7 @@ fn with_replace(Given { desired, roster, .. }: Given<'_>, help: &str, claims: &[
     format!("{help}; or let each of these members rejoin on a new volume: {command}")
 }
 
-/// What stays as it is although the file says otherwise. Every plan says so, for as long
-/// as it is true.
+/// Warns about PVCs whose StorageClass or size differs from the stack file and cannot be changed in place.
 pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let storage = &desired.stack.storage;
@@ -165,7 +162,7 @@ pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
     all
 }
 
-/// The claims that grow, as changes.
+/// Describes each PVC expansion as a `Change`, for display in the plan.
 pub fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
     let Given { desired, roster, .. } = given;
     let wanted = desired.stack.storage.size;
@@ -189,7 +186,7 @@ pub fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
     small.iter().filter_map(change).collect()
 }
 
-/// What happens to the volumes of members that leave, if they are kept.
+/// Warns that the PVCs of removed members are kept but will never be reused.
 pub fn left_behind(desired: &Desired, moves: &[Moved]) -> Option<String> {
     let kept = moves.iter().filter(|one| !one.after.deletes_claims()).flat_map(|one| {
         let leaves = one.step.actions.iter().filter_map(|action| match action {

@@ -1,4 +1,4 @@
-//! Why membership cannot be decided, in words.
+//! Detects the problems that block member changes, and explains each one to the user.
 
 use std::collections::BTreeSet;
 
@@ -38,8 +38,7 @@ pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
     })
 }
 
-/// The StatefulSet is gone, and neither a pod nor the journal says how many members it
-/// had.
+/// Blocks the plan if the StatefulSet was deleted and we cannot tell how many members it had.
 pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
     let Given { desired, observed, .. } = given;
     state.recreate.gone.as_ref().filter(|gone| gone.replicas == 0)?;
@@ -91,7 +90,7 @@ pub fn not_running(desired: &Desired, state: &State, id: Id) -> Blocked {
     )
 }
 
-/// Unknown members, at addresses that are not this stack's.
+/// Blocks the plan for each member whose peer URL does not belong to this stack, unless it is being removed.
 pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
     let Given { desired, roster, intended, .. } = given;
     roster
@@ -136,8 +135,8 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
         .collect()
 }
 
-/// Voters that have lost their data, if pods of others are to come back and are a quorum then. Their
-/// own pods wait on empty volumes: a sealed cluster starts no member without data.
+/// Returns the voters that have lost their data, provided that this plan can restore quorum without them. Their
+/// pods will wait on empty volumes, because members of a sealed cluster cannot start without data.
 pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let listed = super::listed(given);
     let is_returning = given.intended.restore.is_some()
@@ -146,13 +145,13 @@ pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
         None => false,
         Some(_) if known.pod.is_some() => known.cannot_start_again(),
         Some((super::NOT_KNOWN, _)) => known.claim.is_none(),
-        // The plan of that run has named the members whose volumes were replaced.
+        // When resuming `--restore previous`, the original plan already named the members with replaced volumes.
         Some(_) if is_returning && known.lost_claim() == Some(Doubt::Another) => true,
-        // Another claim may hold older data of this member.
+        // Only a missing PVC proves the loss. A recreated PVC may hold older data of this member.
         Some(_) => known.lost_claim() == Some(Doubt::Absent),
     });
     let is_enough = state.voters().saturating_sub(lost.len()) >= quorum(state.voters());
-    // Without a bootstrap list, the new one is sealed before any pod starts.
+    // A missing bootstrap ConfigMap is recreated as sealed before any pod starts.
     let is_sealed =
         state.window.as_ref().map_or(!state.recreate.is_theirs, |window| *window == Window::Sealed);
     let highest = state.members.keys().next_back();
@@ -164,7 +163,7 @@ pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     if all { lost } else { BTreeSet::new() }
 }
 
-/// Says what becomes of the voters that have lost their data.
+/// Advises replacing each voter that has lost its data, once the others are running again.
 pub fn to_replace(given: Given<'_>, state: &State) -> Vec<String> {
     let one = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
@@ -176,7 +175,7 @@ pub fn to_replace(given: Given<'_>, state: &State) -> Vec<String> {
     state.lost.iter().map(one).collect()
 }
 
-/// Members that have lost their claim and that no one asked to replace.
+/// Blocks the plan for each member that has lost its PVC and is not being replaced or removed.
 pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let names = &given.desired.names;
     let goes = |ordinal: &usize| {
@@ -187,7 +186,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let listed = || state.members.keys().filter_map(|ordinal| given.roster.at(*ordinal));
     // A loss that a member has logged is reported by `lost_volumes`.
     let has_said = |known: &Known<'_>| state.silent.contains(&known.ordinal) && known.logged_loss().is_some();
-    // As after a namespace came back from a backup.
+    // All PVCs are recreated when, for example, a backup tool restores the namespace.
     let are_all_recreated =
         state.quorum && !state.in_pods && listed().all(|known| known.lost_claim() == Some(Doubt::Recreated));
     let effect =
@@ -217,13 +216,13 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
     lost.collect()
 }
 
-/// What helps a member that has lost its data.
+/// Returns the advice for a member that has lost its data.
 fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
     let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(Known::logged_loss).is_none();
     let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
     let is_mostly_lost =
         state.members.keys().filter(|ordinal| has_data(ordinal)).count() < quorum(state.voters());
-    // A member on a silent node may have newer data.
+    // A member on a NotReady node may have newer data.
     let are_all_seen = roster.members().all(|known| known.unseen_on().is_none());
     let survivor = roster.newest_voter().filter(|known| known.mixup().is_none());
     if let Some(survivor) = survivor.filter(|_| !state.quorum && is_mostly_lost && are_all_seen) {
@@ -257,7 +256,7 @@ fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
     }
 }
 
-/// Members that refuse every connection until they restart, which would delete their data.
+/// Blocks the plan if members must restart to reload their CAs, but would lose their data by restarting.
 pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -> Option<Blocked> {
     let loses_data =
         |ordinal: &&usize| state.in_pods || roster.at(**ordinal).is_some_and(Known::claim_is_terminating);
@@ -288,8 +287,8 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
     ))
 }
 
-/// Members whose last words say that their data is gone. A joining member whose window is
-/// open may have read the bootstrap list before that.
+/// Blocks the plan for each member whose crash log shows that its data is gone. Learners that have never started
+/// are skipped, since they may just have read the bootstrap ConfigMap before it allowed them to join.
 pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let learners = state.members.iter().filter(|(_, listed)| **listed == Listed::Learner);
     let asked = |ordinal: &&usize| {
@@ -306,8 +305,7 @@ pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     lost.collect()
 }
 
-/// Members in a state that the tool never leaves behind and that no one asked to replace,
-/// and replacements that make no sense.
+/// Blocks the plan if someone added or removed a member by hand, or if a `--replace` is impossible or pointless.
 pub fn members_in_doubt(Given { desired, roster, .. }: Given<'_>, state: &State) -> Vec<Blocked> {
     let mut all = gaps(desired, roster, state);
     all.extend(unstarted_voters(desired, state));
@@ -316,7 +314,7 @@ pub fn members_in_doubt(Given { desired, roster, .. }: Given<'_>, state: &State)
     all
 }
 
-/// Ordinals below a listed one that are not listed themselves.
+/// Blocks the plan for each desired member that is missing from etcd although a higher ordinal is listed.
 fn gaps(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let Some(highest) = state.members.keys().next_back() else { return Vec::new() };
     let missing =
@@ -386,8 +384,8 @@ fn leaving_anyway(desired: &Desired, state: &State) -> Vec<Blocked> {
     state.replace.iter().filter(leaves).map(blocked).collect()
 }
 
-/// Before a cluster is recorded, nothing that holds data may exist, except what the
-/// bootstrap recorded in the journal created, and claims that only have the data of a dormant cluster.
+/// Blocks bootstrap if data may already exist. The only PVCs allowed are the one that the bootstrap in progress
+/// created, and those that only hold data from before a restore.
 pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) -> Vec<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let names = &desired.names;
@@ -446,8 +444,8 @@ pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) 
     blocked
 }
 
-/// Says who does not answer and why, and what not to do now: a member that still answers
-/// would stop doing so once it restarts.
+/// Explains a lost quorum, naming the unresponsive members. Warns against restarting the remaining members, because
+/// without a quorum they would not respond after a restart.
 pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading) -> Blocked {
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
     let (mut answer, mut silent) = (Vec::new(), Vec::new());

@@ -1,5 +1,5 @@
-//! A cluster that does not exist yet: ordinal 0 bootstraps it alone, and its ID is
-//! recorded. From then on, no member can bootstrap another one.
+//! Creates a new cluster. Ordinal 0 bootstraps it alone, and the cluster ID is then recorded so that the stack is
+//! never bootstrapped a second time.
 
 use super::{
     grow,
@@ -17,7 +17,7 @@ use crate::{
 enum Bootstrap {
     /// Allow ordinal 0 to bootstrap a cluster.
     OpenFounding,
-    /// Start ordinal 0 and wait until it leads.
+    /// Start ordinal 0 and wait until it is the leader.
     StartFounder,
     /// Record the cluster's ID.
     RecordCluster,

@@ -1,7 +1,8 @@
-//! A database that was full has room again, but etcd accepts writes only once the alarm
-//! is cleared. That waits until every member has the larger quota, since one that has
-//! reached its own would raise the alarm again. So would one that is replaced because it
-//! cannot restart: a learner, or a member that has lost its claim.
+//! Clears the NOSPACE alarm once the database fits within the quota, so that etcd accepts writes again.
+//!
+//! A member that still has the old quota would raise the alarm again. We therefore wait until all members have
+//! restarted, and until those being replaced because they cannot restart (learners, or members without a PVC) have
+//! been removed.
 
 use super::{
     restart,

@@ -1,5 +1,7 @@
-//! A member that joins: it is listed as a learner, started while the window is open for
-//! it alone, and promoted once the cluster is sealed again and it has caught up.
+//! Adds a member to the cluster.
+//!
+//! The member is added as a learner, and the bootstrap ConfigMap allows it alone to start without data. Once it has
+//! started, the cluster is sealed again. The learner is promoted when it has caught up.
 
 use super::{
     shrink,
@@ -15,9 +17,9 @@ use crate::{
 
 #[derive(Debug)]
 enum Grow {
-    /// List an ordinal as a learner and allow only it to join.
+    /// Add a learner to etcd, and allow only that member to start without data.
     Invite(usize),
-    /// Start an invited ordinal and wait for it to join.
+    /// Start the new member's pod and wait for it to join.
     Start(usize),
     /// Seal the cluster: members without data can no longer start.
     Seal,
@@ -32,7 +34,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     (!state.keeps_size()).then(|| invite(state, unlisted))
 }
 
-/// Invites an ordinal, on an unused volume.
+/// Adds `ordinal` as a learner or, if its PVC may hold old data, deletes the PVC first.
 pub fn invite(state: &State, ordinal: usize) -> Box<dyn Move> {
     match state.claims.get(&ordinal) {
         Some(Volume::Fresh | Volume::Elsewhere) | None => Box::new(Grow::Invite(ordinal)),
@@ -46,8 +48,8 @@ pub fn join(state: &State) -> Option<Box<dyn Move>> {
     let last = state.members.keys().next_back() == Some(ordinal);
     let volume = state.claims.get(ordinal);
     let used = volume.is_some_and(|volume| *volume != Volume::Elsewhere) && state.replicas <= *ordinal;
-    // Without a pod, nothing has started on its claim. So the claim is an older one,
-    // which can be deleted once the learner is not listed.
+    // If the learner has never had a pod, its PVC must be left over from an earlier member. Remove the learner so
+    // that the PVC can be deleted.
     if last && (*ordinal >= state.wanted || (*listed == Listed::Invited && used)) {
         return Some(shrink::retire((*ordinal).max(state.replicas.saturating_sub(1))));
     }
@@ -64,10 +66,10 @@ fn admit(state: &State, ordinal: usize) -> Grow {
     if is_open { Grow::Start(ordinal) } else { Grow::Invite(ordinal) }
 }
 
-/// A voter that was added by hand to a single member and never started has cost the
-/// cluster its quorum; only starting it restores that.
+/// Starts a voter that was added by hand but never ran, if the user passed `--replace` for it. Adding such a voter
+/// to a single-member cluster breaks quorum, and only starting it restores quorum.
 pub fn rescue(state: &State) -> Option<Box<dyn Move>> {
-    // An old list does not tell who has started since.
+    // If another voter is unresponsive, the member list may be stale, and the new voter may have started since.
     let survivors_answer =
         state.silent.iter().all(|ordinal| state.members.get(ordinal) == Some(&Listed::Unstarted));
     if state.quorum || !survivors_answer {
@@ -80,12 +82,12 @@ pub fn rescue(state: &State) -> Option<Box<dyn Move>> {
     Some(Box::new(admit(state, *ordinal)))
 }
 
-/// From then on, no member can start without its data.
+/// Seals the cluster, so that no member can start without data.
 pub fn seal() -> Box<dyn Move> {
     Box::new(Grow::Seal)
 }
 
-/// A healthy voter that is not in the journal.
+/// Records the next healthy voter whose journal entry is missing or out of date.
 pub fn record(state: &State) -> Option<Box<dyn Move>> {
     let ordinal = state.unrecorded.difference(&state.sick).next()?;
     Some(Box::new(Grow::RecordMember(*ordinal)))
@@ -132,10 +134,10 @@ impl Move for Grow {
 
 fn started(state: &mut State, ordinal: usize) {
     let joined = match state.members.get(&ordinal) {
-        // Its start restores the quorum.
+        // Starting a voter that was added by hand restores the quorum.
         Some(Listed::Unstarted) => {
             state.quorum = true;
-            // Members that answer know a leader again.
+            // The responsive members have a leader again, so they are healthy.
             state.sick = state.silent.clone();
             state.replace.remove(&ordinal);
             state.unrecorded.insert(ordinal);
@@ -165,19 +167,19 @@ fn open(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -
         .requires(claim)
 }
 
-/// A joining member starts on an unused volume: there is no claim, or it is not the one
-/// that was deleted.
+/// Returns the precondition that keeps a new member from starting on old data: its PVC must either not exist, or
+/// differ from the PVC that was deleted.
 fn unused_claim(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Precondition> {
     if before.in_pods {
-        // Any other pod waits without data.
+        // Only the recorded pod can hold old data.
         let record = inputs.roster.at(ordinal)?.record?;
         return Some(Precondition::ClaimIsNot { ordinal, uid: record.claim_uid.clone() });
     }
     match before.claims.get(&ordinal) {
-        // The controller may have created an empty one.
+        // The StatefulSet controller may have created an empty PVC.
         None if inputs.roster.at(ordinal)?.pod.is_some_and(|pod| pod.mounts_no_claim) => return None,
         None => return Some(Precondition::ClaimAbsent { ordinal }),
-        // The member looks for data in a folder that is not there.
+        // The old data is in a different directory, so the member will not see it.
         Some(Volume::Elsewhere) => return None,
         Some(_) => {}
     }
@@ -195,7 +197,7 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     } else {
         format!("start {name} and wait until it has joined")
     };
-    // A pod that existed before the window opened is waiting out its back-off.
+    // A pod that existed before the member was allowed to join may be in CrashLoopBackOff.
     let again = Action::StartAgain { ordinal, name, peer_url: peer_url.clone() };
     let is_left_alone = before.keeps_size() && replicas == before.replicas;
     let scale = (!is_left_alone).then(|| sized(inputs, before.recreate.is_due, replicas));
@@ -208,8 +210,8 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         .waits_for([Wait::Joined { ordinal, peer_url }])
 }
 
-/// The pod, if the StatefulSet's controller will not create it: it stops at a lower one that
-/// lacks a volume.
+/// Creates the pod and PVC directly if the StatefulSet controller would not. The controller stops at the first
+/// lower ordinal whose pod lacks a volume.
 fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Action> {
     let desired = inputs.desired;
     let lacks_volume = |lower: &usize| !before.claims.contains_key(lower);

@@ -1,4 +1,4 @@
-//! Gives free space in the databases back, one member at a time, the leader last.
+//! Reclaims database space: compacts the history, then defragments one member at a time, the leader last.
 
 use super::state::{Maintenance, Move, Space, State};
 use crate::{
@@ -8,9 +8,9 @@ use crate::{
 
 #[derive(Debug)]
 enum Maintain {
-    /// Forget the history of all keys.
+    /// Delete the old revisions of all keys.
     Compact,
-    /// Let a member write its database again.
+    /// Rewrite a member's database file without its free pages.
     Defragment(usize),
 }
 
@@ -32,7 +32,7 @@ impl Move for Maintain {
             Maintain::Defragment(ordinal) => {
                 members.remove(ordinal);
                 if members.is_empty() && state.space == Space::Full {
-                    // There is room now, and only the alarm is left, if there is one.
+                    // Assume that maintenance has freed enough space. An active alarm must still be cleared.
                     state.space = if state.has_alarm { Space::Regained } else { Space::Free };
                 }
             }

@@ -1,10 +1,8 @@
-//! Pods that have lost their StatefulSet or their place in it, and a StatefulSet that
-//! must be recreated, because an immutable field differs.
+//! Repairs a StatefulSet that was deleted or scaled down, and recreates one whose immutable fields must change.
 //!
-//! The StatefulSet is deleted but its pods are not: they keep running, and the next one
-//! adopts them, since it has the same selector and name. A run that ends in between
-//! leaves pods that nothing would restart, so the next plan creates the StatefulSet
-//! before it does anything else.
+//! Recreating the StatefulSet orphans its pods. They keep running, and the new StatefulSet adopts them because it
+//! has the same name and selector. If the run is interrupted in between, no controller would replace a lost pod, so
+//! the next plan creates the StatefulSet before changing any member.
 
 use super::{
     grow, resize,
@@ -23,23 +21,25 @@ use crate::{
 
 #[derive(Debug)]
 enum Recreate {
-    /// Raise the replicas to this number: someone removed pods of members.
+    /// Scale back up to this many replicas, because members that etcd still lists have no pods.
     BringBack(usize),
-    /// Recreate the StatefulSet around its pods.
+    /// Delete and recreate the StatefulSet while its pods keep running.
     KeepingPods,
-    /// Create the StatefulSet again with this many replicas, around the existing pods.
+    /// Create the missing StatefulSet with this many replicas. It adopts any orphaned pods.
     MakeAgain(usize),
 }
 
-/// Only while its replicas match what etcd lists; otherwise they are brought into line
-/// first, with the StatefulSet as it is.
+/// Recreates the StatefulSet if needed, once its replicas match etcd's member list. Until they do, other procedures
+/// keep using the old StatefulSet.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let listed = state.members.keys().copied();
     (state.recreate.is_due && listed.eq(0..state.replicas)).then(|| Box::new(Recreate::KeepingPods) as _)
 }
 
-/// The same, before a dead member is replaced: its new volume comes from the claim template. Other
-/// volumes must grow first, so not if that needs a restart or a member that is down.
+/// Recreates the StatefulSet before a dead member is replaced, so that its new PVC uses the new template.
+///
+/// The other volumes must be expanded first. Returns `None` if that needs a restart or involves an unhealthy
+/// member.
 pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
     let can_grow = state.rollout.resizing.is_empty() && state.rollout.small.is_disjoint(&state.sick);
     let needs_it = |one: &usize| state.recreate.is_theirs || state.claims.get(one) == Some(&Volume::Held);
@@ -55,7 +55,7 @@ pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
     }
 }
 
-/// The same, before a member that has left joins again: another tool's StatefulSet cannot start it.
+/// Recreates another tool's StatefulSet before a removed member rejoins, because it cannot start the new member.
 pub fn before_rejoining(state: &State) -> Option<Box<dyn Move>> {
     let all_have_pods = state.members.keys().all(|ordinal| *ordinal < state.replicas);
     let is_due = state.recreate.is_theirs
@@ -67,20 +67,20 @@ pub fn before_rejoining(state: &State) -> Option<Box<dyn Move>> {
     })
 }
 
-/// Members that have started but have no pod: someone lowered the replicas. Those that
-/// are leaving or being replaced need not come back, unless the quorum needs them.
+/// Scales the StatefulSet back up if someone scaled away members that have already started. Members that are being
+/// removed or replaced are only brought back if there is no quorum.
 pub fn raise_replicas(state: &State) -> Option<Box<dyn Move>> {
     let started = |(ordinal, listed): &(&usize, &Listed)| {
         let stays = **ordinal < state.wanted && !state.replace.contains_key(ordinal);
         (stays || !state.quorum) && listed.has_started()
     };
     let highest = state.members.iter().rev().find(started)?.0;
-    // Without their pods, members that keep their data there have none to come back with.
+    // Members that kept their data in their pods have lost it, so new pods would not bring them back.
     (state.replicas <= *highest && !state.in_pods).then(|| Box::new(Recreate::BringBack(highest + 1)) as _)
 }
 
-/// What needs no StatefulSet comes first: an unrecorded member could not be told from
-/// another one later.
+/// Returns the next move when the StatefulSet is missing. Seals the cluster and records the members before creating
+/// it, because the identity of an unrecorded member could not be verified later.
 pub fn recreate_move(state: &State, gone: &Gone) -> Box<dyn Move> {
     if state.window != Some(Window::Sealed) {
         return grow::seal();
@@ -115,13 +115,13 @@ impl Move for Recreate {
     }
 }
 
-/// Whether a new pod finds the data of its member.
+/// Returns true if a new pod for this ordinal would find the member's data.
 fn has_data(state: &State, ordinal: usize) -> bool {
     let goes = state.replace.contains_key(&ordinal) || ordinal >= state.wanted;
     !state.lost.contains(&ordinal) && (state.claims.contains_key(&ordinal) || !goes)
 }
 
-/// A pod without data waits on a new volume, because the cluster is sealed.
+/// Updates the state for a newly created pod. A pod without data cannot start, because the cluster is sealed.
 fn gets_a_pod(state: &mut State, ordinal: usize) {
     if has_data(state, ordinal) {
         state.restarted(ordinal);
@@ -130,7 +130,8 @@ fn gets_a_pod(state: &mut State, ordinal: usize) {
     }
 }
 
-/// Whether to wait for a member: one that is being replaced, or is a learner, may not start.
+/// Returns true for a voter that has its data. Learners and members being replaced may never start, so steps do not
+/// wait for them.
 fn votes(state: &State, ordinal: usize) -> bool {
     state.members.get(&ordinal) == Some(&Listed::Voter)
         && !state.replace.contains_key(&ordinal)
@@ -143,7 +144,7 @@ fn pods_come_back(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step 
     let with_data = |ordinal: &usize| has_data(before, *ordinal);
     let members: Vec<String> = ordinals().filter(with_data).map(|ordinal| names.member(ordinal)).collect();
     let voters = |ordinal: &usize| votes(before, *ordinal);
-    // A member without data could otherwise found a cluster of its own.
+    // If a member lacks data, the cluster must be sealed, or that member could bootstrap a second cluster.
     let lacks_data = !before.lost.is_empty() || members.len() < ordinals().len();
     let title = format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning(&members));
     Step::new(title, vec![sized(inputs, before.recreate.is_due, replicas)])
@@ -167,7 +168,8 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
         None => format!("recreate {key} without restarting its pods: {what}"),
     };
     let orphan = Action::Orphan { uid: uid(inputs, &key), key: key.clone(), replicas };
-    // Applying it checks anyway that no listed member loses its pod, and that no other gets one.
+    // `FirstListed` only holds if every replica is a member. It is safe to omit otherwise, because applying the
+    // StatefulSet also checks that no member loses its pod and no non-member gains one.
     let all_have_pods = before.members.len() == replicas;
     Step::new(title, vec![orphan, sized(inputs, after.recreate.is_due, replicas)])
         .requires([Precondition::Sealed, Precondition::Replicas { one_of: vec![replicas] }])

@@ -16,17 +16,18 @@ use crate::{
 
 #[derive(Debug)]
 enum Replace {
-    /// Remove a member from the list.
+    /// Remove a member from etcd.
     Remove(usize),
-    /// Remove an unknown member from the list.
+    /// Remove an unknown member from etcd.
     RemoveStranger(Id),
-    /// Recreate a pod that holds its member's data itself, so that it gets a volume.
+    /// Recreate a pod that stores its data without a PVC, so that it gets one.
     Vacate(usize),
 }
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let is_first = state.replace.values().all(|how| *how == Replacing::Listed);
-    // While none can join, only one member leaves, and only if the change could not end with it.
+    // While joins are postponed, remove at most one member, and only if it has lost its PVC. It cannot restart, so
+    // it would keep the downgrade or peer TLS switch from finishing.
     let may_leave =
         |ordinal: &usize| !state.joins_wait || (is_first && state.without_claim.contains(ordinal));
     let listed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Listed).then_some(*ordinal);
@@ -36,18 +37,18 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     Some(saved_before(state, Box::new(one)))
 }
 
-/// Lets a member join again that would lose its data with a restart.
+/// Replaces a member instead of restarting it, because its data is deleted with its pod.
 pub fn renew(state: &State, ordinal: usize) -> Box<dyn Move> {
     saved_before(state, Box::new(Replace::Remove(ordinal)))
 }
 
-/// Dead members that are leaving for any reason, and unknown members: while they count,
-/// no other member may join or leave.
+/// Removes the next unknown member, or the next dead voter or learner that is due to leave. No other member may
+/// join or leave while etcd still lists one of these.
 pub fn dead(state: &State) -> Option<Box<dyn Move>> {
     let useless = |ordinal: &&usize| {
         let asked = state.replace.get(ordinal) == Some(&Replacing::Listed);
         let leaves = **ordinal >= state.wanted && state.voters() > 1;
-        // The last learner leaves together with its pod instead.
+        // A learner with the highest ordinal is left to `grow`, which also removes its pod.
         let is_below = state.members.keys().next_back() > Some(*ordinal);
         if state.learns(**ordinal) {
             asked || (leaves && is_below)
@@ -56,9 +57,9 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
         }
     };
     let stranger = state.unknown_members.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
-    // A corrupt member still votes, and the removal of the others may need that.
+    // Remove corrupt members last. They still vote, and removing the others may need their votes.
     let ours = state.members.keys().filter(useless).min_by_key(|ordinal| state.corrupt.contains(ordinal));
-    // Members that someone has scaled away leave as in any shrink, which also takes them out of the journal.
+    // If someone has already scaled the pod away, use the normal scale-down, which also updates the journal.
     let has_no_pod =
         |ordinal: &&usize| state.shrink.follows_replicas && **ordinal >= state.wanted.max(state.replicas);
     let is_idle = |ordinal: &&usize| useless(ordinal) || state.learns(**ordinal);
@@ -124,7 +125,7 @@ fn remove(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         .requires([Precondition::Removable { peer_url: names.peer_url(ordinal) }])
 }
 
-/// The new pod waits on its empty volume, because the cluster is sealed.
+/// Recreates a pod with an empty volume. etcd cannot start in it yet, because the cluster is sealed.
 fn empty_volume_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
     let restart = restart_pod(inputs, ordinal, RestartReason::NoVolume, before.next_leaders(ordinal));

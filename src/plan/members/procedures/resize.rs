@@ -1,4 +1,4 @@
-//! Grows volumes one at a time, before the claim template changes.
+//! Expands PVCs one at a time, before the StatefulSet's volume claim template changes.
 
 use super::state::{Move, State};
 use crate::plan::{
@@ -14,7 +14,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     state.rollout.small.first().map(|ordinal| Box::new(Resize(*ordinal)) as _)
 }
 
-/// A member that crashes may have a full disk. Growing it needs no quorum.
+/// Expands the volume of a crashing member, whose disk may be full. This needs no quorum.
 pub fn for_crashing_member(state: &State) -> Option<Box<dyn Move>> {
     let ordinal = state
         .rollout

@@ -1,5 +1,5 @@
-//! Restarts pods and keeps their volumes: one at a time, the leader last, with every
-//! voter healthy before the next. Pods that serve nothing need not wait for that.
+//! Restarts pods one at a time, the leader last, keeping their volumes. Each restart waits until every voter is
+//! healthy, unless the member is already down.
 
 use std::collections::BTreeSet;
 
@@ -17,19 +17,18 @@ use crate::{
 
 #[derive(Debug)]
 enum Restart {
-    /// A member that serves.
+    /// Restart one running member.
     One(usize),
-    /// Members that serve nothing, all at once.
+    /// Restart members that are already down, all at once.
     Revive(BTreeSet<usize>),
-    /// Members that have not answered since their last change, all at once.
+    /// Restart members that have not responded since their pods changed, all at once.
     Unreachable(BTreeSet<usize>),
-    /// Members that refuse each other, all at once.
+    /// Restart members that reject each other because they loaded an invalid CA, all at once.
     Together(BTreeSet<usize>),
 }
 
-/// Followers from the highest ordinal down, the leader last. A member that does not keep
-/// up goes first: the change may be what it needs, and no other can restart before it has
-/// caught up.
+/// Restarts the next outdated member: followers from the highest ordinal down, then the leader. A lagging member
+/// goes first, because the change may fix it and no other member can restart until it catches up.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
     let voters = || state.rollout.outdated.iter().filter(|ordinal| state.members.contains_key(ordinal));
@@ -41,21 +40,21 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     Some(Box::new(Restart::One(*one)))
 }
 
-/// A member whose file system grows only when its pod starts.
+/// Restarts a member whose file system is only resized when its pod starts.
 pub fn resizing(state: &State) -> Option<Box<dyn Move>> {
     state.rollout.resizing.first().map(|ordinal| Box::new(Restart::One(*ordinal)) as _)
 }
 
-/// Pods that serve nothing and are due for a restart anyway need not wait for healthy
-/// voters. The same goes for pods that have been unreachable since their last change.
+/// Restarts outdated members that are down, or have been unreachable since their pods changed. These restarts do
+/// not wait for every voter to be healthy.
 pub fn revive(state: &State) -> Option<Box<dyn Move>> {
     let due = |among| Some(due_for_restart(state, among)).filter(|due| !due.is_empty());
     let restart = due(&state.silent).map(Restart::Revive);
     Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
 }
 
-/// The members in `among` whose pods are outdated. Members that are leaving are skipped, and so are
-/// pods that hold their data themselves.
+/// Returns the members in `among` that need a restart. Skips members that are leaving, have lost their data, or
+/// keep their data in their pods.
 pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize> {
     let goes =
         |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
@@ -68,7 +67,7 @@ pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize
         .collect()
 }
 
-/// Members that refuse every new connection.
+/// Restarts all members that have loaded an invalid CA, at the same time.
 pub fn together(state: &State) -> Box<dyn Move> {
     Box::new(Restart::Together(state.refusing.clone()))
 }
@@ -131,12 +130,12 @@ fn dead(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step
         .requires(ordinals.iter().map(|ordinal| may_restart(before, *ordinal)))
         .waits_for(ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)))
         .costing(members.into_iter().map(|member| Cost::Restart { member }));
-    // They are down until the step is over.
+    // Use the earlier voter counts, because these members stay down until the step finishes.
     Step { tally: (before.voters() > 0).then(|| before.tally()), ..step }
 }
 
-/// They may still vote. So unless the healthy voters are a quorum, it counts as downtime, and
-/// there is no health to wait for.
+/// Builds the step that restarts unreachable members, which may still be voting. Unless the healthy voters form a
+/// quorum without them, the step counts as downtime and has no health preconditions.
 fn unreachable(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
     let members = members(inputs, ordinals);
     let since = match members.len() {
@@ -152,8 +151,8 @@ fn unreachable(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) 
     Step { before: Vec::new(), costs, ..step }
 }
 
-/// Nothing is asked of them first: they refuse every new connection, and one that
-/// restarted alone would be refused by the others.
+/// Builds the step that restarts members with an invalid CA. It has no preconditions, because they cannot be
+/// queried. They restart together because a member that restarted alone would be rejected by the rest.
 fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
     let members = members(inputs, ordinals);
     let (how, they) = match members.len() {
@@ -163,7 +162,7 @@ fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> 
     let restart = |ordinal: &usize| restart_pod(inputs, *ordinal, RestartReason::Refusing, Vec::new());
     let title = format!("restart {}{how}: {they} new connections", members.join(", "));
     let step = Step::new(title, ordinals.iter().map(restart).collect());
-    // Before a cluster is recorded, no one is being served, and the next step waits.
+    // During bootstrap there are no clients to disrupt, and the next step waits for the member anyway.
     if !before.recorded {
         return step;
     }
@@ -199,7 +198,6 @@ fn restarted(inputs: &Inputs<'_>, ordinal: usize) -> Wait {
     Wait::Restarted { ordinal, peer_url: names.peer_url(ordinal), pod_uid }
 }
 
-/// Says which members come back.
 pub fn describe_returning(members: &[String]) -> String {
     let whose = if members.len() == 1 { "its" } else { "their" };
     format!("bring {} back with {whose} data", members.join(", "))

@@ -1,4 +1,4 @@
-//! Other data for the cluster: all members stop, and start again with what is in another folder.
+//! Restores the cluster by stopping all members and switching them to a different data directory.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,34 +20,34 @@ use crate::{
     world::observed::journal::Source,
 };
 
-/// A move of a restore, with what was left to do before it.
+/// One phase of a restore, with the work that remains when the phase begins.
 #[derive(Debug)]
 struct Restore(Phase, Restoring);
 
 #[derive(Debug)]
 enum Phase {
-    /// Bring the snapshot into the cluster, while the members serve.
+    /// Copy the snapshot into the Kubernetes cluster while the members are still serving clients.
     Stage,
-    /// Save what the members that still answer have.
+    /// Save a snapshot of each member that still responds.
     Rescue,
-    /// Save the newest database on the volumes of the others.
+    /// Save the newest database found on the volumes of unresponsive members.
     Read,
-    /// Delete the claims that cannot take the data.
+    /// Delete the PVCs whose volumes are gone or too small.
     Vacate,
-    /// Delete the StatefulSet, which has no replicas, so that new claims come from the wanted template.
+    /// Delete the scaled-down StatefulSet, so that new PVCs are created from the desired template.
     Discard,
-    /// Do the next part of a move.
+    /// Perform the next part of a `--move-in`.
     MoveIn,
     /// Restore the snapshot.
     Bring,
-    /// Let these members use an earlier folder.
+    /// Switch these members back to an earlier data directory.
     Return(BTreeSet<usize>),
 }
 
 pub fn next(state: &State, left: &Restoring) -> Box<dyn Move> {
     let can_read = !(state.runs() && left.reads_after_stop);
     let phase = match &left.earlier {
-        // Staging can take long, and the snapshot of the current data is to be as recent as possible.
+        // Staging can be slow, so it goes first. That keeps the snapshot of the current data as recent as possible.
         _ if left.to_stage => Phase::Stage,
         _ if !left.to_rescue.is_empty() => Phase::Rescue,
         _ if !left.to_read.is_empty() && can_read => Phase::Read,
@@ -85,7 +85,7 @@ impl Move for Restore {
                 (state.has_data, state.window) = (true, Some(Window::Sealed));
                 None
             }
-            // The first member of that folder was never seen to serve, so it begins as after a restore.
+            // No member was ever recorded for that directory, so start it like a newly restored snapshot.
             Phase::Return(members) if members.is_empty() => {
                 (state.has_data, state.window) = (true, Some(Window::Sealed));
                 None
@@ -178,7 +178,7 @@ fn discard(inputs: &Inputs<'_>) -> Step {
     Step::new(title, vec![Action::Orphan { uid: uid(inputs, &key), key, replicas: 0 }]).requires([unchanged])
 }
 
-/// The snapshot that was named, and what a title calls it.
+/// Returns the snapshot file that the user chose, if any, and the name to use in step titles.
 fn named(source: &Source) -> (Option<SnapshotFile>, &str) {
     match source {
         Source::Snapshot { sha256, path, .. } => {
@@ -207,7 +207,7 @@ fn bring(inputs: &Inputs<'_>, left: &Restoring) -> Step {
 }
 
 fn go_back(inputs: &Inputs<'_>, left: &Restoring, members: &BTreeSet<usize>) -> Step {
-    // Should the journal be deleted, only the claims say which of their folders is in use.
+    // Annotate the PVCs, which are the only record of the active data directory if the journal is deleted.
     let annotate = |ordinal: &usize| {
         let mut object = with_cluster_id(bare_claim(inputs, *ordinal), inputs.cluster_id);
         object.body["metadata"]["annotations"][FOLDER] = inputs.folder.as_deref().into();
@@ -218,7 +218,7 @@ fn go_back(inputs: &Inputs<'_>, left: &Restoring, members: &BTreeSet<usize>) -> 
     switch(inputs, left, title, members.iter().map(annotate))
 }
 
-/// The step after which the stopped members look for their data in another folder.
+/// Builds the step that points the stopped members at a different data directory, after the `first` actions.
 fn switch(
     inputs: &Inputs<'_>,
     left: &Restoring,

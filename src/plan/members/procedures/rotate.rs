@@ -1,4 +1,4 @@
-//! Lets the next authority of a side take over, once every member has loaded it.
+//! Completes a rotation of the peer or client CA, once every member trusts the new CA.
 
 use super::state::{Move, State};
 use crate::{
@@ -16,16 +16,18 @@ use crate::{
 
 #[derive(Debug)]
 enum Rotate {
-    /// Clients get certificates that the next authority signs.
+    /// Issue client certificates from the new CA.
     Clients,
-    /// Members do.
+    /// Issue the members' certificate from the new CA.
     Members(Side),
-    /// Nobody trusts the old authority any more.
+    /// Stop trusting the old CA.
     Retire(Side),
 }
 
-/// Peers go all the way. Clients restart in their own time before members present other
-/// certificates, and only people know when the last one has.
+/// Returns the next move of a CA rotation.
+///
+/// A peer CA rotation runs to completion. A client CA rotation pauses after issuing the client certificates,
+/// because all clients must load the new CA before the members switch, and only the user knows when they have.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let one = |(side, rotation): (&Side, &Rotation)| match (side, rotation) {
         (_, Rotation::Presented) => Some(Rotate::Retire(*side)),
@@ -67,7 +69,7 @@ impl Move for Rotate {
         let accepts = Precondition::Accepts { side, authority: next.clone() };
         match self {
             Rotate::Clients => {
-                // A client whose certificate is gone gets another one; the others have moved.
+                // Skip clients whose certificate is already signed by the new CA.
                 let has_it = |secret: &&SecretRequest| {
                     let next = rotation::next(inputs.live, &key);
                     next.is_some_and(|next| rotation::is_signed_by(inputs.live, &secret.object.key, next))

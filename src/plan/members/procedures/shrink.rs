@@ -1,5 +1,5 @@
-//! Removes members from the highest ordinal down, because a StatefulSet removes no other
-//! pod. A snapshot is saved before the first one.
+//! Scales the cluster down, after saving a snapshot. Members are removed from the highest ordinal down, because
+//! that is the order in which a StatefulSet removes pods.
 
 use super::state::{Move, Replacing, State, Volume};
 use crate::{
@@ -15,12 +15,11 @@ use crate::{
 enum Shrink {
     /// Save a snapshot before members or data are deleted.
     Save,
-    /// Remove the highest ordinal from the list, and its pod.
+    /// Remove the highest ordinal from etcd, and scale its pod away.
     Retire(usize),
-    /// Delete the claim of an ordinal that has no pod.
+    /// Delete the PVC of an ordinal that has no pod.
     DeleteClaim(usize),
-    /// Delete the claim and pod of an ordinal that is not listed, so that both are
-    /// recreated.
+    /// Delete the PVC and pod of a removed member, so that the StatefulSet recreates both.
     Empty(usize),
 }
 
@@ -50,8 +49,8 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     })
 }
 
-/// The same before a replacement joins, which may need the node of a member that leaves. The
-/// cluster only has fewer voters than it ends with if there is no other node.
+/// Scales down before a replacement joins, since the replacement may need a departing member's node. The number of
+/// voters only drops below the desired size if no other node is available.
 pub fn before_a_replacement(state: &State) -> Option<Box<dyn Move>> {
     let are_removed = state.replace.values().all(|how| *how == Replacing::Removed);
     let least = if state.shrink.is_crowded { 1 } else { state.wanted };
@@ -68,7 +67,7 @@ pub fn empty(state: &State, ordinal: usize) -> Box<dyn Move> {
     saved_before(state, Box::new(if has_pod { Shrink::Empty(ordinal) } else { Shrink::DeleteClaim(ordinal) }))
 }
 
-/// The move, or the snapshot that must come before it.
+/// Returns a move that saves a snapshot if one is still required, and otherwise the given move.
 pub fn saved_before(state: &State, one: Box<dyn Move>) -> Box<dyn Move> {
     if state.snapshot.is_owed() { Box::new(Shrink::Save) } else { one }
 }
@@ -105,8 +104,8 @@ impl Move for Shrink {
     }
 }
 
-/// Removing the member, lowering the replicas and waiting for the pod to go are one step:
-/// between the first two, a pod runs that etcd does not know.
+/// Removes a member, lowers the replicas and waits until the pod is gone. This is a single step, because the pod
+/// should not keep running after etcd has removed its member.
 fn leave(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
@@ -160,10 +159,11 @@ fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     Step::new(title, vec![action]).requires([not_listed]).waits_for([emptied]).costing([cost])
 }
 
-/// The call that removes a member of this stack from the list.
+/// Builds the action that removes one of the stack's members from etcd.
 pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     let names = &inputs.desired.names;
-    // A member that was left out of a restart may lead, but refuses to be asked. The others elect a leader.
+    // A member that could not restart to load new CAs rejects our connections, so it cannot be asked to transfer
+    // leadership. If it is the leader, the others hold an election instead.
     let is_left_behind = before.silent.contains(&ordinal) && before.without_claim.contains(&ordinal);
     Action::RemoveMember {
         name: names.member(ordinal),

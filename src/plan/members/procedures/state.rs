@@ -1,4 +1,4 @@
-//! What membership is decided from, and what a move is: a change to that, and a step.
+//! Defines `State`, the planner's model of the members, and `Move`, a single change to that model.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,28 +20,28 @@ use crate::{
     world::observed::journal::Restored,
 };
 
-/// One membership change.
+/// A single change to the members, which becomes one step of the plan.
 pub trait Move: fmt::Debug {
-    /// Changes the state to what the move leaves behind.
+    /// Updates `state` as if the move had succeeded.
     fn change(&self, state: &mut State);
 
-    /// The step that makes the move, with its preconditions, waits, costs and title.
+    /// Builds the plan step that performs the move.
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step;
 }
 
-/// What membership is decided from. Members are identified by ordinal.
+/// Everything needed to choose the next move. Members are identified by ordinal.
 #[derive(Clone, Debug, Default)]
 pub struct State {
     /// How many voters there should be.
     pub wanted: usize,
     /// Whether members keep their data in their pods, and lose it with them.
     pub in_pods: bool,
-    /// Whether a cluster ID is recorded: then it can never be bootstrapped again.
+    /// Whether a cluster ID is recorded. If so, the cluster must never be bootstrapped again.
     pub recorded: bool,
-    /// Whether a quorum confirmed the list. Without one, no member can be added or
-    /// removed; only pods can be brought back.
+    /// Whether a quorum confirmed the member list. Without a quorum, pods can be brought back, but members cannot
+    /// be added or removed.
     pub quorum: bool,
-    /// Who may start without data; `None` before the ConfigMap exists.
+    /// Which member, if any, the bootstrap ConfigMap allows to start without data. `None` if it is missing.
     pub window: Option<Window>,
     /// The StatefulSet's replicas; zero before it exists.
     pub replicas: usize,
@@ -51,75 +51,73 @@ pub struct State {
     pub unknown_members: BTreeMap<Id, Role>,
     /// Voters that do not answer, or report that something is wrong.
     pub sick: BTreeSet<usize>,
-    /// Those of them that do not answer. One that answers without a quorum is a survivor:
-    /// after a restart, it would not even do that.
+    /// The unhealthy voters that show no sign of life. A voter that responds without a quorum is not included,
+    /// because it would stop responding if it were restarted.
     pub silent: BTreeSet<usize>,
-    /// Members that have not answered since they got another pod template, although they are Ready.
+    /// Members that are Ready but have not responded since their pod template changed.
     pub unreachable: BTreeSet<usize>,
-    /// Voters that do not keep up with the leader: the others already manage without
-    /// them.
+    /// Voters that have fallen behind the leader, so writes are already being committed without them.
     pub behind: BTreeSet<usize>,
     /// Voters whose data differs from that of the others.
     pub corrupt: BTreeSet<usize>,
-    /// Voters that have lost their data, and that the others can do without once they run.
+    /// Voters that have lost their data, but are not needed to restore quorum.
     pub lost: BTreeSet<usize>,
-    /// The leader.
     pub leader: Option<usize>,
-    /// Voters that are not yet in the journal.
+    /// Voters whose journal entry or PVC annotations are missing or out of date.
     pub unrecorded: BTreeSet<usize>,
-    /// Claims, by the ordinal of their name.
+    /// What each existing PVC holds, by ordinal.
     pub claims: BTreeMap<usize, Volume>,
     /// Members whose replacement is not finished.
     pub replace: BTreeMap<usize, Replacing>,
-    /// Members that have loaded an authority that is not valid: they refuse every new
-    /// connection, and one that restarts is refused by the others.
+    /// Members that have loaded an invalid CA. They reject all new connections, including those from a peer that
+    /// has restarted with the valid CA.
     pub refusing: BTreeSet<usize>,
-    /// Ordinals whose member an earlier move removed from the list.
+    /// Members that an earlier move in this plan removed from etcd.
     pub left: BTreeSet<usize>,
-    /// The snapshot that comes before members or data are deleted.
+    /// Whether a snapshot must still be saved before members or data are deleted.
     pub snapshot: Snapshot,
-    /// Whether members have pods, for all of them to stop.
+    /// Whether any member pod exists.
     pub has_pods: bool,
     /// Whether a snapshot was restored for the first member to start with.
     pub has_data: bool,
     /// Whether etcd has room for writes.
     pub space: Space,
-    /// Whether the alarm of a full database is raised.
+    /// Whether the NOSPACE alarm is active.
     pub has_alarm: bool,
-    /// Whether no member could join before this plan is finished, so that joins wait for the next.
+    /// Whether joins are postponed to the next plan, because of a downgrade or a peer TLS switch.
     pub joins_wait: bool,
-    /// Members that would not survive a restart, because their claims are gone or being deleted.
+    /// Members that would not survive a restart, because their PVCs are gone or being deleted.
     pub without_claim: BTreeSet<usize>,
-    /// Whether the cluster is to hibernate.
+    /// Whether the stack file sets `cluster.hibernate`.
     pub hibernates: bool,
-    /// What is to change in members that stay.
+    /// Pending restarts, CA rotations and volume expansions.
     pub rollout: Rollout,
-    /// What is to become of the StatefulSet.
+    /// Whether and why the StatefulSet must be recreated.
     pub recreate: Recreation,
-    /// How members leave.
+    /// Settings and state for scaling down.
     pub shrink: Shrinking,
-    /// Maintenance, if it was requested.
+    /// The remaining work for `--maintain`, if it was requested.
     pub maintain: Option<Maintenance>,
-    /// A restore, until the members have switched to the other data.
+    /// The remaining work for a restore. `None` once the members have switched to the restored data.
     pub restore: Option<Restoring>,
-    /// What a repair may do; `None` in a person's plan, which may do everything.
+    /// The limits on a guard's automatic repair. `None` for a plan that the user requested.
     pub bounds: Option<RepairBounds>,
 }
 
-/// The pod template, authorities and volume size that members are to get. A repair rolls out nothing.
+/// Pending changes to the members' pod template, CAs and volume size. Always empty for a guard's repair.
 #[derive(Clone, Debug, Default)]
 pub struct Rollout {
     /// Members whose pods are to be restarted.
     pub outdated: BTreeSet<usize>,
-    /// Those of them that must load other authorities.
+    /// The members in `outdated` that only restart to load new CAs.
     pub reloading: BTreeSet<usize>,
-    /// Authorities that are being replaced.
+    /// The progress of each CA rotation.
     pub rotations: BTreeMap<Side, Rotation>,
-    /// Whether no client needs the former client authority any more.
+    /// Whether the old client CA may be retired, because no client needs it any more.
     pub clients_moved: bool,
     /// Members whose volumes must grow.
     pub small: BTreeSet<usize>,
-    /// Those of them whose file systems grow when their pods restart.
+    /// The members in `small` whose file system resize is waiting for a pod restart.
     pub resizing: BTreeSet<usize>,
     /// Members whose processes exit soon after they start.
     pub crashing: BTreeSet<usize>,
@@ -128,38 +126,38 @@ pub struct Rollout {
 /// Whether the StatefulSet has to be created again.
 #[derive(Clone, Debug, Default)]
 pub struct Recreation {
-    /// The StatefulSet, if it is gone although a cluster is recorded.
+    /// Set if the StatefulSet of a bootstrapped cluster has been deleted.
     pub gone: Option<Gone>,
     /// Whether the StatefulSet must be recreated, because an immutable field differs.
     pub is_due: bool,
-    /// Whether that is because it is another tool's, which cannot be changed until then.
+    /// Whether the StatefulSet is being adopted from another tool. If so, it must be recreated before any change.
     pub is_theirs: bool,
 }
 
-/// What matters only when members leave.
+/// Settings and state for scaling down.
 #[derive(Clone, Debug, Default)]
 pub struct Shrinking {
     /// Ordinals in the journal that etcd does not list and that are not being
     /// replaced.
     pub recorded_only: BTreeSet<usize>,
-    /// Whether a member's claim is deleted when the stack shrinks.
+    /// Whether a member's PVC is deleted when the stack shrinks.
     pub delete_claims: bool,
-    /// Whether a member that is being replaced has no node until another one has left.
+    /// Whether a replacement pod cannot be scheduled until a departing member frees its node.
     pub is_crowded: bool,
-    /// Whether the size follows the replicas, so that pods stop before their members leave.
+    /// Whether the member count follows the StatefulSet's replicas, so pods stop before their members are removed.
     pub follows_replicas: bool,
 }
 
-/// What is left of the maintenance.
+/// The remaining work for `--maintain`.
 #[derive(Clone, Debug)]
 pub struct Maintenance {
-    /// Whether the history was deleted, which comes first.
+    /// Whether compaction, which precedes defragmentation, is done.
     pub is_compacted: bool,
     /// Members whose databases are to be defragmented.
     pub members: BTreeSet<usize>,
 }
 
-/// What a repair may do to the members.
+/// Limits what a guard's automatic repair may do to the members.
 #[derive(Clone, Debug)]
 pub struct RepairBounds {
     /// Whether the number of members may change.
@@ -168,30 +166,30 @@ pub struct RepairBounds {
     pub unplaced: BTreeSet<usize>,
 }
 
-/// What a restore has yet to do before the members switch to the other data.
+/// The remaining work before the members switch to the restored data.
 #[derive(Clone, Debug)]
 pub struct Restoring {
-    /// What is left of a move, in order.
+    /// The remaining parts of a `--move-in`, in order.
     pub to_move: Vec<crate::plan::MovePart>,
-    /// The other data.
+    /// The data being restored.
     pub restored: Restored,
-    /// The members that had this data, if it is not a snapshot.
+    /// When returning to an earlier data directory, the members that used it. `None` for other restores.
     pub earlier: Option<BTreeSet<usize>>,
     /// How a snapshot gets to the first member.
     pub delivery: Delivery,
-    /// Whether the snapshot has yet to come into the cluster before the members stop.
+    /// Whether the snapshot must still be staged (copied into the Kubernetes cluster) before the members stop.
     pub to_stage: bool,
-    /// Members to save one by one before they stop, because there is no quorum.
+    /// Members to snapshot individually before they stop, because there is no quorum.
     pub to_rescue: BTreeSet<usize>,
-    /// Members that do not answer, and whose volumes a recovery looks for a database on.
+    /// Unresponsive members whose volumes `--recover` searches for a database.
     pub to_read: BTreeSet<usize>,
-    /// Whether those volumes are only read once the members' pods are gone.
+    /// Whether the volumes in `to_read` are only read after the members' pods are gone.
     pub reads_after_stop: bool,
     /// Whether a recovery has saved the data of a member that answered.
     pub has_survivors: bool,
-    /// Members that need new claims, because the volumes are gone or too small.
+    /// Members that need new PVCs, because their volumes are gone or too small.
     pub to_delete: BTreeSet<usize>,
-    /// Whether clients may have been served the data that the members leave.
+    /// Whether clients may have used the data being replaced, which makes the restore a rollback.
     pub replaces_served: bool,
 }
 
@@ -213,31 +211,31 @@ pub enum Space {
 pub struct Gone {
     /// How many replicas it needs so that no member loses its pod.
     pub replicas: usize,
-    /// Ordinals whose pods exist, and stay.
+    /// The ordinals of the orphaned pods that are not terminating.
     pub pods: BTreeSet<usize>,
 }
 
-/// How far a listed member has got.
+/// A member's status in etcd's member list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Listed {
     /// A learner whose process has not yet joined: its name is empty.
     Invited,
-    /// A learner that runs.
+    /// A learner that has started.
     Learner,
     /// A voter that has never started: someone added it by hand.
     Unstarted,
-    /// A voter.
+    /// A voter that has started.
     Voter,
 }
 
 impl Listed {
-    /// Whether its process has ever joined.
+    /// Returns true if the member's etcd process has ever joined the cluster.
     pub fn has_started(self) -> bool {
         matches!(self, Listed::Voter | Listed::Learner)
     }
 }
 
-/// What a claim holds.
+/// What a PVC holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Volume {
     /// The data of the listed member.
@@ -246,13 +244,13 @@ pub enum Volume {
     Old,
     /// Unknown data, so no member may start on it.
     Unknown,
-    /// Nothing yet: it was recreated for a member that is being replaced.
+    /// No data. The PVC was recreated for a member that is being replaced.
     Fresh,
-    /// Data of a dormant cluster, in another folder.
+    /// Only data from before a restore, in an inactive data directory.
     Elsewhere,
 }
 
-/// How far a replacement has got.
+/// The progress of a member's replacement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Replacing {
     /// The old member is still in the list.
@@ -262,39 +260,39 @@ pub enum Replacing {
 }
 
 impl State {
-    /// The same members for a repair.
+    /// Restricts the state to what a guard's repair may do, dropping any pending rollout.
     pub fn within(self, bounds: RepairBounds) -> State {
         State { bounds: Some(bounds), rollout: Rollout::default(), ..self }
     }
 
-    /// Whether the replicas are left as they are, because a repair only lets members join again.
+    /// Returns true for a guard's repair that may let members rejoin but may not resize the cluster.
     pub fn keeps_size(&self) -> bool {
         self.bounds.as_ref().is_some_and(|bounds| !bounds.changes_size)
     }
 
-    /// Whether the claims of members that leave are deleted. A repair keeps them.
+    /// Returns true if scaling down deletes the removed members' PVCs. A guard's repair always keeps them.
     pub fn deletes_claims(&self) -> bool {
         self.shrink.delete_claims && self.bounds.is_none()
     }
 
-    /// The numbers while one voter cannot be counted on.
+    /// Returns the voter counts while one voter is restarting or paused.
     pub fn tally_without_one(&self) -> Tally {
         let all = self.tally();
         Tally { can_lose: all.can_lose.saturating_sub(1), ..all }
     }
 
-    /// Whether a voter serves nothing.
+    /// Returns true if a voter is unhealthy or has never started.
     pub fn is_dead(&self, ordinal: usize) -> bool {
         self.sick.contains(&ordinal) || self.members.get(&ordinal) == Some(&Listed::Unstarted)
     }
 
-    /// Whether a listed member does not vote.
+    /// Returns true if the member is a learner, whether or not it has started.
     pub fn learns(&self, ordinal: usize) -> bool {
         matches!(self.members.get(&ordinal), Some(Listed::Invited | Listed::Learner))
     }
 
-    /// Whether a member that this plan has replaced must be replaced again. Steps name the member and
-    /// the pod that they delete, and those do not exist yet.
+    /// Returns true if a member that this plan replaces must be replaced a second time. That takes another plan,
+    /// because a step must identify the member and pod that it deletes, and neither exists yet.
     pub fn needs_another_plan(&self) -> bool {
         self.in_pods && !self.rollout.outdated.is_disjoint(&self.left)
     }
@@ -304,12 +302,12 @@ impl State {
         self.joins_wait && (!self.replace.is_empty() || self.members.len() < self.wanted)
     }
 
-    /// Every listed ordinal, ascending.
+    /// Returns the ordinals in etcd's member list, in ascending order.
     pub fn listed(&self) -> Vec<usize> {
         self.members.keys().copied().collect()
     }
 
-    /// How many members there are, with those that left only to join again.
+    /// Counts the members, including those that were removed for replacement and will rejoin.
     pub fn size(&self) -> usize {
         let joins_again = |(_, how): &(&usize, &Replacing)| **how == Replacing::Removed;
         self.members.len() + self.replace.iter().filter(joins_again).count()
@@ -348,11 +346,11 @@ impl State {
         self.recreate.gone.as_ref().is_some_and(|gone| !gone.pods.is_empty())
     }
 
-    /// Notes that a pod has the current template, and serves.
+    /// Marks a member as responsive and running the current pod template.
     pub fn answers(&mut self, ordinal: usize) {
         self.rollout.outdated.remove(&ordinal);
         self.rollout.reloading.remove(&ordinal);
-        // No restart mends data.
+        // A restart does not repair corrupt data.
         if !self.corrupt.contains(&ordinal) {
             self.sick.remove(&ordinal);
         }
@@ -361,7 +359,7 @@ impl State {
         self.behind.remove(&ordinal);
     }
 
-    /// The same for a member that was restarted: if it led, another one does now.
+    /// Marks a member as restarted. If it was the leader, leadership passes to another voter.
     pub fn restarted(&mut self, ordinal: usize) {
         self.answers(ordinal);
         if self.leader == Some(ordinal) {
@@ -369,7 +367,7 @@ impl State {
         }
     }
 
-    /// Removes a member from everything that is about listed ones.
+    /// Marks a member as removed from etcd, and any data on its PVC as stale.
     pub fn forget(&mut self, ordinal: usize) {
         self.left.insert(ordinal);
         self.members.remove(&ordinal);
@@ -390,8 +388,8 @@ impl State {
         self.restarted(ordinal);
     }
 
-    /// Who a member hands leadership over to, the best choice first: a healthy member
-    /// that stays and need not restart again.
+    /// Ranks the voters that could take over leadership from `ordinal`. Prefers healthy voters, and then those that
+    /// will not be removed or restarted.
     pub fn next_leaders(&self, ordinal: usize) -> Vec<usize> {
         let votes = |(other, listed): (&usize, &Listed)| {
             (*other != ordinal && *listed == Listed::Voter).then_some(*other)

@@ -1,4 +1,4 @@
-//! Stops all members: for a cluster that hibernates, or one that continues with other data.
+//! Stops all members, for hibernation or a restore.
 
 use super::{
     shrink::saved_before,
@@ -16,15 +16,15 @@ use crate::{
 
 #[derive(Debug, Default)]
 pub struct StopAll {
-    /// For how long the cluster is unavailable, if that is known.
+    /// The estimated downtime, if known.
     pub downtime: Option<String>,
-    /// The pod that must have a snapshot first.
+    /// The pod that must hold the staged snapshot before the members stop.
     pub staged: Option<ObjectKey>,
-    /// Whether the members are only stopped because they do not serve.
+    /// Whether this is a `--recover`, which may only stop the members while they still have no quorum.
     pub is_recovery: bool,
 }
 
-/// Without a quorum, no snapshot can be saved first.
+/// Stops the members for hibernation. Saves a snapshot first, unless there is no quorum.
 pub fn to_hibernate(state: &State) -> Option<Box<dyn Move>> {
     let stop: Box<dyn Move> = Box::new(StopAll::default());
     state.runs().then(|| if state.quorum { saved_before(state, stop) } else { stop })

@@ -1,5 +1,5 @@
-//! Takes every size to every other size, with members to replace and to restart, and
-//! checks what must hold for every move.
+//! Tests the order of moves in specific scenarios, and checks invariants across combinations of resizing, replacing
+//! and restarting members.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,7 +25,7 @@ fn every(state: State) -> Vec<(State, Box<dyn Move>, State)> {
     super::every(state).take(MOST).collect()
 }
 
-/// All remaining moves, each as it is written in its procedure.
+/// Returns the `Debug` names of all remaining moves, separated by spaces.
 fn all(state: State) -> String {
     describe(&every(state))
 }
@@ -40,7 +40,7 @@ fn sets(members: usize) -> impl Iterator<Item = BTreeSet<usize>> {
     (0..1_usize << members).map(move |bits| (0..members).filter(|one| bits & (1 << one) != 0).collect())
 }
 
-/// Sizes, members to replace, some of them dead, and members to restart.
+/// Generates starting states for sizes 1 to 5, varying which members are replaced, dead or outdated.
 fn worlds() -> Vec<State> {
     let mut worlds = Vec::new();
     for (members, wanted) in (1..=5).flat_map(|members| (1..=5).map(move |wanted| (members, wanted))) {
