@@ -23,7 +23,7 @@ use crate::{
     value::{field::Path, object::Object},
 };
 
-const FIELD: &str = "spec.minAvailable";
+const MIN_AVAILABLE_PATH: &str = "spec.minAvailable";
 
 /// When the budget is applied, and with which `minAvailable`.
 #[derive(Debug, Default)]
@@ -35,60 +35,60 @@ pub struct Schedule {
     /// A decrease, applied after a move.
     lower: Option<(usize, usize)>,
     /// Whether `minAvailable` ends up below its live value. Such a decrease always gets its own step.
-    is_lasting: bool,
+    is_permanent_decrease: bool,
 }
 
 /// Decides when the budget changes during the moves. If a decrease must wait for a later plan, it is removed from
 /// the comparison's changes.
-pub fn schedule(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> Schedule {
+pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) -> Schedule {
     let Some(budget) = &given.desired.budget else { return Schedule::default() };
     let live = given.observed.live.object(&budget.key);
-    let is_changed = found.changes.iter().any(|change| change.key == budget.key);
+    let is_changed = comparison.changes.iter().any(|change| change.key == budget.key);
     // The stack file may leave the field to another manager.
     let Some(wanted) = min_available(budget) else {
         return Schedule { first: is_changed.then_some(0), ..Schedule::default() };
     };
-    let (has, now) = (live.and_then(min_available), needed_now(given));
-    let needs: Vec<usize> = moves.iter().map(|one| needed_during(given, one)).collect();
-    let last = wanted.max(moves.last().map_or(now, |one| needed_in(given, &one.after)));
+    let (live_value, now) = (live.and_then(min_available), min_available_now(given));
+    let needs: Vec<usize> = moves.iter().map(|moved| min_available_during(given, moved)).collect();
+    let last = wanted.max(moves.last().map_or(now, |moved| min_available_in(given, &moved.after)));
     let peak = needs.iter().copied().fold(last, usize::max);
-    let first = if peak.max(now) > wanted { wanted.max(now).max(has.unwrap_or(0)) } else { wanted };
+    let first = if peak.max(now) > wanted { wanted.max(now).max(live_value.unwrap_or(0)) } else { wanted };
     let raise = needs.iter().position(|need| *need > first).map(|index| (index, peak));
-    let held = raise.map_or(first, |(_, raised)| raised);
+    let highest_value = raise.map_or(first, |(_, raised)| raised);
     let after = needs.iter().rposition(|need| *need > last).or(moves.len().checked_sub(1));
-    let lower = if held > last { after.map(|index| (index, last)) } else { None };
-    let ends = lower.map_or(held, |(_, lowered)| lowered);
-    let has_other_changes = other_changes(found, budget);
-    if Some(ends) == has && ends != wanted {
-        postpone(found, budget);
+    let lower = if highest_value > last { after.map(|index| (index, last)) } else { None };
+    let final_value = lower.map_or(highest_value, |(_, lowered)| lowered);
+    let has_other_changes = changes_other_fields(comparison, budget);
+    if Some(final_value) == live_value && final_value != wanted {
+        postpone_min_available(comparison, budget);
     }
-    let first = (has_other_changes || is_changed && has.is_none() || has.is_some_and(|has| has != first))
+    let first = (has_other_changes || is_changed && live_value.is_none() || live_value.is_some_and(|live_value| live_value != first))
         .then_some(first);
     // The dry run only reports a field manager conflict if it changes the value. Here the value only changes
     // temporarily, so we look for other managers ourselves.
     if let Some(live) = live
-        && has == Some(wanted)
-        && held != wanted
+        && live_value == Some(wanted)
+        && highest_value != wanted
     {
         let field = [Path::of(&["spec", "minAvailable"])];
-        found.blocked.extend(field_owner::contested(given, budget, live, &field));
+        comparison.blocked.extend(field_owner::contested(given, budget, live, &field));
     }
-    let is_lasting = has.is_some_and(|has| has > last);
-    Schedule { first, raise, lower, is_lasting }
+    let is_permanent_decrease = live_value.is_some_and(|live_value| live_value > last);
+    Schedule { first, raise, lower, is_permanent_decrease }
 }
 
 impl Schedule {
     /// Returns the action that applies the budget before the first move, if one is needed.
     pub fn first(&self, inputs: &Inputs<'_>) -> Option<Action> {
-        set_to(inputs, self.first?)
+        apply_min_available(inputs, self.first?)
     }
 
     /// Adds the scheduled budget changes to the step of move `index`. A decrease may become a second step.
     pub fn with_budget_steps(&self, inputs: &Inputs<'_>, index: usize, mut step: Step) -> Vec<Step> {
         let due =
             |entry: Option<(usize, usize)>| entry.filter(|(at, _)| *at == index).map(|(_, value)| value);
-        step.actions.splice(0..0, due(self.raise).and_then(|value| set_to(inputs, value)));
-        let Some((least, lower)) = due(self.lower).and_then(|value| Some((value, set_to(inputs, value)?)))
+        step.actions.splice(0..0, due(self.raise).and_then(|value| apply_min_available(inputs, value)));
+        let Some((least, lower)) = due(self.lower).and_then(|value| Some((value, apply_min_available(inputs, value)?)))
         else {
             return vec![step];
         };
@@ -96,7 +96,7 @@ impl Schedule {
         // itself, that takes a separate step, which runs after this step's waits.
         let deletes_pod =
             |action: &Action| matches!(action, Action::Empty { .. } | Action::DeleteClaim { .. });
-        if !self.is_lasting && step.actions.iter().any(deletes_pod) {
+        if !self.is_permanent_decrease && step.actions.iter().any(deletes_pod) {
             step.actions.push(lower);
             return vec![step];
         }
@@ -106,7 +106,7 @@ impl Schedule {
     }
 }
 
-fn set_to(inputs: &Inputs<'_>, least: usize) -> Option<Action> {
+fn apply_min_available(inputs: &Inputs<'_>, least: usize) -> Option<Action> {
     let mut budget = inputs.desired.budget.clone()?;
     if let Some(field) = budget.body.pointer_mut("/spec/minAvailable") {
         *field = json!(least);
@@ -120,36 +120,36 @@ fn min_available(budget: &Object) -> Option<usize> {
 
 /// Returns true if the budget has changes besides `minAvailable`. Removing foreign fields does not count, because
 /// it needs no apply.
-fn other_changes(found: &Comparison, budget: &Object) -> bool {
-    let mut changes = found.changes.iter().filter(|change| change.key == budget.key);
-    changes.any(|change| change.verb != Verb::Update || change.fields.iter().any(|field| field.path != FIELD))
+fn changes_other_fields(comparison: &Comparison, budget: &Object) -> bool {
+    let mut changes = comparison.changes.iter().filter(|change| change.key == budget.key);
+    changes.any(|change| change.verb != Verb::Update || change.fields.iter().any(|field| field.path != MIN_AVAILABLE_PATH))
 }
 
-fn postpone(found: &mut Comparison, budget: &Object) {
-    let Some(index) = found.changes.iter().position(|change| change.key == budget.key) else { return };
-    let change = &mut found.changes[index];
-    change.fields.retain(|field| field.path != FIELD);
+fn postpone_min_available(comparison: &mut Comparison, budget: &Object) {
+    let Some(index) = comparison.changes.iter().position(|change| change.key == budget.key) else { return };
+    let change = &mut comparison.changes[index];
+    change.fields.retain(|field| field.path != MIN_AVAILABLE_PATH);
     if change.verb == Verb::Update && change.fields.is_empty() {
-        found.changes.remove(index);
-        found.unchanged.push(budget.key.clone());
+        comparison.changes.remove(index);
+        comparison.unchanged.push(budget.key.clone());
     }
 }
 
 /// Returns the `minAvailable` that the current voters need. Uses the journal's count if no member responds.
-fn needed_now(Given { desired, observed, roster, .. }: Given<'_>) -> usize {
+fn min_available_now(Given { desired, observed, roster, .. }: Given<'_>) -> usize {
     let recorded = || observed.live.journal.found().map_or(0, |journal| journal.members.len());
     let voters = if roster.reading.is_some() { roster.voters() } else { recorded() };
     let has_pods = roster.members().any(|known| known.pod.is_some());
     if has_pods { must_stay_up(&desired.names, voters) } else { 0 }
 }
 
-fn needed_in(given: Given<'_>, state: &State) -> usize {
+fn min_available_in(given: Given<'_>, state: &State) -> usize {
     if state.replicas == 0 && state.recreate.gone.is_none() {
         return 0;
     }
     // During a restore, `state` does not list the members that are about to stop.
     if state.restore.is_some() {
-        return needed_now(given);
+        return min_available_now(given);
     }
     let has_left = |ordinal: &usize| {
         !state.members.contains_key(ordinal) && state.claims.get(ordinal) == Some(&Volume::Old)
@@ -157,8 +157,8 @@ fn needed_in(given: Given<'_>, state: &State) -> usize {
     must_stay_up(&given.desired.names, state.tally().voters) + (0..state.replicas).filter(has_left).count()
 }
 
-fn needed_during(given: Given<'_>, Moved { before, after, .. }: &Moved) -> usize {
+fn min_available_during(given: Given<'_>, Moved { before, after, .. }: &Moved) -> usize {
     // Scaling down removes the voter before its pod, so there is briefly one extra Ready pod.
     let retires = after.voters() < before.voters() && after.replicas < before.replicas;
-    needed_in(given, before).max(needed_in(given, after) + usize::from(retires))
+    min_available_in(given, before).max(min_available_in(given, after) + usize::from(retires))
 }

@@ -55,7 +55,7 @@ pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now:
             .statuses
             .values()
             .flatten()
-            .filter_map(|one| running_quota(one, stateful_set.as_deref()))
+            .filter_map(|status| running_quota(status, stateful_set.as_deref()))
             .min(),
         oldest_version: reading.versions().first().map(Version::to_string),
     })
@@ -73,10 +73,10 @@ fn largest(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i64 {
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota>
 pub fn space(given: Given<'_>) -> Space {
     let Some(reading) = given.roster.reading else { return Space::Free };
-    let takes = u64::try_from(largest(reading, |status| status.db_size)).unwrap_or(0);
+    let db_size = u64::try_from(largest(reading, |status| status.db_size)).unwrap_or(0);
     let etcd = &given.desired.stack.etcd;
     let raised = given.roster.has_space_alarm();
-    let needs = if raised { takes + etcd.max_request } else { takes };
+    let needs = if raised { db_size + etcd.max_request } else { db_size };
     if needs >= etcd.quota {
         Space::Full
     } else if raised {
@@ -87,7 +87,7 @@ pub fn space(given: Given<'_>) -> Space {
 }
 
 /// Returns the reason and the help text for a database that does not fit within the quota.
-fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
+fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, String) {
     let largest =
         |of: fn(&Status) -> i64| Quantity::in_mebibytes(u64::try_from(largest(reading, of)).unwrap_or(0));
     let quota = desired.stack.etcd.quota;
@@ -127,26 +127,32 @@ fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
 pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let roster = given.roster;
     let Some(reading) = roster.reading else { return Vec::new() };
-    if let Some(reason) = full_learner(roster, moves) {
+    if let Some(reason) = blocked_by_full_learner(roster, moves) {
         return vec![reason];
     }
     let guarded: Vec<(&State, &Precondition)> = moves
         .iter()
-        .filter(|one| one.before.recorded && one.before.quorum)
-        .flat_map(|one| one.step.before.iter().map(|precondition| (&one.before, precondition)))
+        .filter(|moved| moved.before.recorded && moved.before.quorum)
+        .flat_map(|moved| moved.step.before.iter().map(|precondition| (&moved.before, precondition)))
         .filter(|(state, precondition)| needs_health(state, precondition))
         .collect();
-    let asked = || guarded.iter().map(|(state, precondition)| (health(given, state), *precondition));
-    let leads = moves.iter().find_map(|one| unknown_member_leads(roster, one));
-    let few = asked().find_map(|(health, precondition)| {
+    let health_checks =
+        || guarded.iter().map(|(state, precondition)| (predict_health(given, state), *precondition));
+    let leads = moves.iter().find_map(|moved| blocked_by_unknown_leader(roster, moved));
+    let few = health_checks().find_map(|(health, precondition)| {
         // If every voter still votes and an alarm is the obstacle, report only the alarm (below).
-        let is_told = health.voters.iter().all(Voter::votes) && !health.forbidding(precondition).is_empty();
-        if is_told { None } else { Some(too_few(given, &health.too_few(precondition)?, &health)) }
+        let is_reported_separately =
+            health.voters.iter().all(Voter::votes) && !health.forbidding(precondition).is_empty();
+        if is_reported_separately {
+            None
+        } else {
+            Some(blocked_by_unhealthy_voters(given, &health.too_few(precondition)?, &health))
+        }
     });
     let needs_room = |state: &State, precondition: &Precondition| match precondition {
         Precondition::MayPause { .. } => false,
         Precondition::Removable { .. } => {
-            health(given, state).target(precondition).is_none_or(|one| one.complaint.is_none())
+            predict_health(given, state).target(precondition).is_none_or(|voter| voter.complaint.is_none())
         }
         _ => true,
     };
@@ -154,32 +160,36 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         .iter()
         .any(|(state, precondition)| state.space == Space::Full && needs_room(state, precondition));
     // A lower quota cannot rely on `--maintain` in the same plan, since we cannot predict how much it frees.
-    let hopes = given.intended.maintain && space(given) == Space::Full && lowers_quota(given);
-    let full = (is_full || hopes).then(|| {
-        let (reason, help) = no_room(given.desired, reading);
-        let help = if hopes {
+    let lowers_quota_too_early =
+        given.intended.maintain && space(given) == Space::Full && lowers_quota(given);
+    let full = (is_full || lowers_quota_too_early).then(|| {
+        let (reason, help) = describe_full_database(given.desired, reading);
+        let help = if lowers_quota_too_early {
             format!("first run {} with the old quota, then lower it", Command::maintain())
         } else {
             help
         };
         Blocked::because(Code::QuotaReached, reason, help).about("etcd.quota")
     });
-    let raised = asked().find_map(|(health, precondition)| raised(roster, &health.forbidding(precondition)));
+    let raised = health_checks()
+        .find_map(|(health, precondition)| blocked_by_alarms(roster, &health.forbidding(precondition)));
     // Version skew does not block restarts, because they may be what resolves it.
     let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
     let changes_members = guarded.iter().any(|(_, precondition)| changes(precondition));
-    let skew = size_to_keep(moves).filter(|_| changes_members).and_then(|size| skew(reading, size));
+    let skew = size_to_keep(moves)
+        .filter(|_| changes_members)
+        .and_then(|size| blocked_by_version_skew(reading, size));
     leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
 }
 
 /// Blocks a plan that keeps a learner while the NOSPACE alarm is active. A learner can neither restart with a
 /// larger quota nor be defragmented, so it would raise the alarm again.
-fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
+fn blocked_by_full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
     let (first, last) = (&moves.first()?.before, &moves.last()?.after);
     if !first.has_alarm || !first.quorum {
         return None;
     }
-    let stays = |known: &&Known<'_>| first.learns(known.ordinal) && !last.left.contains(&known.ordinal);
+    let stays = |known: &&Known<'_>| first.is_learner(known.ordinal) && !last.left.contains(&known.ordinal);
     let name = &roster.members().find(stays)?.name;
     let room = if last.space == Space::Full {
         " together with either `--maintain` or a larger `etcd.quota`"
@@ -196,7 +206,7 @@ fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
 fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {
     let set = observed.live.object(&desired.names.stateful_set());
     set.and_then(|set| live_quota(&observed.live.as_started(set)))
-        .is_some_and(|has| desired.stack.etcd.quota < has)
+        .is_some_and(|current_quota| desired.stack.etcd.quota < current_quota)
 }
 
 /// Returns true if a precondition requires healthy voters. Restarting a member that is already down does not.
@@ -209,9 +219,9 @@ fn needs_health(state: &State, precondition: &Precondition) -> bool {
 }
 
 /// Predicts the voters' health and the active alarms at the point where the plan reaches `state`.
-fn health(given: Given<'_>, state: &State) -> Health {
+fn predict_health(given: Given<'_>, state: &State) -> Health {
     let Given { desired, roster, .. } = given;
-    let ours = state.members.keys().filter(|ordinal| !state.learns(**ordinal)).map(|ordinal| {
+    let ours = state.members.keys().filter(|ordinal| !state.is_learner(**ordinal)).map(|ordinal| {
         // Members that join during the plan are assumed to be healthy.
         let known = roster.at(*ordinal).filter(|known| known.listed.is_some());
         let sick = if state.is_dead(*ordinal) { known } else { None };
@@ -240,20 +250,23 @@ fn health(given: Given<'_>, state: &State) -> Health {
         alarm.is_of_corruption() && whose.is_some_and(|known| state.left.contains(&known.ordinal))
     };
     // A database that exceeds the desired quota gets its own message, so its NOSPACE alarm is skipped here.
-    let is_told = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
+    let is_reported_separately = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     // `--move-in` blocks writes to its source with a CORRUPT alarm (the fence), which is copied with the data. It
     // is cleared before a second member joins, so it blocks nothing.
-    let fence = given.observed.live.journal.found().and_then(|it| Some(it.moving.as_ref()?.fence.alarm()));
-    let alarms = alarms.filter(|alarm| !has_left(alarm) && !is_told(alarm) && Some(*alarm) != fence.as_ref());
+    let fence =
+        given.observed.live.journal.found().and_then(|journal| Some(journal.moving.as_ref()?.fence.alarm()));
+    let alarms = alarms
+        .filter(|alarm| !has_left(alarm) && !is_reported_separately(alarm) && Some(*alarm) != fence.as_ref());
     Health { voters: ours.chain(others).collect(), alarms: alarms.cloned().collect() }
 }
 
 /// Blocks the removal of an unknown member that is the leader. The user must transfer leadership first.
-fn unknown_member_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
+fn blocked_by_unknown_leader(roster: &Roster<'_>, moved: &Moved) -> Option<Blocked> {
     let leader = roster.reading?.leader().filter(|id| roster.with_id(*id).is_none())?;
-    let goes = |action: &Action| matches!(action, Action::RemoveMember { id: Some(id), .. } if *id == leader);
-    one.step.actions.iter().any(goes).then(|| {
+    let removes_leader =
+        |action: &Action| matches!(action, Action::RemoveMember { id: Some(id), .. } if *id == leader);
+    moved.step.actions.iter().any(removes_leader).then(|| {
         Blocked::because(
             Code::UnknownMemberLeads,
             format!("member {leader} is the leader and does not belong to this stack"),
@@ -263,33 +276,37 @@ fn unknown_member_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
     })
 }
 
-fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Health) -> Blocked {
+fn blocked_by_unhealthy_voters(
+    Given { roster, intended, .. }: Given<'_>,
+    few: &TooFew,
+    health: &Health,
+) -> Blocked {
     let sick = health.voters.iter().filter(|voter| voter.complaint.is_some());
     let sick: Vec<&Known<'_>> = sick.filter_map(|voter| roster.at(voter.ordinal?)).collect();
-    let held_up: Vec<String> =
+    let pod_problems: Vec<String> =
         sick.iter().filter_map(|known| Some(format!("{}: {}", known.name, known.why_down()?))).collect();
     let cuts: Vec<String> =
         roster.reading.iter().flat_map(|reading| links::cuts(reading)).map(|cut| cut.to_string()).collect();
     let help = if roster.is_out_of_reach() {
         TRY_AGAIN.to_owned()
-    } else if held_up.is_empty() && !cuts.is_empty() {
+    } else if pod_problems.is_empty() && !cuts.is_empty() {
         format!("first fix the network ({})", cuts.join("; "))
-    } else if intended.maintain && (held_up.is_empty() || !intended.replace.is_empty()) {
+    } else if intended.maintain && (pod_problems.is_empty() || !intended.replace.is_empty()) {
         "check the pods named here. To replace a member that is lost, use `--abandon` and `--replace`, without \
          `--maintain`"
             .to_owned()
-    } else if held_up.is_empty() && sick.iter().all(|known| known.evidence().is_some()) {
+    } else if pod_problems.is_empty() && sick.iter().all(|known| known.evidence().is_some()) {
         "first fix what is reported about them above, or revert the stack file if a change to it broke them"
             .to_owned()
-    } else if held_up.is_empty() {
+    } else if pod_problems.is_empty() {
         "check the pods named here. Revert the stack file if a change to it broke them, or use `--replace` to \
          replace a member that is lost"
             .to_owned()
     } else if sick.iter().any(|known| known.trouble().is_some_and(Trouble::is_of_image)) {
-        format!("if the stack file names the wrong image, correct or revert it ({})", held_up.join("; "))
+        format!("if the stack file names the wrong image, correct or revert it ({})", pod_problems.join("; "))
     } else {
         // The data of these members is intact, and a replacement would not start either.
-        format!("first fix what keeps these pods from running ({})", held_up.join("; "))
+        format!("first fix what keeps these pods from running ({})", pod_problems.join("; "))
     };
     Blocked::because(
         Code::Unhealthy,
@@ -302,7 +319,7 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
 pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, roster, .. } = given;
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
-    let say = |known: &Known<'_>| {
+    let warning_for = |known: &Known<'_>| {
         let (name, what) = (&known.name, roster.ailment(known).filter(|_| known.mixup().is_none())?);
         if let Some(cause) = known.outside_cause() {
             return Some(format!("{name} {what}: {cause}"));
@@ -325,15 +342,15 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
         })
     };
     let full = (state.space == Space::Full).then(|| {
-        let (reason, help) = no_room(desired, reading);
+        let (reason, help) = describe_full_database(desired, reading);
         format!("{reason}; {help}")
     });
     let sick = state.sick.iter().filter_map(|ordinal| roster.at(*ordinal));
-    full.into_iter().chain(sick.filter_map(say)).collect()
+    full.into_iter().chain(sick.filter_map(warning_for)).collect()
 }
 
 /// During bootstrap, explains why the first member is not running, if the cause is known.
-pub fn founder_is_down(given: Given<'_>) -> Option<String> {
+pub fn first_member_down_warning(given: Given<'_>) -> Option<String> {
     let founder = given.roster.at(0)?;
     (!given.bootstrapped).then_some(format!(
         "{} is not running: {}",
@@ -342,7 +359,7 @@ pub fn founder_is_down(given: Given<'_>) -> Option<String> {
     ))
 }
 
-fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
+fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
     let whose = |alarm: &Alarm| match roster.with_id(alarm.member_id) {
         Some(known) => known.name.clone(),
         None => format!("member {}", alarm.member_id),
@@ -350,13 +367,13 @@ fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
     let first = alarms.first()?;
     let all: Vec<String> = alarms.iter().map(|alarm| format!("{} on {}", alarm.name, whose(alarm))).collect();
     let reason = format!("active alarms: {}", all.join(", "));
-    Some(Blocked::because(Code::Alarm, reason, remedy(first, roster.with_id(first.member_id))))
+    Some(Blocked::because(Code::Alarm, reason, alarm_advice(first, roster.with_id(first.member_id))))
 }
 
 /// Returns advice on how to resolve an alarm.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/>
 /// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
-fn remedy(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
+fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     if alarm.is_of_space() {
         "clear the alarm with `etcdctl alarm disarm`, then plan again; if the members still run with a \
          smaller quota, first stop all clients that write, or the alarm will return"
@@ -383,7 +400,7 @@ fn size_to_keep(moves: &[Moved]) -> Option<usize> {
 /// Blocks resizing while members run different minor versions. The cluster must stay at `size` until the upgrade or
 /// downgrade has finished.
 /// <https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/>
-fn skew(reading: &EtcdReading, size: usize) -> Option<Blocked> {
+fn blocked_by_version_skew(reading: &EtcdReading, size: usize) -> Option<Blocked> {
     let minor = |version: &str| version.rsplit_once('.').map(|(minor, _)| minor.to_owned());
     let answers = || reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     let minors: BTreeSet<Option<String>> = answers().map(|(_, status)| minor(&status.version)).collect();
@@ -401,7 +418,10 @@ fn skew(reading: &EtcdReading, size: usize) -> Option<Blocked> {
 }
 
 /// Returns the ordinals of the unhealthy voters, and the subset that shows no sign of life.
-pub fn sick(roster: &Roster<'_>, members: &BTreeMap<usize, Listed>) -> (BTreeSet<usize>, BTreeSet<usize>) {
+pub fn unhealthy_voters(
+    roster: &Roster<'_>,
+    members: &BTreeMap<usize, Listed>,
+) -> (BTreeSet<usize>, BTreeSet<usize>) {
     let votes =
         |known: &&Known<'_>| matches!(members.get(&known.ordinal), Some(Listed::Voter | Listed::Unstarted));
     // Without a member list, every voter counts as unhealthy.

@@ -14,7 +14,7 @@ use crate::{
 /// Blocks hibernation while another change is pending. That change would otherwise be dropped, or reach all members
 /// at once when they start again.
 pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Option<Blocked> {
-    let has_learner = state.members.keys().any(|ordinal| state.learns(*ordinal));
+    let has_learner = state.members.keys().any(|ordinal| state.is_learner(*ordinal));
     let is_joining = has_learner || state.window != Some(Window::Sealed) || !state.unrecorded.is_empty();
     let when = match () {
         () if !state.hibernates => return None,
@@ -24,14 +24,19 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
             "while a member is being replaced or removed"
         }
         () if upgrade::is_under_way(given) => "while etcd changes to another minor version",
-        () if peer_urls::is_switched(given) => "while `tls.peer.mode` changes",
+        () if peer_urls::is_mode_changing(given) => "while `tls.peer.mode` changes",
         () if state.recreate.is_due || !state.rollout.small.is_empty() => "while its volumes change",
         () if !access.takes.is_empty() => "while access is being revoked",
         () if state.maintain.is_some() => "during `--maintain`",
-        () if state.rollout.rotations.iter().any(|one| one != (&Side::Client, &Rotation::Given)) => {
+        () if state
+            .rollout
+            .rotations
+            .iter()
+            .any(|rotation| rotation != (&Side::Client, &Rotation::Given)) =>
+        {
             "while a CA is being replaced"
         }
-        () if state.rollout.clients_moved => "during `--retire-ca`",
+        () if state.rollout.may_retire_client_ca => "during `--retire-ca`",
         () => return None,
     };
     let help = "first apply without `cluster.hibernate`, then set it again";

@@ -41,7 +41,7 @@ use crate::{
 
 mod reasons;
 
-pub use reasons::to_replace;
+pub use reasons::lost_data_warnings;
 
 /// The result of determining the members' state.
 pub enum MemberState {
@@ -55,7 +55,7 @@ pub enum MemberState {
 }
 
 impl MemberState {
-    fn unless(reasons: Vec<Blocked>, state: State) -> Self {
+    fn known_unless_blocked(reasons: Vec<Blocked>, state: State) -> Self {
         if reasons.is_empty() { MemberState::Known(Box::new(state)) } else { MemberState::Blocked(reasons) }
     }
 
@@ -69,7 +69,7 @@ impl MemberState {
 }
 
 /// Determines the members' state for any plan other than a restore.
-pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> MemberState {
+pub fn state(given: Given<'_>, comparison: &Comparison, snapshot: Snapshot) -> MemberState {
     let Given { desired, observed, roster, intended, now, .. } = given;
     let live = &observed.live;
     let recorded = match recorded_cluster(desired, live) {
@@ -80,23 +80,23 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
         return MemberState::Blocked(vec![reason]);
     }
     let mut outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
-    outlived.refusing.extend(with_lost_authority(given));
-    let mut plain = State { snapshot, ..objects(given) };
-    plain.recreate.is_due = found.recreated.contains_key(&desired.names.stateful_set());
-    plain.rollout.rotations = rotation::rotations(given, &found.issues);
+    outlived.refusing.extend(members_with_lost_ca(given));
+    let mut base = State { snapshot, ..objects(given) };
+    base.recreate.is_due = comparison.recreated.contains_key(&desired.names.stateful_set());
+    base.rollout.rotations = rotation::rotations(given, &comparison.issues);
     let Some(id) = recorded else {
         // If the first member rejects all connections, it must restart before we can see it become the leader.
-        let state = State { refusing: outlived.refusing, ..plain };
-        return MemberState::unless(
-            reasons::against_bootstrap(given, |claim| restore::is_elsewhere(live, claim)),
+        let state = State { refusing: outlived.refusing, ..base };
+        return MemberState::known_unless_blocked(
+            reasons::bootstrap_blockers(given, |claim| restore::is_elsewhere(live, claim)),
             state,
         );
     };
-    let cut_off = found.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
+    let cut_off = comparison.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
     if cut_off || given.other_peer_port().is_some() {
         return MemberState::Unknown;
     }
-    let state = bootstrapped_state(given, &found.template, outlived, plain);
+    let state = bootstrapped_state(given, &comparison.template, outlived, base);
     let mut blocked = Vec::new();
     blocked.extend(reasons::other_cluster(roster, id));
     blocked.extend(lost_in_pods::beyond_repair(given));
@@ -109,7 +109,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
     blocked.extend(reasons::foreign_members(given));
     blocked.extend(reasons::lost_claims(given, &state));
     blocked.extend(reasons::lost_volumes(roster, &state));
-    blocked.extend(reasons::members_in_doubt(given, &state));
+    blocked.extend(reasons::invalid_membership(given, &state));
     blocked.extend(volumes::refused(given, &state));
     // Report a lost quorum only if no move could help, or if the plan is blocked anyway.
     let sleeps = state.hibernates && !state.has_pods;
@@ -124,12 +124,12 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
             Members::Failed(_) => {}
         }
     }
-    MemberState::unless(blocked, state)
+    MemberState::known_unless_blocked(blocked, state)
 }
 
 /// Returns the members that will reject the new certificates when this plan replaces a lost CA. Members that keep
 /// their data in their pods are handled by the next plan.
-fn with_lost_authority(given: Given<'_>) -> BTreeSet<usize> {
+fn members_with_lost_ca(given: Given<'_>) -> BTreeSet<usize> {
     if given.desired.names.data_in_pods || !lost_authority::is_pending(given) {
         return BTreeSet::new();
     }
@@ -163,14 +163,14 @@ pub fn objects(given: Given<'_>) -> State {
     }
 }
 
-fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived, plain: State) -> State {
+fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived, base: State) -> State {
     let Given { desired, observed, roster, intended, .. } = given;
     let quorum = roster.has_quorum();
-    let ids = listed(given);
+    let ids = listed_members(given);
     let members: BTreeMap<usize, Listed> =
         ids.iter().map(|(ordinal, (_, listed))| (*ordinal, *listed)).collect();
-    let replace = replace(given, &ids);
-    let (sick, silent) = cluster_health::sick(roster, &members);
+    let replace = pending_replacements(given, &ids);
+    let (sick, silent) = cluster_health::unhealthy_voters(roster, &members);
     let has_lost_claim =
         |known: &Known<'_>| members.contains_key(&known.ordinal) && known.lost_claim().is_some();
     // Without a quorum, the member list may be incomplete, so it does not prove that a member has left.
@@ -179,43 +179,43 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
     };
     let is_theirs = adopt_cluster::theirs(desired, &observed.live, &intended.adopt).is_some();
-    let mut state = without_those_left_behind(State {
+    let mut state = skip_restarts_that_lose_data(State {
         recorded: true,
         quorum,
         unknown_members: unknown_member_roles(given),
-        unreachable: unreachable::silent_since_restart(given),
+        unreachable: unreachable::unresponsive_since_restart(given),
         behind: cluster_health::lagging_voters(roster),
         corrupt: cluster_health::corrupt(roster),
         leader: roster.leader().map(|known| known.ordinal),
-        unrecorded: unrecorded(given, &ids),
-        claims: claims(given, &members),
+        unrecorded: unrecorded_voters(given, &ids),
+        claims: classify_pvcs(given, &members),
         without_claim: given.ordinals(has_lost_claim),
         refusing: outlived.refusing,
         space: cluster_health::space(given),
         has_alarm: roster.has_space_alarm(),
-        joins_wait: !plain.in_pods && (upgrade::is_downgrade(given) || peer_urls::is_under_way(given)),
-        recreate: Recreation { gone: gone(given, &members), is_theirs, ..plain.recreate },
-        shrink: Shrinking { recorded_only: given.ordinals(has_left), ..plain.shrink },
-        maintain: intended.maintain.then(|| maintenance(given, &members)),
+        joins_postponed: !base.in_pods && (upgrade::is_downgrade(given) || peer_urls::is_under_way(given)),
+        recreate: Recreation { gone: deleted_stateful_set(given, &members), is_theirs, ..base.recreate },
+        shrink: Shrinking { recorded_only: given.ordinals(has_left), ..base.shrink },
+        maintain: intended.maintain.then(|| remaining_maintenance(given, &members)),
         members,
         replace,
         sick,
         silent,
-        ..plain
+        ..base
     });
     state.rollout = rollout(given, template, &outlived.soon, &state);
-    State { lost: reasons::dispensable(given, &state), ..state }
+    State { lost: reasons::dispensable_lost_voters(given, &state), ..state }
 }
 
 /// Works out the pending restarts and volume expansions. `reloading` are the members that must load new CAs.
 fn rollout(given: Given<'_>, template: &Template, reloading: &BTreeSet<usize>, state: &State) -> Rollout {
-    let (outdated, small) = (outdated(given, template), volumes::small(given, state));
+    let (outdated, small) = (outdated_members(given, template), volumes::small(given, state));
     Rollout {
         // A member that has lost its PVC would not survive a restart.
         outdated: &(&outdated | reloading) - &state.without_claim,
         reloading: reloading - &outdated,
         rotations: state.rollout.rotations.clone(),
-        clients_moved: rotation::retires(given.desired, &given.observed.live, given.intended),
+        may_retire_client_ca: rotation::retires(given.desired, &given.observed.live, given.intended),
         resizing: volumes::resizing(given, &small),
         small,
         crashing: given.ordinals(|known| known.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
@@ -224,7 +224,7 @@ fn rollout(given: Given<'_>, template: &Template, reloading: &BTreeSet<usize>, s
 
 /// Excludes members that have lost their PVC from the joint restart that reloads the CAs, provided that the rest
 /// form a quorum. Restarting would delete their data. They count as dead, since the others will reject them.
-fn without_those_left_behind(mut state: State) -> State {
+fn skip_restarts_that_lose_data(mut state: State) -> State {
     let left: BTreeSet<usize> = state.refusing.intersection(&state.without_claim).copied().collect();
     if !state.in_pods && state.voters().saturating_sub(left.len()) >= quorum(state.voters()) {
         state.refusing.retain(|ordinal| !left.contains(ordinal));
@@ -235,7 +235,7 @@ fn without_those_left_behind(mut state: State) -> State {
 }
 
 /// Returns the work that remains for `--maintain`, skipping what an interrupted run has already done.
-fn maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenance {
+fn remaining_maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenance {
     // A learner refuses to defragment.
     let is_due = |known: &Known<'_>| {
         members.get(&known.ordinal) == Some(&Listed::Voter) && !given.intended.has_defragmented(&known.name)
@@ -247,7 +247,7 @@ fn maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenan
 ///
 /// It needs a replica for every member pod that exists or must return, or it would delete running members. Without
 /// a quorum, the member list may be incomplete, so pods and journal records count too.
-fn gone(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
+fn deleted_stateful_set(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
     let Given { desired, observed, roster, .. } = given;
     if !observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent) {
         return None;
@@ -262,9 +262,9 @@ fn gone(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
 }
 
 /// Returns each member's ID and status by ordinal. Uses etcd's member list, or else the journal and the PVCs.
-fn listed(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
+fn listed_members(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     let Given { observed, roster, .. } = given;
-    let by_claims = known_by_claims(given);
+    let by_claims = members_inferred_from_pvcs(given);
     // After the journal was deleted, an interrupted run may have recorded only the member that was joining.
     let highest_recorded =
         roster.members().filter(|known| known.record.is_some()).map(|known| known.ordinal).max();
@@ -277,25 +277,25 @@ fn listed(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     let listed = |known: &Known<'_>| match &observed.members {
         Members::Read(_) => known.listed.map(|member| (member.id, listed_state(member))),
         Members::NotRunning if !by_claims.is_empty() => {
-            by_claims.contains(&known.ordinal).then_some((NOT_KNOWN, Listed::Voter))
+            by_claims.contains(&known.ordinal).then_some((UNKNOWN_ID, Listed::Voter))
         }
         Members::Failed(_) if !by_claims.is_empty() => {
-            (by_claims.contains(&known.ordinal) && known.pod.is_some()).then_some((NOT_KNOWN, Listed::Voter))
+            (by_claims.contains(&known.ordinal) && known.pod.is_some()).then_some((UNKNOWN_ID, Listed::Voter))
         }
-        Members::NotRunning if is_left_out(known) => Some((NOT_KNOWN, Listed::Voter)),
-        Members::NotRunning | Members::Failed(_) => known.record.map(|one| (one.id, Listed::Voter)),
+        Members::NotRunning if is_left_out(known) => Some((UNKNOWN_ID, Listed::Voter)),
+        Members::NotRunning | Members::Failed(_) => known.record.map(|record| (record.id, Listed::Voter)),
     };
     roster.members().filter_map(|known| Some((known.ordinal, listed(known)?))).collect()
 }
 
 /// A placeholder ID for a member that is inferred from its PVC. etcd never assigns this ID.
-const NOT_KNOWN: Id = Id(0);
+const UNKNOWN_ID: Id = Id(0);
 
 /// Infers the members from their PVCs if the journal lists none, for example after a `destroy` that kept the PVCs.
 ///
 /// Returns nothing unless every PVC is annotated with a cluster ID. A former member whose PVC was kept is included,
 /// which is safe because etcd will not let it rejoin.
-fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
+fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let none = Journal::default();
     let journal = match &live.journal {
@@ -307,27 +307,27 @@ fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
     if !journal.members.is_empty() || journal.founding.is_some() && journal.cluster_id.is_none() {
         return BTreeSet::new();
     }
-    let counts = |claim: &&Claim| !claim.cluster_id.is_some_and(|id| journal.is_dormant(id));
+    let is_current = |claim: &&Claim| !claim.cluster_id.is_some_and(|id| journal.is_dormant(id));
     let mut claims = live.claims.found().into_iter().flatten();
     // Bootstrap records the cluster ID before it records the first member. In between, only ordinal 0 exists.
     if let Some(first) = journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref()) {
         let is_there = claims.clone().any(|claim| claim.uid == *first && !claim.terminating);
-        let is_alone = claims.filter(counts).all(|claim| claim.uid == *first);
+        let is_alone = claims.filter(is_current).all(|claim| claim.uid == *first);
         return if is_there && is_alone { [0].into() } else { BTreeSet::new() };
     }
-    if claims.any(|claim| counts(&claim) && (claim.cluster_id.is_none() || claim.terminating)) {
+    if claims.any(|claim| is_current(&claim) && (claim.cluster_id.is_none() || claim.terminating)) {
         return BTreeSet::new();
     }
     // Ordinals are contiguous, so a lower ordinal without a PVC is a member that has lost its PVC.
     let highest =
-        roster.members().filter(|known| known.claim.iter().any(counts)).map(|known| known.ordinal).max();
+        roster.members().filter(|known| known.claim.iter().any(is_current)).map(|known| known.ordinal).max();
     highest.into_iter().flat_map(|highest| 0..=highest).collect()
 }
 
 /// Warns that the journal was deleted and that the members were inferred from their PVCs.
 pub fn known_by_claims_warning(given: Given<'_>) -> Option<String> {
     let Given { observed, roster, .. } = given;
-    let ordinals = known_by_claims(given);
+    let ordinals = members_inferred_from_pvcs(given);
     let known = roster.members().filter(|known| ordinals.contains(&known.ordinal) && known.claim.is_some());
     let names: Vec<&str> = known.map(|known| known.name.as_str()).collect();
     let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
@@ -356,8 +356,8 @@ fn unknown_member_roles(given: Given<'_>) -> BTreeMap<Id, Role> {
 }
 
 /// Returns the requested replacements whose new member has not been added to etcd yet.
-fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<usize, Replacing> {
-    let how = |(name, old): (&String, &Replaced)| {
+fn pending_replacements(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<usize, Replacing> {
+    let progress = |(name, old): (&String, &Replaced)| {
         let ordinal = given.desired.names.ordinal_named(name)?;
         match ids.get(&ordinal) {
             Some((id, listed)) if old.is_still(*id, listed.has_started()) => {
@@ -368,14 +368,14 @@ fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<us
             None => (ordinal < given.desired.stack.members.into()).then_some((ordinal, Replacing::Removed)),
         }
     };
-    given.intended.replace.iter().filter_map(how).collect()
+    given.intended.replace.iter().filter_map(progress).collect()
 }
 
 /// Returns the voters that must be recorded: their journal entry is missing or has a different ID or peer URL, or
 /// their PVC is not annotated with the current cluster ID and data directory.
-fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
+fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
     let folder = data_folder(given.desired, &given.observed.live);
-    let misleads = |claim: &Claim| {
+    let has_wrong_annotations = |claim: &Claim| {
         let names_cluster = given.desired.names.data_in_pods || claim.cluster_id == given.recorded;
         !names_cluster || claim.folder.as_ref().is_some_and(|named| *named != folder)
     };
@@ -387,7 +387,7 @@ fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet
     };
     // Skip members without a PVC. They are recorded when they rejoin.
     given.ordinals(|known| match (ids.get(&known.ordinal), known.claim) {
-        (Some((id, Listed::Voter)), Some(claim)) => misleads(claim) || !is_known(known, *id),
+        (Some((id, Listed::Voter)), Some(claim)) => has_wrong_annotations(claim) || !is_known(known, *id),
         _ => false,
     })
 }
@@ -405,9 +405,9 @@ pub fn unused(known: &Known<'_>) -> (usize, Volume) {
     (known.ordinal, if known.volume_is_gone() { Volume::Old } else { Volume::Elsewhere })
 }
 
-fn claims(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {
+fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {
     let Given { roster, intended, .. } = given;
-    let what = |known: &Known<'_>| {
+    let classify = |known: &Known<'_>| {
         let claim = known.claim?;
         let is_recorded = known.record.is_some_and(|record| record.claim_uid == claim.uid);
         let replaced = intended.replace.get(&known.name);
@@ -437,27 +437,28 @@ fn claims(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize
     };
     let elsewhere =
         claims_with_dormant_data(given).filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
-    let all = roster.members().filter_map(|known| Some((known.ordinal, what(known)?)));
+    let all = roster.members().filter_map(|known| Some((known.ordinal, classify(known)?)));
     all.chain(elsewhere).collect()
 }
 
 /// Returns the members whose pods do not match the desired template, or that the user asked to restart. If the
 /// template changes, this includes missing pods, which the old template may have prevented from being created.
-fn outdated(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
+fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let stateful_set = live.object(&desired.names.stateful_set());
-    let goes = |pod: &Pod| intended.restart.get(&pod.name) == Some(&pod.uid);
+    let is_restart_requested = |pod: &Pod| intended.restart.get(&pod.name) == Some(&pod.uid);
     if *template != Template::Stays {
-        let put_back = stateful_set.and_then(|set| template.revision(live, set));
-        let has_it = |pod: &Pod| put_back.is_some() && pod.revision.as_deref() == put_back;
-        let stays = |pod: &Pod| has_it(pod) && !pod.terminating && !goes(pod);
+        let reused_revision = stateful_set.and_then(|set| template.revision(live, set));
+        let has_reused_revision =
+            |pod: &Pod| reused_revision.is_some() && pod.revision.as_deref() == reused_revision;
+        let stays = |pod: &Pod| has_reused_revision(pod) && !pod.terminating && !is_restart_requested(pod);
         let all = 0..stateful_set.map_or(0, replicas);
         let pod = |ordinal: usize| roster.at(ordinal)?.pod;
         return all.filter(|ordinal| !pod(*ordinal).is_some_and(stays)).collect();
     }
     let current = stateful_set.and_then(|set| current_revision(live, set));
     let older = |pod: &Pod| current.is_some_and(|current| pod.revision.as_deref() != Some(current));
-    given.ordinals(|known| known.pod.is_some_and(|pod| older(pod) || goes(pod)))
+    given.ordinals(|known| known.pod.is_some_and(|pod| older(pod) || is_restart_requested(pod)))
 }
 
 /// Returns the controller revision of the StatefulSet's current pod template, or `None` if it has no status yet.
@@ -466,9 +467,9 @@ fn outdated(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
 /// failing that, `Some("")`, which matches no pod.
 pub fn current_revision<'a>(live: &'a Live, stateful_set: &'a Object) -> Option<&'a str> {
     let body = &stateful_set.body;
-    let seen = body.pointer("/status/observedGeneration").and_then(Value::as_i64)?;
-    let is = body.pointer("/metadata/generation").and_then(Value::as_i64)?;
-    if seen < is {
+    let observed_generation = body.pointer("/status/observedGeneration").and_then(Value::as_i64)?;
+    let generation = body.pointer("/metadata/generation").and_then(Value::as_i64)?;
+    if observed_generation < generation {
         let template = body.pointer("/spec/template")?;
         return Some(template::revision(live, stateful_set, template).unwrap_or_default());
     }

@@ -68,7 +68,7 @@ pub fn membership(
     let draft = DraftMoves::new(given, state, inputs, found, must_answer);
     let is_locked_out = lost_authority::locks_clients_out(given.intended, &found.issues);
     let warnings = [
-        cluster_health::founder_is_down(given),
+        cluster_health::first_member_down_warning(given),
         vanished::warning(given),
         is_locked_out.then(|| lost_authority::what_clients_need(given.desired)),
         draft.to_revert(),
@@ -84,7 +84,7 @@ pub struct DraftMoves<'a> {
     found: &'a Comparison,
     moves: Vec<Moved>,
     /// Set if planning hit the limit on the number of moves.
-    endless: Option<Blocked>,
+    too_many_moves: Option<Blocked>,
     unread: Option<Unread>,
 }
 
@@ -99,14 +99,14 @@ impl<'a> DraftMoves<'a> {
     ) -> Self {
         let unread = compare::silent_members(given.observed, must_answer);
         let is_read = unread.is_none() && found.unread.is_empty();
-        let mut draft = DraftMoves { given, state, found, moves: Vec::new(), endless: None, unread };
+        let mut draft = DraftMoves { given, state, found, moves: Vec::new(), too_many_moves: None, unread };
         if let Some(state) = state.known()
             && is_read
             && !facts::namespace_goes(given.desired, &given.observed.live)
         {
             match procedures::moves(state.clone(), inputs) {
                 Ok(moves) => draft.moves = moves,
-                Err(reason) => draft.endless = Some(reason),
+                Err(reason) => draft.too_many_moves = Some(reason),
             }
         }
         draft
@@ -121,10 +121,10 @@ impl<'a> DraftMoves<'a> {
         reasons: Vec<Blocked>,
     ) -> (Moves, MemberFindings) {
         let (given, state) = (self.given, self.state.known());
-        let mut findings = MemberFindings { warnings: self.about_the_cluster(), ..MemberFindings::default() };
+        let mut findings = MemberFindings { warnings: self.cluster_warnings(), ..MemberFindings::default() };
         findings.warnings.extend(warnings.into_iter().flatten());
         if let Some(state) = state {
-            findings.warnings.extend(self.about_the_moves(state));
+            findings.warnings.extend(self.remaining_problem_warnings(state));
             findings.changes = volumes::growing(given, &state.rollout.small);
         }
         let mut complete = state.map_or(!self.found.cut_off, |state| is_complete(state, &self.moves));
@@ -134,15 +134,15 @@ impl<'a> DraftMoves<'a> {
         } else {
             findings.blocked.extend_from_slice(self.state.reasons());
         }
-        let DraftMoves { found, moves, endless, unread, .. } = self;
-        findings.blocked.extend(endless.into_iter().chain(reasons));
+        let DraftMoves { found, moves, too_many_moves, unread, .. } = self;
+        findings.blocked.extend(too_many_moves.into_iter().chain(reasons));
         // If the user must scale up by hand, skip the field conflicts: scaling changes who owns `spec.replicas`.
-        let too_few = needs_our_stateful_set(given, &moves);
-        let shared = too_few.map_or_else(|| shared_fields(given, &moves), |reason| vec![reason]);
+        let too_few = blocked_by_unadopted_stateful_set(given, &moves);
+        let shared = too_few.map_or_else(|| field_conflicts(given, &moves), |reason| vec![reason]);
         // An object's dry run may already have reported the same conflicts.
         findings.blocked.extend(shared.into_iter().filter(|reason| !found.blocked.contains(reason)));
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
-        findings.warnings.extend(tolerates_no_failure(voters));
+        findings.warnings.extend(no_fault_tolerance_warning(voters));
         let can_lose = state.map_or(0, |state| state.tally().can_lose);
         (Moves { moves, voters, can_lose, complete, to_return: 0..0 }, MemberFindings { unread, ..findings })
     }
@@ -157,35 +157,35 @@ impl<'a> DraftMoves<'a> {
     }
 
     /// Returns warnings about the existing cluster, such as a deleted journal or settings lost in an adoption.
-    fn about_the_cluster(&self) -> Vec<String> {
+    fn cluster_warnings(&self) -> Vec<String> {
         let given = self.given;
-        let mut all = Vec::from_iter(match self.state {
+        let mut warnings = Vec::from_iter(match self.state {
             MemberState::Known(_) => member_state::known_by_claims_warning(given),
-            _ => self.found.cut_off.then(|| CUT_OFF.to_owned()),
+            _ => self.found.cut_off.then(|| CERTIFICATES_NEEDED_WARNING.to_owned()),
         });
-        all.extend(adopt_cluster::former_owners::warnings(given));
-        all.extend(adopt_cluster::dropped(given).into_iter().chain(adopt_cluster::dropped_ports(given)));
-        all.extend(adopt_cluster::unchecked_folder(given));
-        all.extend(lost_in_pods::warning(given));
-        all
+        warnings.extend(adopt_cluster::former_owners::warnings(given));
+        warnings.extend(adopt_cluster::dropped(given).into_iter().chain(adopt_cluster::dropped_ports(given)));
+        warnings.extend(adopt_cluster::unchecked_folder(given));
+        warnings.extend(lost_in_pods::warning(given));
+        warnings
     }
 
     /// Returns warnings about problems that will remain after the moves.
-    fn about_the_moves(&self, state: &State) -> Vec<String> {
+    fn remaining_problem_warnings(&self, state: &State) -> Vec<String> {
         let given @ Given { desired, observed, .. } = self.given;
-        let (last, mut all) = match self.moves.last() {
+        let (last, mut warnings) = match self.moves.last() {
             None => (state, cluster_health::warnings(given, state)),
-            Some(last) => (&last.after, Vec::from_iter(volumes::left_behind(desired, &self.moves))),
+            Some(last) => (&last.after, Vec::from_iter(volumes::kept_pvcs_warning(desired, &self.moves))),
         };
-        all.extend(last.has_waiting_joins().then(|| JOINS_WAIT.to_owned()));
+        warnings.extend(last.has_postponed_joins().then(|| JOINS_POSTPONED_WARNING.to_owned()));
         if last.rollout.rotations.contains_key(&Side::Client) {
-            all.extend(rotation::clients_to_move(desired, &observed.live));
-            all.extend(rotation::already_begun(desired, &observed.live, given.intended));
+            warnings.extend(rotation::clients_to_move(desired, &observed.live));
+            warnings.extend(rotation::already_begun(desired, &observed.live, given.intended));
         }
-        all.extend(volumes::lasting_differences(given, state));
-        all.extend(member_state::to_replace(given, state));
-        all.extend(unreachable::learner(given, state));
-        all
+        warnings.extend(volumes::mismatch_warnings(given, state));
+        warnings.extend(member_state::lost_data_warnings(given, state));
+        warnings.extend(unreachable::learner(given, state));
+        warnings
     }
 
     /// Returns true if a lost quorum is the only blocker and the planned object changes might restore it. They
@@ -206,13 +206,13 @@ impl<'a> DraftMoves<'a> {
     }
 }
 
-const CUT_OFF: &str = "the members cannot connect to each other or be checked until certificates are issued: plan \
+const CERTIFICATES_NEEDED_WARNING: &str = "the members cannot connect to each other or be checked until certificates are issued: plan \
                        again after that";
 
-const JOINS_WAIT: &str = "members cannot join during a downgrade or a change of `tls.peer.mode`: this plan finishes \
+const JOINS_POSTPONED_WARNING: &str = "members cannot join during a downgrade or a change of `tls.peer.mode`: this plan finishes \
                           the change. Apply again afterwards to let them join";
 
-fn tolerates_no_failure(BeforeAfter { before, after }: BeforeAfter) -> Option<String> {
+fn no_fault_tolerance_warning(BeforeAfter { before, after }: BeforeAfter) -> Option<String> {
     let copy = if after == 1 { ", and one member has the only copy of the data" } else { "" };
     (after < before && (1..3).contains(&after))
         .then(|| format!("afterwards the cluster tolerates no failures: every restart means downtime{copy}"))
@@ -224,37 +224,39 @@ fn is_complete(state: &State, moves: &[Moved]) -> bool {
     let last = moves.last().map_or(state, |last| &last.after);
     !state.has_orphans()
         && !last.needs_another_plan()
-        && !last.has_waiting_joins()
+        && !last.has_postponed_joins()
         && (state.hibernates || !state.recorded || last.quorum)
 }
 
 /// Blocks an adoption that would have to scale the other tool's StatefulSet. We cannot change that StatefulSet
 /// before recreating it, and only recreate it when it has a pod for every member.
-fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
+fn blocked_by_unadopted_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
     let key = given.desired.names.stateful_set();
-    let changes_it = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == key);
-    let mut too_early = moves.iter().filter(|one| one.after.recreate.is_theirs && one.after.recreate.is_due);
-    let first = too_early.find(|one| one.step.actions.iter().any(changes_it))?;
+    let applies_stateful_set =
+        |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == key);
+    let mut too_early =
+        moves.iter().filter(|moved| moved.after.recreate.is_theirs && moved.after.recreate.is_due);
+    let first = too_early.find(|moved| moved.step.actions.iter().any(applies_stateful_set))?;
     Some(adopt_cluster::too_few_replicas(given.desired, first.after.replicas))
 }
 
 /// Blocks the plan if the moves change fields that another field manager owns. Server-side apply would otherwise
 /// fail with a conflict in the middle of the run.
-fn shared_fields(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
+fn field_conflicts(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let contested =
         |wanted: &Object, live: &Object, fields: &[Path]| field_owner::contested(given, wanted, live, fields);
     let found = |wanted: &Object| given.observed.live.object(&wanted.key);
-    let is_scaled = |set: &&Object| moves.iter().any(|one| one.after.replicas != facts::replicas(set));
-    let opens = moves.iter().any(|one| one.before.window != one.after.window);
-    let (set, list) = (&given.desired.stateful_set, &given.desired.bootstrap);
+    let is_scaled = |set: &&Object| moves.iter().any(|moved| moved.after.replicas != facts::replicas(set));
+    let opens = moves.iter().any(|moved| moved.before.window != moved.after.window);
+    let (set, bootstrap) = (&given.desired.stateful_set, &given.desired.bootstrap);
     let size = [Path::of(&["spec", "replicas"])];
     let sizes = found(set).filter(is_scaled).map(|live| contested(set, live, &size));
     let window = ["initial-cluster", "initial-cluster-state"].map(|key| Path::of(&["data", key]));
-    let windows = if opens { found(list).map(|live| contested(list, live, &window)) } else { None };
+    let windows = if opens { found(bootstrap).map(|live| contested(bootstrap, live, &window)) } else { None };
     let switches = moves.iter().any(|moved| moved.before.restore.is_some());
-    let switched = in_folder(list.clone(), &given.desired.names, given.data_folder().as_deref());
+    let switched = in_folder(bootstrap.clone(), &given.desired.names, given.data_folder().as_deref());
     let folders = if switches {
-        found(list).map(|live| contested(&switched, live, &facts::folder_fields()))
+        found(bootstrap).map(|live| contested(&switched, live, &facts::folder_fields()))
     } else {
         None
     };

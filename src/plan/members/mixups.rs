@@ -16,8 +16,10 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
         let Some(what) = known.describe_mixup().map(|what| format!("{} {what}", known.name)) else {
             continue;
         };
-        let restores =
-            intended.restore.as_ref().is_some_and(|it| !it.is_recovery() || known.stopped_for().is_some());
+        let restores = intended
+            .restore
+            .as_ref()
+            .is_some_and(|restore| !restore.is_recovery() || known.stopped_for().is_some());
         // With `Mixup::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may also be
         // needed to bring the other members back.
         let is_harmless = known.mixup() == Some(&Mixup::Unseen) && plan.blocked.is_empty();

@@ -29,23 +29,23 @@ pub struct PeerUrls {
 }
 
 /// Plans the peer URL updates before and after the moves. Adds any blocking reason to the comparison.
-pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> PeerUrls {
+pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) -> PeerUrls {
     let Given { desired, roster, bootstrapped, .. } = given;
     let names = &desired.names;
     let tls = names.peer_tls;
     let is_confirmed = roster.has_quorum();
     let how = if tls { "with TLS" } else { "without TLS" };
     let wanted = |ordinal: usize| vec![names.peer_url(ordinal)];
-    let alone = || {
+    let single_url_step = || {
         let title = format!("list each member only at its peer URL {how}");
-        let step = set(given, title, wanted, |member, urls| member.peer_urls != urls)?;
+        let step = set_peer_urls_step(given, title, wanted, |member, urls| member.peer_urls != urls)?;
         // Do not require healthy voters during a replacement, or a lost member could never be replaced.
         let replaces = !given.intended.replace.is_empty();
         Some(if replaces { Step { before: vec![Precondition::PeersSpeak { tls }], ..step } } else { step })
     };
-    let is_sick = moves.first().is_some_and(|one| !one.before.sick.is_empty());
-    if !is_switched(given) {
-        let step = if bootstrapped && is_confirmed { alone() } else { None };
+    let is_sick = moves.first().is_some_and(|moved| !moved.before.sick.is_empty());
+    if !is_mode_changing(given) {
+        let step = if bootstrapped && is_confirmed { single_url_step() } else { None };
         // The update requires healthy voters, so it runs after any restart that might fix an unhealthy one.
         return if is_sick && !changes_members(moves) {
             PeerUrls { first: None, last: step }
@@ -56,26 +56,27 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     let both = |ordinal: usize| names.both_peer_urls(ordinal).to_vec();
     let title = "list each member at two peer URLs, with and without TLS, so that members reach each other \
                  while they restart";
-    let first = set(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
-    let despite = |step: Step| Step { before: Vec::new(), ..step };
-    let first = if is_sick && has_no_old_mode(given) { first.map(despite) } else { first };
+    let first = set_peer_urls_step(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
+    let without_preconditions = |step: Step| Step { before: Vec::new(), ..step };
+    let first =
+        if is_sick && is_adopting_self_signed(given) { first.map(without_preconditions) } else { first };
     let is_listed = roster.members().any(|known| known.listed.is_some());
     let can_be_set = is_confirmed || is_listed && first.is_none();
-    if let Some(reason) = prevented(given, can_be_set, first.is_some() && is_sick, moves) {
-        found.blocked.push(reason);
+    if let Some(reason) = mode_change_blocker(given, can_be_set, first.is_some() && is_sick, moves) {
+        comparison.blocked.push(reason);
         return PeerUrls::default();
     }
     let last = moves.last().filter(|_| leaves_no_restarts(moves)).and_then(|last| {
         let title = format!("list each member only at its peer URL {how}");
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
-        set(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
+        set_peer_urls_step(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
     });
     PeerUrls { first, last: last.map(|last| last.requires([Precondition::PeersSpeak { tls }])) }
 }
 
 /// Returns true if members use a different peer TLS mode than the stack file asks for. Looks at the pods or, if
 /// there are none, at the peer URLs in the journal.
-pub fn is_switched(given: Given<'_>) -> bool {
+pub fn is_mode_changing(given: Given<'_>) -> bool {
     let (roster, tls) = (given.roster, given.desired.names.peer_tls);
     // Ignore a removed member's pod, because it is recreated before the replacement joins.
     let counts = |known: &&Known<'_>| known.listed.is_some() || !roster.has_quorum();
@@ -85,7 +86,8 @@ pub fn is_switched(given: Given<'_>) -> bool {
         // Go by the majority, because a member that was removed during a switch keeps its old URL in the journal.
         None => {
             let records = || roster.members().filter_map(|known| known.record);
-            2 * records().filter(|one| one.peer_url.starts_with("http:") == tls).count() > records().count()
+            2 * records().filter(|record| record.peer_url.starts_with("http:") == tls).count()
+                > records().count()
         }
     }
 }
@@ -94,13 +96,13 @@ pub fn is_switched(given: Given<'_>) -> bool {
 /// that time, because a new member is only given one of each peer's two URLs.
 pub fn is_under_way(given: Given<'_>) -> bool {
     let mut listed = given.roster.members().filter_map(|known| known.listed);
-    let has_begun = has_no_old_mode(given) || listed.all(|member| member.peer_urls.len() > 1);
-    given.roster.has_quorum() && is_switched(given) && has_begun
+    let has_begun = is_adopting_self_signed(given) || listed.all(|member| member.peer_urls.len() > 1);
+    given.roster.has_quorum() && is_mode_changing(given) && has_begun
 }
 
 /// Returns true while adopting a cluster with self-signed peer certificates. A stack file cannot express that mode,
 /// so the switch cannot be reverted, and a lost member can only be replaced afterwards.
-fn has_no_old_mode(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
+fn is_adopting_self_signed(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
     let live = &observed.live;
     let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
     theirs.is_some_and(|set| adopt_cluster::is_self_signed(set, live))
@@ -109,15 +111,15 @@ fn has_no_old_mode(Given { desired, observed, intended, .. }: Given<'_>) -> bool
 }
 
 /// Builds a step that updates the peer URLs of the selected members, or `None` if there are none.
-fn set(
+fn set_peer_urls_step(
     given: Given<'_>,
     title: String,
     urls: impl Fn(usize) -> Vec<String>,
-    needs: impl Fn(&Member, &[String]) -> bool,
+    needs_update: impl Fn(&Member, &[String]) -> bool,
 ) -> Option<Step> {
     let change = |known: &Known<'_>| {
         let peer_urls = urls(known.ordinal);
-        let is_due = known.listed.is_some_and(|member| needs(member, &peer_urls));
+        let is_due = known.listed.is_some_and(|member| needs_update(member, &peer_urls));
         is_due.then(|| Action::SetPeerUrls { name: known.name.clone(), peer_urls })
     };
     let actions: Vec<Action> = given.roster.members().filter_map(change).collect();
@@ -134,11 +136,16 @@ fn changes_members(moves: &[Moved]) -> bool {
                 | Action::Empty { .. }
         )
     };
-    moves.iter().flat_map(|one| &one.step.actions).any(joins_or_leaves)
+    moves.iter().flat_map(|moved| &moved.step.actions).any(joins_or_leaves)
 }
 
 /// Returns the reason why the peer TLS mode cannot change now, if any.
-fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Moved]) -> Option<Blocked> {
+fn mode_change_blocker(
+    given: Given<'_>,
+    can_be_set: bool,
+    begins_sick: bool,
+    moves: &[Moved],
+) -> Option<Blocked> {
     let (bootstrapped, names) = (given.bootstrapped, &given.desired.names);
     let (why, help) = match () {
         () if !bootstrapped => {
@@ -164,12 +171,12 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Mov
                 "first apply with the old mode, then change it"
             },
         ),
-        () if begins_sick && !has_no_old_mode(given) => (
+        () if begins_sick && !is_adopting_self_signed(given) => (
             "a member is unhealthy",
             "first apply with the old mode until every member is healthy; `status` shows what is wrong, and \
              `--replace` rebuilds a member that has lost its data",
         ),
-        () if moves.iter().any(|one| one.before.rollout.rotations.contains_key(&Side::Peer)) => {
+        () if moves.iter().any(|moved| moved.before.rollout.rotations.contains_key(&Side::Peer)) => {
             ("the peer CA is being replaced", "first apply the stack with the old mode")
         }
         () => return None,

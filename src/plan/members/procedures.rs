@@ -81,7 +81,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         return stop::to_hibernate(state);
     }
     if let Some(gone) = &state.recreate.gone {
-        return Some(recreate::recreate_move(state, gone));
+        return Some(recreate::create_missing(state, gone));
     }
     let urgent = recreate::raise_replicas(state)
         .or_else(|| resize::for_crashing_member(state))
@@ -89,11 +89,11 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     if state.quorum {
         urgent.or_else(|| with_quorum(state))
     } else {
-        urgent.or_else(|| grow::rescue(state)).or_else(|| seal(state))
+        urgent.or_else(|| grow::start_unstarted_voter(state)).or_else(|| seal_if_open(state))
     }
 }
 
-fn seal(state: &State) -> Option<Box<dyn Move>> {
+fn seal_if_open(state: &State) -> Option<Box<dyn Move>> {
     (state.window != Some(Window::Sealed)).then(grow::seal)
 }
 
@@ -101,18 +101,18 @@ fn seal(state: &State) -> Option<Box<dyn Move>> {
 fn with_quorum(state: &State) -> Option<Box<dyn Move>> {
     let when =
         |applies: bool, next: fn(&State) -> Option<Box<dyn Move>>| if applies { next(state) } else { None };
-    let may_join = !state.joins_wait && state.space != Space::Regained;
+    let may_join = !state.joins_postponed && state.space != Space::Regained;
     // Defragmentation pauses a member, so dead members are removed first.
     maintain::next(state)
-        .map(|next| replace::dead(state).unwrap_or(next))
+        .map(|next| replace::remove_dead(state).unwrap_or(next))
         .or_else(|| disarm::next(state))
         .or_else(|| recreate::before_rejoining(state))
         .or_else(|| recreate::before_replacing(state))
-        .or_else(|| replace::dead(state))
-        .or_else(|| grow::join(state))
-        .or_else(|| seal(state))
+        .or_else(|| replace::remove_dead(state))
+        .or_else(|| grow::continue_join(state))
+        .or_else(|| seal_if_open(state))
         .or_else(|| grow::record(state))
-        .or_else(|| shrink::before_a_replacement(state))
+        .or_else(|| shrink::before_replacement_joins(state))
         .or_else(|| when(may_join, replace::rejoin))
         .or_else(|| restart::resizing(state))
         .or_else(|| resize::next(state))
@@ -141,13 +141,14 @@ pub struct Moved {
 /// Returns true if every member has the current pod template after these moves. Orphaned pods count as outdated,
 /// because only the next plan can restart them.
 pub fn leaves_no_restarts(moves: &[Moved]) -> bool {
-    let outlived = moves.first().is_some_and(|first| first.before.has_orphans());
-    !outlived && moves.last().is_none_or(|last| last.after.quorum && last.after.rollout.outdated.is_empty())
+    let has_orphans = moves.first().is_some_and(|first| first.before.has_orphans());
+    !has_orphans
+        && moves.last().is_none_or(|last| last.after.quorum && last.after.rollout.outdated.is_empty())
 }
 
 /// Plans all remaining moves. Fails if they do not converge, which would be a bug.
 pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
-    let all: Vec<_> = every(state).take(MOST).collect();
+    let all: Vec<_> = simulate_moves(state).take(MOST).collect();
     if all.len() == MOST {
         return Err(Blocked::because(
             Code::NotSupportedYet,
@@ -155,8 +156,8 @@ pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
             "apply one change at a time, and report this as a bug",
         ));
     }
-    let steps = all.into_iter().map(|(before, one, after)| {
-        let mut step = one.step(inputs, &before, &after);
+    let steps = all.into_iter().map(|(before, next_move, after)| {
+        let mut step = next_move.step(inputs, &before, &after);
         step.tally = step.tally.or_else(|| (after.voters() > 0).then(|| after.tally()));
         Moved { before, step, after }
     });
@@ -167,10 +168,10 @@ pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
 const MOST: usize = 200;
 
 /// Simulates the remaining moves, yielding each as `(state before, move, state after)`.
-fn every(mut state: State) -> impl Iterator<Item = (State, Box<dyn Move>, State)> {
+fn simulate_moves(mut state: State) -> impl Iterator<Item = (State, Box<dyn Move>, State)> {
     std::iter::from_fn(move || {
-        let (one, before) = (next(&state)?, state.clone());
-        one.change(&mut state);
-        Some((before, one, state.clone()))
+        let (next_move, before) = (next(&state)?, state.clone());
+        next_move.change(&mut state);
+        Some((before, next_move, state.clone()))
     })
 }

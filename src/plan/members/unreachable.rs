@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// Returns the members that are Ready but have not responded since their pod template changed.
-pub fn silent_since_restart(given: Given<'_>) -> BTreeSet<usize> {
+pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
     let answering = given.roster.members().filter(|known| known.answer().is_some());
     let answering: Vec<&Pod> = answering.filter_map(|known| known.pod).collect();
     let since = given.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
@@ -41,7 +41,7 @@ pub fn silent_since_restart(given: Given<'_>) -> BTreeSet<usize> {
 /// Advises reverting the stack file if a member has been unresponsive since its pod changed. Ignores the members in
 /// `restarted`, which the plan restarts anyway.
 pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String> {
-    let name = given.desired.names.member(*silent_since_restart(given).difference(restarted).next()?);
+    let name = given.desired.names.member(*unresponsive_since_restart(given).difference(restarted).next()?);
     Some(format!(
         "{name} has not answered since its pod changed. If a change to the stack file caused that, revert it \
          and apply"
@@ -51,13 +51,17 @@ pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String
 /// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix it, because
 /// learners are not restarted until they are promoted.
 pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
-    let is_it = |known: &&Known<'_>| {
+    let is_stuck_learner = |known: &&Known<'_>| {
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());
         let stays = known.ordinal < state.wanted && !state.replace.contains_key(&known.ordinal);
-        let learns = state.members.get(&known.ordinal) == Some(&Listed::Learner);
-        learns && stays && runs && known.answer().is_none() && state.rollout.outdated.contains(&known.ordinal)
+        let is_learner = state.members.get(&known.ordinal) == Some(&Listed::Learner);
+        is_learner
+            && stays
+            && runs
+            && known.answer().is_none()
+            && state.rollout.outdated.contains(&known.ordinal)
     };
-    let name = &given.roster.members().find(is_it)?.name;
+    let name = &given.roster.members().find(is_stuck_learner)?.name;
     Some(format!(
         "{name} is a learner that does not answer, so it cannot be promoted. If its pod template is the cause, \
          {} lets it join again with the current one",

@@ -51,107 +51,120 @@ pub struct Upgrade {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Preparation {
     /// When it replays a log from 3.4, etcd 3.5 can mark current members as removed. 3.6 rejects them.
-    CheckMarks,
+    CheckRemovalMarks,
     /// etcd 3.5 leaves entries in the logs that 3.6 reads, and 3.7 crashes on.
     FlushLogs,
 }
 
 /// Whether the plan saves a snapshot because the minor version changes.
 pub fn is_saved_first(given: Given<'_>) -> bool {
-    Now::of(given).is_some_and(|now| now.begins(given.desired.stack.version))
+    RunningVersions::of(given).is_some_and(|running| running.begins_change(given.desired.stack.version))
 }
 
 /// Whether members have yet to change to the wanted minor version.
 pub fn is_under_way(given: Given<'_>) -> bool {
-    Now::of(given).is_some_and(|now| !now.is_at(given.desired.stack.version) || now.downgrade.is_some())
+    RunningVersions::of(given)
+        .is_some_and(|running| !running.is_at(given.desired.stack.version) || running.downgrade.is_some())
 }
 
 /// Returns true if a downgrade is in progress or about to begin. New members refuse to start until it finishes (see
 /// `allowedVersionRange` in etcd's `server/etcdserver/cluster_util.go`).
 pub fn is_downgrade(given: Given<'_>) -> bool {
     let wanted = given.desired.stack.version;
-    Now::of(given).is_some_and(|now| {
-        let enables = !now.has_format_of(wanted) || (now.begins(wanted) && !now.is_anybody_silent);
-        let continues = now.downgrade == Some(text(wanted)) && !now.is_deadlocked(wanted);
-        continues || (!now.is_up(wanted) && enables)
+    RunningVersions::of(given).is_some_and(|running| {
+        let enables =
+            !running.has_format_of(wanted) || (running.begins_change(wanted) && !running.is_anybody_silent);
+        let continues = running.downgrade == Some(major_minor(wanted)) && !running.is_deadlocked(wanted);
+        continues || (!running.is_at_or_below(wanted) && enables)
     })
 }
 
 /// Plans the version change steps before and after the moves. Adds warnings and blocking reasons to the comparison.
-pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mut Comparison) -> Upgrade {
-    let Some(now) = Now::of(given) else { return Upgrade::default() };
+pub fn upgrade(
+    given: Given<'_>,
+    snapshot: Snapshot,
+    moves: &[Moved],
+    comparison: &mut Comparison,
+) -> Upgrade {
+    let Some(running) = RunningVersions::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
-    if let Some(reason) = unreachable_version(given, &now).or_else(|| loses_its_last_old_member(given, moves))
+    if let Some(reason) =
+        unreachable_version(given, &running).or_else(|| blocked_by_removing_last_old_member(given, moves))
     {
-        found.blocked.push(reason);
+        comparison.blocked.push(reason);
         return Upgrade::default();
     }
-    let begins = now.begins(wanted);
-    let snapshot = (begins && snapshot.is_owed()).then(Step::snapshot);
-    if begins && wanted < now.oldest && !wanted.supported() && now.oldest.supported() {
-        found.warnings.push(only_if_never_started(now.oldest, wanted));
+    let begins_change = running.begins_change(wanted);
+    let snapshot = (begins_change && snapshot.is_owed()).then(Step::snapshot);
+    if begins_change && wanted < running.oldest && !wanted.supported() && running.oldest.supported() {
+        comparison.warnings.push(rollback_warning(running.oldest, wanted));
     }
-    if !now.oldest.supported() {
+    if !running.oldest.supported() {
         // Versions before 3.5 migrate their data format automatically, and cannot be downgraded.
-        if begins && wanted.minor == 5 {
-            found.warnings.push(WRITE_A_KEY.to_owned());
+        if begins_change && wanted.minor == 5 {
+            comparison.warnings.push(WRITE_A_KEY_WARNING.to_owned());
         }
         return Upgrade { first: snapshot.into_iter().collect(), ..Upgrade::default() };
     }
     // Avoid reporting the same version problem twice.
-    let is_said = |reason: &Blocked| reason.is(Code::UnknownVersion) || (begins && reason.is(Code::Upgrade));
-    if found.blocked.iter().any(is_said) {
+    let is_version_problem =
+        |reason: &Blocked| reason.is(Code::UnknownVersion) || (begins_change && reason.is(Code::Upgrade));
+    if comparison.blocked.iter().any(is_version_problem) {
         return Upgrade::default();
     }
-    let is_told = found.blocked.iter().any(|reason| reason.is(Code::Unhealthy));
-    if begins && let Some(reason) = prevented(given, &now, moves, is_told) {
-        found.blocked.push(reason);
+    let is_told = comparison.blocked.iter().any(|reason| reason.is(Code::Unhealthy));
+    if begins_change && let Some(reason) = version_change_blocker(given, &running, moves, is_told) {
+        comparison.blocked.push(reason);
         return Upgrade::default();
     }
-    let preparation = preparation(given, &now);
-    if preparation == Some(Preparation::CheckMarks) {
-        found.warnings.push(keys_of_v2(given));
+    let preparation = preparation(given, &running);
+    if preparation == Some(Preparation::CheckRemovalMarks) {
+        comparison.warnings.push(v2_data_warning(given));
     }
     // Cancel an abandoned downgrade only after the template is applied. Otherwise a resumed run would see the old
     // template and no downgrade, and would mistake this for a new upgrade.
-    let second = now.abandons_downgrade(wanted).then(cancel_downgrade);
+    let second = running.abandons_downgrade(wanted).then(cancel_downgrade);
     let mut first: Vec<Step> = snapshot.into_iter().collect();
     if second.is_none() {
-        first.extend(format_steps(&now, wanted, preparation));
+        first.extend(format_steps(&running, wanted, preparation));
     }
-    let last =
-        (leaves_no_restarts(moves) && !now.is_settled(wanted)).then(|| settle(wanted, now.is_up(wanted)));
+    let last = (leaves_no_restarts(moves) && !running.is_settled(wanted))
+        .then(|| wait_for_data_format(wanted, running.is_at_or_below(wanted)));
     Upgrade { first, preparation, second, last }
 }
 
 /// Returns the preparation that the data needs, if this plan begins an upgrade.
-fn preparation(given: Given<'_>, now: &Now) -> Option<Preparation> {
+fn preparation(given: Given<'_>, running: &RunningVersions) -> Option<Preparation> {
     let wanted = given.desired.stack.version;
-    preparation_for(given, wanted).filter(|_| now.begins(wanted) && now.is_up(wanted))
+    preparation_for(given, wanted).filter(|_| running.begins_change(wanted) && running.is_at_or_below(wanted))
 }
 
 fn preparation_for(given: Given<'_>, wanted: Version) -> Option<Preparation> {
     let is_adopted = !given.desired.names.inherited.is_nothing();
     match wanted.minor {
-        6 if is_adopted => Some(Preparation::CheckMarks),
+        6 if is_adopted => Some(Preparation::CheckRemovalMarks),
         7 => Some(Preparation::FlushLogs),
         _ => None,
     }
 }
 
 /// Returns the steps that convert the data to a format that the desired version can read.
-fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) -> Vec<Step> {
-    let is_other_downgrade = now.downgrade.as_deref().is_some_and(|to| to != text(wanted));
-    match now.is_up(wanted) {
-        true if now.is_deadlocked(wanted) => vec![cancel_downgrade()],
+fn format_steps(running: &RunningVersions, wanted: Version, preparation: Option<Preparation>) -> Vec<Step> {
+    let is_other_downgrade = running.downgrade.as_deref().is_some_and(|to| to != major_minor(wanted));
+    match running.is_at_or_below(wanted) {
+        true if running.is_deadlocked(wanted) => vec![cancel_downgrade()],
         true if is_other_downgrade && preparation != Some(Preparation::FlushLogs) => vec![cancel_downgrade()],
         // etcd 3.5 would accept a downgrade request, but no member could start afterwards.
         false if !wanted.supported() => Vec::new(),
         // All members run the newer version, so etcd is about to migrate the format. Wait for that, then downgrade.
-        false if now.begins(wanted) && now.is_early(wanted) && !now.is_anybody_silent => {
-            vec![settle(now.oldest, true), lower_data_format(wanted)]
+        false
+            if running.begins_change(wanted)
+                && running.can_roll_back_by_restart(wanted)
+                && !running.is_anybody_silent =>
+        {
+            vec![wait_for_data_format(running.oldest, true), lower_data_format(wanted)]
         }
-        false if !now.has_format_of(wanted) => vec![lower_data_format(wanted)],
+        false if !running.has_format_of(wanted) => vec![lower_data_format(wanted)],
         _ => Vec::new(),
     }
 }
@@ -160,20 +173,21 @@ impl Upgrade {
     /// Plans an upgrade to `wanted` that follows another upgrade in the same plan.
     pub fn later(given: Given<'_>, wanted: Version, warnings: &mut Vec<String>) -> Self {
         let preparation = preparation_for(given, wanted);
-        warnings.extend((preparation == Some(Preparation::CheckMarks)).then(|| keys_of_v2(given)));
-        Upgrade { preparation, last: Some(settle(wanted, true)), ..Upgrade::default() }
+        warnings
+            .extend((preparation == Some(Preparation::CheckRemovalMarks)).then(|| v2_data_warning(given)));
+        Upgrade { preparation, last: Some(wait_for_data_format(wanted, true)), ..Upgrade::default() }
     }
 
     /// Adds the preparation to the first step that applies the StatefulSet while members are running. They share a
     /// step because the changed template is a resumed run's only evidence that the preparation was done.
     pub fn prepare(&self, steps: &mut [Step], set: &ObjectKey) {
-        let applies = |one: &Action| matches!(one, Action::Apply { object, .. } if object.key == *set);
-        let stops = |one: &Action| matches!(one, Action::StopMembers { .. });
+        let applies = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == *set);
+        let stops = |action: &Action| matches!(action, Action::StopMembers { .. });
         let mut running = steps.iter_mut().take_while(|step| !step.actions.iter().any(stops));
         let Some(step) = running.find(|step| step.actions.iter().any(applies)) else { return };
         let first = match self.preparation {
             None => return,
-            Some(Preparation::CheckMarks) => {
+            Some(Preparation::CheckRemovalMarks) => {
                 step.before.insert(0, Precondition::NobodyMarkedRemoved);
                 "check that no member is wrongly marked as removed (3.6 would reject it)"
             }
@@ -191,7 +205,7 @@ impl Upgrade {
 }
 
 /// The etcd versions and data formats that the members report.
-struct Now {
+struct RunningVersions {
     is_anybody_silent: bool,
     /// The roles of the stack's own members that do not answer; unknown members are not included.
     silent_roles: Vec<Role>,
@@ -203,16 +217,16 @@ struct Now {
     formats: BTreeSet<String>,
 }
 
-impl Now {
+impl RunningVersions {
     /// Returns `None` if no member reports a version, or if the cluster is not bootstrapped.
-    fn of(given: Given<'_>) -> Option<Now> {
+    fn of(given: Given<'_>) -> Option<RunningVersions> {
         let (true, Some(reading)) = (given.bootstrapped, given.roster.reading) else { return None };
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
         let versions = reading.versions();
         let oldest = *versions.first()?;
         let template = running_version(given.desired, &given.observed.live);
         let silent = given.roster.members().filter(|known| known.answer().is_none());
-        Some(Now {
+        Some(RunningVersions {
             is_anybody_silent: reading.is_anybody_silent(),
             silent_roles: silent.filter_map(|known| Some(known.listed?.role)).collect(),
             minors: versions.iter().map(|version| version.minor).collect(),
@@ -220,13 +234,13 @@ impl Now {
             template,
             downgrade: statuses
                 .iter()
-                .find_map(|one| one.downgrade.as_deref().map(|to| minor_of(to).to_owned())),
-            formats: statuses.iter().map(|one| minor_of(&one.storage_version).to_owned()).collect(),
+                .find_map(|status| status.downgrade.as_deref().map(|to| minor_of(to).to_owned())),
+            formats: statuses.iter().map(|status| minor_of(&status.storage_version).to_owned()).collect(),
         })
     }
 
     /// Whether no member runs a newer minor version than the wanted one.
-    fn is_up(&self, wanted: Version) -> bool {
+    fn is_at_or_below(&self, wanted: Version) -> bool {
         self.minors.iter().all(|minor| *minor <= wanted.minor)
     }
 
@@ -242,16 +256,18 @@ impl Now {
 
     /// Whether a downgrade is waiting only for a learner, which cannot join until the downgrade ends.
     fn is_deadlocked(&self, wanted: Version) -> bool {
-        self.is_at(wanted) && self.downgrade == Some(text(wanted)) && self.silent_roles == [Role::Learner]
+        self.is_at(wanted)
+            && self.downgrade == Some(major_minor(wanted))
+            && self.silent_roles == [Role::Learner]
     }
 
     /// Returns true if this plan starts a new version change, as opposed to resuming or abandoning one.
-    fn begins(&self, wanted: Version) -> bool {
-        self.is_unasked(wanted) && !self.abandons_downgrade(wanted)
+    fn begins_change(&self, wanted: Version) -> bool {
+        self.is_change_unstarted(wanted) && !self.abandons_downgrade(wanted)
     }
 
     /// Returns true if all members run one minor version, and neither they nor the template are at `wanted` yet.
-    fn is_unasked(&self, wanted: Version) -> bool {
+    fn is_change_unstarted(&self, wanted: Version) -> bool {
         let is_other = |minor: u16| minor != wanted.minor;
         self.minors.len() == 1
             && self.minors.iter().copied().all(is_other)
@@ -260,32 +276,32 @@ impl Now {
 
     /// Returns true if the user is reverting a downgrade that is stuck because its last member did not start.
     fn abandons_downgrade(&self, wanted: Version) -> bool {
-        let is_stuck = self.is_anybody_silent && self.downgrade == Some(text(self.oldest));
-        is_stuck && wanted > self.oldest && self.is_unasked(wanted)
+        let is_stuck = self.is_anybody_silent && self.downgrade == Some(major_minor(self.oldest));
+        is_stuck && wanted > self.oldest && self.is_change_unstarted(wanted)
     }
 
     /// Returns true if restarts alone can roll back to `wanted`, because etcd has not migrated the data format yet.
-    fn is_early(&self, wanted: Version) -> bool {
+    fn can_roll_back_by_restart(&self, wanted: Version) -> bool {
         wanted < self.oldest && self.downgrade.is_none() && self.has_format_of(wanted)
     }
 
     /// Members before 3.6 do not report their data format, and count as a match.
     fn has_format_of(&self, version: Version) -> bool {
-        self.formats.iter().all(|format| format.is_empty() || *format == text(version))
+        self.formats.iter().all(|format| format.is_empty() || *format == major_minor(version))
     }
 }
 
-fn text(version: Version) -> String {
+fn major_minor(version: Version) -> String {
     format!("{}.{}", version.major, version.minor)
 }
 
 /// Before 3.5, only a write to a key records how much of the log is already in the database.
-const WRITE_A_KEY: &str = "if no key has been written since the last member joined, write any key first. \
+const WRITE_A_KEY_WARNING: &str = "if no key has been written since the last member joined, write any key first. \
                            Otherwise, etcd 3.5 can mark that member as removed, and you have to replace it \
                            before an upgrade to 3.6";
 
 /// Warns that an adopted cluster may hold v2 API data, which prevents etcd 3.6 from starting.
-fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
+fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> String {
     let path = match theirs(desired, &observed.live, &intended.adopt) {
         Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
         None => {
@@ -303,36 +319,39 @@ fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
 }
 
 /// Blocks the plan if there is no path from the running versions to the desired version.
-fn unreachable_version(given: Given<'_>, now: &Now) -> Option<Blocked> {
+fn unreachable_version(given: Given<'_>, running: &RunningVersions) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
-    if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
-        return Some(half_done(now, wanted));
+    if running.minors.len() > 1 && !running.minors.contains(&wanted.minor) {
+        return Some(blocked_by_mixed_versions(running, wanted));
     }
     // If an upgrade stopped at its last voter, the data is still that of the older version.
     let before = given.observed.live.version_before();
-    let is_stuck = now.silent_roles.contains(&Role::Voter)
-        && (!now.begins(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
-    (wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck)
-        .then(|| no_way_back(now.oldest, wanted))
+    let is_stuck = running.silent_roles.contains(&Role::Voter)
+        && (!running.begins_change(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
+    (wanted.minor < running.oldest.minor && !wanted.supported() && !is_stuck)
+        .then(|| unsupported_downgrade(running.oldest, wanted))
 }
 
 /// Warns that a rollback may fail. We cannot check, because members before 3.6 do not report their data format.
-fn only_if_never_started(runs: Version, wanted: Version) -> String {
+fn rollback_warning(runs: Version, wanted: Version) -> String {
     format!(
         "going back to {wanted} only works if at least one member has never run {}. Otherwise, `apply` stops at \
          the first restart, and you have to set `cluster.version` to \"{runs}\" again",
-        text(runs)
+        major_minor(runs)
     )
 }
 
-fn refusal(reason: String, help: impl Into<String>) -> Blocked {
+fn blocked_version_change(reason: String, help: impl Into<String>) -> Blocked {
     Blocked::because(Code::Upgrade, reason, help).about("cluster.version")
 }
 
 /// Blocks a downgrade below 3.5. etcd 3.5 would accept the request, but no member could start afterwards.
-fn no_way_back(runs: Version, wanted: Version) -> Blocked {
-    refusal(
-        format!("etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data", text(wanted)),
+fn unsupported_downgrade(runs: Version, wanted: Version) -> Blocked {
+    blocked_version_change(
+        format!(
+            "etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data",
+            major_minor(wanted)
+        ),
         format!(
             "set `cluster.version` to \"{runs}\". The only way back is the snapshot from before the upgrade, \
                  restored into a cluster that you create without this tool"
@@ -342,7 +361,7 @@ fn no_way_back(runs: Version, wanted: Version) -> Blocked {
 
 /// Blocks the rollback of a partial upgrade if it removes the last member that has the old version. etcd would then
 /// finish the upgrade within seconds, and the old version could no longer join.
-fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
+fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
     if is_downgrade(given) {
         return None;
     }
@@ -357,48 +376,60 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
             .members
             .keys()
             .copied()
-            .find(|one| newer(*one).is_none() || !state.rollout.outdated.contains(one))
+            .find(|ordinal| newer(*ordinal).is_none() || !state.rollout.outdated.contains(ordinal))
     };
-    let leaves = |one: &Moved| if old(&one.after).is_none() { old(&one.before) } else { None };
+    let leaves = |moved: &Moved| if old(&moved.after).is_none() { old(&moved.before) } else { None };
     let name = given.desired.names.member(moves.iter().find_map(leaves)?);
     let runs = given.roster.members().find_map(|known| newer(known.ordinal))?;
     let has_lost = moves.first().is_some_and(|first| !first.before.without_claim.is_empty());
-    let is_requested = !has_lost
+    let is_removal_optional = !has_lost
         && !given.desired.names.data_in_pods
         && half_adopted(given.desired, &given.observed.live).is_none();
-    let or = if is_requested { "; or go back first, without replacing or removing that member" } else { "" };
+    let or = if is_removal_optional {
+        "; or go back first, without replacing or removing that member"
+    } else {
+        ""
+    };
     let reason = format!(
         "etcd cannot go back to {wanted} now: {name} would leave the cluster, and the other members would \
          then finish the upgrade to {}",
-        text(runs)
+        major_minor(runs)
     );
-    Some(refusal(reason, format!("set `cluster.version` to \"{runs}\" and apply{or}")))
+    Some(blocked_version_change(reason, format!("set `cluster.version` to \"{runs}\" and apply{or}")))
 }
 
-fn half_done(now: &Now, wanted: Version) -> Blocked {
-    let minors: Vec<String> = now.minors.iter().map(|minor| format!("3.{minor}")).collect();
+fn blocked_by_mixed_versions(running: &RunningVersions, wanted: Version) -> Blocked {
+    let minors: Vec<String> = running.minors.iter().map(|minor| format!("3.{minor}")).collect();
     let reason =
         format!("etcd cannot change to {wanted} now: some members run {}", minors.join(" and others "));
-    refusal(reason, "first set `cluster.version` to one of these and apply")
+    blocked_version_change(reason, "first set `cluster.version` to one of these and apply")
 }
 
 /// Returns the reason why a minor version change cannot begin now, if any. Unhealthy members are not reported again
 /// if they already block the plan.
-fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Option<Blocked> {
+fn version_change_blocker(
+    given: Given<'_>,
+    running: &RunningVersions,
+    moves: &[Moved],
+    is_told: bool,
+) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let refuse = |why: &str, help: &str| {
-        Some(refusal(format!("etcd cannot change from {} to {wanted} now: {why}", now.oldest), help))
+        Some(blocked_version_change(
+            format!("etcd cannot change from {} to {wanted} now: {why}", running.oldest),
+            help,
+        ))
     };
     let first = |version: Version| format!("first set `cluster.version` to \"{version}\" and apply");
     let floor =
-        FROM.into_iter().find(|floor| floor.minor + 1 == wanted.minor && now.oldest.minor < wanted.minor);
-    if let Some(floor) = floor.filter(|floor| now.oldest < *floor) {
-        let newest = Version::newest(&text(floor)).unwrap_or(floor);
+        FROM.into_iter().find(|floor| floor.minor + 1 == wanted.minor && running.oldest.minor < wanted.minor);
+    if let Some(floor) = floor.filter(|floor| running.oldest < *floor) {
+        let newest = Version::newest(&major_minor(floor)).unwrap_or(floor);
         return refuse(&format!("that needs {floor} or newer"), &first(newest));
     }
     if given.observed.live.object(&given.desired.names.stateful_set()).is_none() {
         let why = format!("`{}` does not exist", given.desired.names.stateful_set());
-        return refuse(&why, &first(now.oldest));
+        return refuse(&why, &first(running.oldest));
     }
     let is_half_adopted = half_adopted(given.desired, &given.observed.live).is_some();
     if (given.desired.names.data_in_pods || is_half_adopted) && is_downgrade(given) {
@@ -407,26 +438,26 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
              downgrade",
             &format!(
                 "keep \"{}\", or restore a snapshot into a stack with volumes and downgrade that",
-                now.oldest
+                running.oldest
             ),
         );
     }
     // Unhealthy members do not block a rollback by restarts, since the newer version may be what broke them.
-    let is_early = now.is_early(wanted);
+    let can_roll_back_by_restart = running.can_roll_back_by_restart(wanted);
     let sick = given.roster.members().find_map(|known| {
         known.listed?;
         Some(format!("{} {}", known.name, given.roster.complaint(known)?))
     });
     if !is_told
-        && !is_early
+        && !can_roll_back_by_restart
         && let Some(why) = sick
     {
         return refuse(
             &why,
-            &format!("{}; change the version once every member is healthy", first(now.oldest)),
+            &format!("{}; change the version once every member is healthy", first(running.oldest)),
         );
     }
-    if moves.first().is_none_or(|one| one.before.size() == one.before.wanted) {
+    if moves.first().is_none_or(|moved| moved.before.size() == moved.before.wanted) {
         return None;
     }
     refuse("members join or leave in the same plan", "first apply one of the two changes, then the other")
@@ -440,16 +471,16 @@ fn cancel_downgrade() -> Step {
 
 /// Converts the data to the older version's format, without which that version cannot start.
 fn lower_data_format(wanted: Version) -> Step {
-    let minor = text(wanted);
+    let minor = major_minor(wanted);
     let title = format!("change the format of the data to {minor}, which both versions read");
     Step::new(title, vec![Action::Downgrade { to: Some(minor.clone()) }])
         .requires([Precondition::VotersHealthy])
         .waits_for([Wait::DataOf { minor, settled: false }])
 }
 
-fn settle(wanted: Version, is_up: bool) -> Step {
-    let minor = text(wanted);
-    let title = if is_up {
+fn wait_for_data_format(wanted: Version, is_at_or_below: bool) -> Step {
+    let minor = major_minor(wanted);
+    let title = if is_at_or_below {
         format!(
             "wait until the data has the format of {minor}: from then on, going back requires a downgrade"
         )

@@ -24,14 +24,14 @@ use crate::{
 };
 
 /// Returns the ordinal and PVC of each member that is neither removed nor replaced.
-fn claims<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
+fn retained_pvcs<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
     let stays = |ordinal: &usize| *ordinal < state.wanted && !state.replace.contains_key(ordinal);
     let members = state.members.keys().copied().filter(stays);
     members.filter_map(|ordinal| Some((ordinal, given.roster.at(ordinal)?.claim?))).collect()
 }
 
 /// Returns true if a bound volume is smaller than `size`. Uses its actual capacity, which may exceed the request.
-fn is_small(claim: &Claim, size: Quantity) -> bool {
+fn is_smaller_than(claim: &Claim, size: Quantity) -> bool {
     let has = claim.capacity.or(claim.requested);
     claim.phase == "Bound" && !claim.terminating && has.is_some_and(|has| has < size)
 }
@@ -39,8 +39,8 @@ fn is_small(claim: &Claim, size: Quantity) -> bool {
 /// Returns the members whose volumes are too small and can be expanded.
 pub fn small(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let size = given.desired.stack.storage.size;
-    let all = claims(given, state).into_iter();
-    all.filter(|(_, claim)| is_small(claim, size) && may_grow(&given.observed.live, claim))
+    let all = retained_pvcs(given, state).into_iter();
+    all.filter(|(_, claim)| is_smaller_than(claim, size) && may_grow(&given.observed.live, claim))
         .map(|(ordinal, _)| ordinal)
         .collect()
 }
@@ -57,27 +57,27 @@ pub fn resizing(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
 }
 
 /// Returns true if `storage.size` differs from the size in the live StatefulSet's volume claim template.
-fn is_resized(given: Given<'_>) -> bool {
+fn is_size_changing(given: Given<'_>) -> bool {
     let wanted = &given.desired.stateful_set;
     let live = given.observed.live.object(&wanted.key);
     let unchangeable = live.map(|live| immutable::unchangeable(wanted, live)).unwrap_or_default();
-    unchangeable.iter().any(|one| one.path.ends_with("requests.storage"))
+    unchangeable.iter().any(|field| field.path.ends_with("requests.storage"))
 }
 
 /// Blocks a change of `storage.size` that would shrink a volume or expand one that cannot grow. An existing
 /// mismatch does not block the plan if the size is unchanged.
 pub fn refused(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
-    if !is_resized(given) {
+    if !is_size_changing(given) {
         return Vec::new();
     }
     let size = desired.stack.storage.size;
-    let all = claims(given, state);
-    let of = |keep: &dyn Fn(&Claim) -> bool| -> Vec<&(usize, &Claim)> {
+    let all = retained_pvcs(given, state);
+    let pvcs_where = |keep: &dyn Fn(&Claim) -> bool| -> Vec<&(usize, &Claim)> {
         all.iter().filter(|(_, claim)| keep(claim)).collect()
     };
-    let stuck = of(&|claim| is_small(claim, size) && !may_grow(live, claim));
-    let large = of(&|claim| claim.requested.is_some_and(|has| has > size));
+    let stuck = pvcs_where(&|claim| is_smaller_than(claim, size) && !may_grow(live, claim));
+    let large = pvcs_where(&|claim| claim.requested.is_some_and(|has| has > size));
     let grow = (!stuck.is_empty()).then(|| cannot_grow(given, size, &stuck));
     let shrink = (!large.is_empty()).then(|| cannot_shrink(given, size, &large));
     grow.into_iter().chain(shrink).collect()
@@ -91,36 +91,41 @@ fn cannot_grow(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> 
     let classes = Vec::from_iter(stuck.iter().map(why).collect::<BTreeSet<String>>());
     let reason = format!(
         "`storage.size` is {size}, but {}: {}",
-        listed(stuck, |claim| claim.capacity.or(claim.requested)),
+        describe_sizes(stuck, |claim| claim.capacity.or(claim.requested)),
         classes.join("; ")
     );
     let help = "set `allowVolumeExpansion` on the class, if its driver supports that; or restore the old \
                 size";
-    Blocked::because(Code::VolumeCannotGrow, reason, with_replace(given, help, stuck)).about("storage.size")
+    Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, help, stuck))
+        .about("storage.size")
 }
 
 fn cannot_shrink(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
     let reason = format!(
         "`storage.size` is {size}, but {}: a volume can never shrink",
-        listed(large, |claim| claim.requested)
+        describe_sizes(large, |claim| claim.requested)
     );
     let largest = large.iter().filter_map(|(_, claim)| claim.requested).max().unwrap_or(size);
-    let help = with_replace(given, &format!("set `storage.size` to \"{largest}\""), large);
+    let help = with_replace_advice(given, &format!("set `storage.size` to \"{largest}\""), large);
     Blocked::because(Code::VolumeCannotShrink, reason, help).about("storage.size")
 }
 
 /// Lists PVCs with their sizes, such as "PVC `data-orders-0` has 8Gi".
-fn listed(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>) -> String {
-    let one = |(_, claim): &&(usize, &Claim)| {
+fn describe_sizes(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>) -> String {
+    let describe = |(_, claim): &&(usize, &Claim)| {
         let size = size(claim).map_or("an unknown size".to_owned(), |size| size.to_string());
         format!("PVC `{}` has {size}", claim.name)
     };
-    claims.iter().map(one).collect::<Vec<_>>().join(", ")
+    claims.iter().map(describe).collect::<Vec<_>>().join(", ")
 }
 
 /// Appends the option of replacing the members, which gives them volumes of the desired size. That requires a
 /// quorum and another member to copy the data from.
-fn with_replace(Given { desired, roster, .. }: Given<'_>, help: &str, claims: &[&(usize, &Claim)]) -> String {
+fn with_replace_advice(
+    Given { desired, roster, .. }: Given<'_>,
+    help: &str,
+    claims: &[&(usize, &Claim)],
+) -> String {
     if desired.stack.members < 2 || !roster.has_quorum() {
         return help.to_owned();
     }
@@ -130,7 +135,7 @@ fn with_replace(Given { desired, roster, .. }: Given<'_>, help: &str, claims: &[
 }
 
 /// Warns about PVCs whose StorageClass or size differs from the stack file and cannot be changed in place.
-pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
+pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {
@@ -140,7 +145,7 @@ pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
         )
     };
     let mut all = Vec::new();
-    for (ordinal, claim) in claims(given, state) {
+    for (ordinal, claim) in retained_pvcs(given, state) {
         if let (Some(wanted), Some(has)) = (&storage.class, &claim.class)
             && wanted != has
         {
@@ -150,7 +155,7 @@ pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
                 replace(ordinal)
             ));
         }
-        if is_small(claim, storage.size) && !may_grow(live, claim) && !is_resized(given) {
+        if is_smaller_than(claim, storage.size) && !may_grow(live, claim) && !is_size_changing(given) {
             all.push(format!(
                 "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",
                 claim.name,
@@ -187,14 +192,14 @@ pub fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
 }
 
 /// Warns that the PVCs of removed members are kept but will never be reused.
-pub fn left_behind(desired: &Desired, moves: &[Moved]) -> Option<String> {
-    let kept = moves.iter().filter(|one| !one.after.deletes_claims()).flat_map(|one| {
-        let leaves = one.step.actions.iter().filter_map(|action| match action {
+pub fn kept_pvcs_warning(desired: &Desired, moves: &[Moved]) -> Option<String> {
+    let kept = moves.iter().filter(|moved| !moved.after.deletes_claims()).flat_map(|moved| {
+        let leaves = moved.step.actions.iter().filter_map(|action| match action {
             Action::ForgetMember { name } => desired.names.ordinal_named(name),
             _ => None,
         });
-        let has_one = leaves.filter(|ordinal| one.after.claims.contains_key(ordinal));
-        has_one.map(|ordinal| desired.names.claim(ordinal).name)
+        let with_pvc = leaves.filter(|ordinal| moved.after.claims.contains_key(ordinal));
+        with_pvc.map(|ordinal| desired.names.claim(ordinal).name)
     });
     let kept: Vec<String> = kept.collect();
     (!kept.is_empty()).then(|| {

@@ -43,8 +43,8 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
     let Given { desired, observed, .. } = given;
     state.recreate.gone.as_ref().filter(|gone| gone.replicas == 0)?;
     let claims = observed.live.claims.found().into_iter().flatten();
-    let (of_it, others): (Vec<_>, Vec<_>) = claims.partition(|claim| claim.cluster_id == Some(id));
-    let names: Vec<&str> = of_it.iter().map(|claim| claim.name.as_str()).collect();
+    let (annotated, others): (Vec<_>, Vec<_>) = claims.partition(|claim| claim.cluster_id == Some(id));
+    let names: Vec<&str> = annotated.iter().map(|claim| claim.name.as_str()).collect();
     let journal = desired.names.journal();
     let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
         [] if names.is_empty() => {
@@ -67,8 +67,8 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
             "`{}` is gone, none of its pods exist, and the journal records no members of cluster {id}; {} of {} \
              PVCs are marked as holding its data: {}",
             desired.names.stateful_set(),
-            of_it.len(),
-            of_it.len() + others.len(),
+            annotated.len(),
+            annotated.len() + others.len(),
             if names.is_empty() { "none".to_owned() } else { names.join(", ") },
         ),
         help,
@@ -137,14 +137,14 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
 
 /// Returns the voters that have lost their data, provided that this plan can restore quorum without them. Their
 /// pods will wait on empty volumes, because members of a sealed cluster cannot start without data.
-pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
-    let listed = super::listed(given);
+pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usize> {
+    let listed = super::listed_members(given);
     let is_returning = given.intended.restore.is_some()
         && given.observed.live.journal.found().is_some_and(Journal::is_returning);
     let lost = given.ordinals(|known| match listed.get(&known.ordinal) {
         None => false,
         Some(_) if known.pod.is_some() => known.cannot_start_again(),
-        Some((super::NOT_KNOWN, _)) => known.claim.is_none(),
+        Some((super::UNKNOWN_ID, _)) => known.claim.is_none(),
         // When resuming `--restore previous`, the original plan already named the members with replaced volumes.
         Some(_) if is_returning && known.lost_claim() == Some(Doubt::Another) => true,
         // Only a missing PVC proves the loss. A recreated PVC may hold older data of this member.
@@ -156,42 +156,43 @@ pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
         state.window.as_ref().map_or(!state.recreate.is_theirs, |window| *window == Window::Sealed);
     let highest = state.members.keys().next_back();
     let restarts = !state.refusing.is_empty() || !due_for_restart(state, &state.silent).is_subset(&lost);
-    let some_come = restarts
+    let starts_pods = restarts
         || state.recreate.gone.is_some()
         || highest.is_some_and(|highest| state.replicas <= *highest);
-    let all = !state.quorum && !state.in_pods && is_sealed && is_enough && some_come;
-    if all { lost } else { BTreeSet::new() }
+    let can_regain_quorum = !state.quorum && !state.in_pods && is_sealed && is_enough && starts_pods;
+    if can_regain_quorum { lost } else { BTreeSet::new() }
 }
 
 /// Advises replacing each voter that has lost its data, once the others are running again.
-pub fn to_replace(given: Given<'_>, state: &State) -> Vec<String> {
-    let one = |ordinal: &usize| {
+pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<String> {
+    let warning = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
         format!(
             "{member} cannot go on with its data: once the other members are running, {} rebuilds it from them",
             Command::replace(&member)
         )
     };
-    state.lost.iter().map(one).collect()
+    state.lost.iter().map(warning).collect()
 }
 
 /// Blocks the plan for each member that has lost its PVC and is not being replaced or removed.
 pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let names = &given.desired.names;
-    let goes = |ordinal: &usize| {
+    let is_leaving = |ordinal: &usize| {
         state.replace.contains_key(ordinal)
             || state.lost.contains(ordinal)
             || (state.quorum && *ordinal >= state.wanted)
     };
     let listed = || state.members.keys().filter_map(|ordinal| given.roster.at(*ordinal));
     // A loss that a member has logged is reported by `lost_volumes`.
-    let has_said = |known: &Known<'_>| state.silent.contains(&known.ordinal) && known.logged_loss().is_some();
+    let has_logged_loss =
+        |known: &Known<'_>| state.silent.contains(&known.ordinal) && known.logged_loss().is_some();
     // All PVCs are recreated when, for example, a backup tool restores the namespace.
     let are_all_recreated =
         state.quorum && !state.in_pods && listed().all(|known| known.lost_claim() == Some(Doubt::Recreated));
     let effect =
         if are_all_recreated { "may not have its latest data" } else { "cannot restart with its data" };
-    let lost = listed().filter(|known| !goes(&known.ordinal) && !has_said(known)).filter_map(|known| {
+    let lost = listed().filter(|known| !is_leaving(&known.ordinal) && !has_logged_loss(known)).filter_map(|known| {
         let (what, member) = (known.lost_claim()?, &known.name);
         Some(Blocked::because(
             Code::ClaimLost,
@@ -209,7 +210,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
                 Doubt::Another if !state.has_pods => {
                     "if the PVC is empty, delete it: the others then start without this member".to_owned()
                 }
-                _ => what_replaces(given.roster, state, member),
+                _ => lost_data_advice(given.roster, state, member),
             },
         ))
     });
@@ -217,7 +218,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
 }
 
 /// Returns the advice for a member that has lost its data.
-fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
+fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String {
     let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(Known::logged_loss).is_none();
     let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
     let is_mostly_lost =
@@ -291,31 +292,31 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
 /// are skipped, since they may just have read the bootstrap ConfigMap before it allowed them to join.
 pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let learners = state.members.iter().filter(|(_, listed)| **listed == Listed::Learner);
-    let asked = |ordinal: &&usize| {
-        let goes = state.replace.contains_key(ordinal) || (state.quorum && **ordinal >= state.wanted);
-        !goes && !state.lost.contains(ordinal) && state.replicas > **ordinal
+    let should_run = |ordinal: &&usize| {
+        let is_leaving = state.replace.contains_key(ordinal) || (state.quorum && **ordinal >= state.wanted);
+        !is_leaving && !state.lost.contains(ordinal) && state.replicas > **ordinal
     };
     let all = state.silent.iter().chain(learners.map(|(ordinal, _)| ordinal));
-    let lost = all.filter(asked).filter_map(|ordinal| {
+    let lost = all.filter(should_run).filter_map(|ordinal| {
         // The status of a pod can still show a crash when its member already answers again.
         let known = roster.at(*ordinal).filter(|known| known.answer().is_none())?;
         let why = format!("{} is lost: {}", known.name, known.logged_loss()?);
-        Some(Blocked::because(Code::MemberLost, why, what_replaces(roster, state, &known.name)))
+        Some(Blocked::because(Code::MemberLost, why, lost_data_advice(roster, state, &known.name)))
     });
     lost.collect()
 }
 
 /// Blocks the plan if someone added or removed a member by hand, or if a `--replace` is impossible or pointless.
-pub fn members_in_doubt(Given { desired, roster, .. }: Given<'_>, state: &State) -> Vec<Blocked> {
-    let mut all = gaps(desired, roster, state);
+pub fn invalid_membership(Given { desired, roster, .. }: Given<'_>, state: &State) -> Vec<Blocked> {
+    let mut all = ordinal_gaps(desired, roster, state);
     all.extend(unstarted_voters(desired, state));
-    all.extend(only_member(desired, state));
-    all.extend(leaving_anyway(desired, state));
+    all.extend(replacing_only_member(desired, state));
+    all.extend(replacing_departing_members(desired, state));
     all
 }
 
 /// Blocks the plan for each desired member that is missing from etcd although a higher ordinal is listed.
-fn gaps(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
+fn ordinal_gaps(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let Some(highest) = state.members.keys().next_back() else { return Vec::new() };
     let missing =
         |ordinal: &usize| !state.members.contains_key(ordinal) && !state.replace.contains_key(ordinal);
@@ -334,7 +335,7 @@ fn gaps(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
 }
 
 fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
-    let doubtful = |(ordinal, listed): &(&usize, &Listed)| {
+    let is_blocking = |(ordinal, listed): &(&usize, &Listed)| {
         let leaves = state.quorum && **ordinal >= state.wanted;
         **listed == Listed::Unstarted && !state.replace.contains_key(ordinal) && !leaves
     };
@@ -351,10 +352,10 @@ fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
         let reason = format!("etcd lists voter {member} at {url}, which has never started: someone added it");
         Blocked::because(Code::UnstartedVoter, reason, help)
     };
-    state.members.iter().filter(doubtful).map(voter).collect()
+    state.members.iter().filter(is_blocking).map(voter).collect()
 }
 
-fn only_member(desired: &Desired, state: &State) -> Option<Blocked> {
+fn replacing_only_member(desired: &Desired, state: &State) -> Option<Blocked> {
     let ordinal = state.replace.keys().find(|ordinal| state.quorum && state.listed() == [**ordinal])?;
     Some(Blocked::because(
         Code::OnlyMember,
@@ -366,7 +367,7 @@ fn only_member(desired: &Desired, state: &State) -> Option<Blocked> {
     ))
 }
 
-fn leaving_anyway(desired: &Desired, state: &State) -> Vec<Blocked> {
+fn replacing_departing_members(desired: &Desired, state: &State) -> Vec<Blocked> {
     let leaves = |(ordinal, replacing): &(&usize, &Replacing)| {
         state.quorum && **ordinal >= state.wanted && **replacing == Replacing::Listed
     };
@@ -386,7 +387,7 @@ fn leaving_anyway(desired: &Desired, state: &State) -> Vec<Blocked> {
 
 /// Blocks bootstrap if data may already exist. The only PVCs allowed are the one that the bootstrap in progress
 /// created, and those that only hold data from before a restore.
-pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) -> Vec<Blocked> {
+pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) -> Vec<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let names = &desired.names;
     let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());

@@ -50,21 +50,21 @@ impl Move for Bootstrap {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
-            Bootstrap::OpenFounding => open(inputs),
-            Bootstrap::StartFounder => start(inputs, before),
-            Bootstrap::RecordCluster => record(inputs, before),
+            Bootstrap::OpenFounding => allow_bootstrap_step(inputs),
+            Bootstrap::StartFounder => start_first_member_step(inputs, before),
+            Bootstrap::RecordCluster => record_cluster_step(inputs, before),
         }
     }
 }
 
-fn open(inputs: &Inputs<'_>) -> Step {
+fn allow_bootstrap_step(inputs: &Inputs<'_>) -> Step {
     let founder = inputs.desired.names.member(0);
     let title = format!("allow {founder}, and no other member, to bootstrap the cluster");
     Step::new(title, vec![Action::BeginFounding, window(inputs, &Window::Founding)])
         .requires([Precondition::NeverFounded])
 }
 
-fn start(inputs: &Inputs<'_>, before: &State) -> Step {
+fn start_first_member_step(inputs: &Inputs<'_>, before: &State) -> Step {
     let (first, set) = (inputs.desired.names.member(0), &stateful_set(inputs, before.recreate.is_due));
     let title = if before.has_data
         && inputs.live.object(&set.key).is_some()
@@ -80,13 +80,13 @@ fn start(inputs: &Inputs<'_>, before: &State) -> Step {
         .waits_for([Wait::Founded { ordinal: 0 }])
 }
 
-fn record(inputs: &Inputs<'_>, before: &State) -> Step {
+fn record_cluster_step(inputs: &Inputs<'_>, before: &State) -> Step {
     // A snapshot saved during a downgrade brings the downgrade with it, which keeps members from
     // joining. The cancel comes last, because recording the cluster waits for the member to start.
     // etcd 3.5 does not report a downgrade, so there it is cancelled when the first learner is added.
     let cancel = before.has_data.then_some(Action::Downgrade { to: None });
-    let one = with_replicas(&stateful_set(inputs, before.recreate.is_due), 1);
-    let actions = [Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])];
+    let single_replica = with_replicas(&stateful_set(inputs, before.recreate.is_due), 1);
+    let actions = [Action::RecordCluster, apply(inputs, &single_replica, vec![Fill::ClusterId])];
     let title = "record the cluster ID; from now on it can never be bootstrapped again";
     Step::new(title, actions.into_iter().chain(cancel).collect())
         .requires([Precondition::Replicas { one_of: vec![1] }, Precondition::SameFoundingClaim])

@@ -15,10 +15,11 @@ struct Disarm;
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let cannot_restart = |ordinal: &usize| {
-        state.learns(*ordinal) || state.members.contains_key(ordinal) && state.without_claim.contains(ordinal)
+        state.is_learner(*ordinal)
+            || state.members.contains_key(ordinal) && state.without_claim.contains(ordinal)
     };
-    let one_leaves = state.replace.keys().any(cannot_restart);
-    let is_due = state.space == Space::Regained && restart::next(state).is_none() && !one_leaves;
+    let awaits_removal = state.replace.keys().any(cannot_restart);
+    let is_due = state.space == Space::Regained && restart::next(state).is_none() && !awaits_removal;
     is_due.then(|| Box::new(Disarm) as _)
 }
 

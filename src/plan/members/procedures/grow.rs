@@ -38,29 +38,29 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 pub fn invite(state: &State, ordinal: usize) -> Box<dyn Move> {
     match state.claims.get(&ordinal) {
         Some(Volume::Fresh | Volume::Elsewhere) | None => Box::new(Grow::Invite(ordinal)),
-        Some(_) => shrink::empty(state, ordinal),
+        Some(_) => shrink::delete_old_volume(state, ordinal),
     }
 }
 
 /// Continues with the current learner, or removes it if it is no longer wanted.
-pub fn join(state: &State) -> Option<Box<dyn Move>> {
-    let (ordinal, listed) = state.members.iter().find(|(ordinal, _)| state.learns(**ordinal))?;
-    let last = state.members.keys().next_back() == Some(ordinal);
+pub fn continue_join(state: &State) -> Option<Box<dyn Move>> {
+    let (ordinal, listed) = state.members.iter().find(|(ordinal, _)| state.is_learner(**ordinal))?;
+    let is_highest = state.members.keys().next_back() == Some(ordinal);
     let volume = state.claims.get(ordinal);
-    let used = volume.is_some_and(|volume| *volume != Volume::Elsewhere) && state.replicas <= *ordinal;
+    let has_old_pvc = volume.is_some_and(|volume| *volume != Volume::Elsewhere) && state.replicas <= *ordinal;
     // If the learner has never had a pod, its PVC must be left over from an earlier member. Remove the learner so
     // that the PVC can be deleted.
-    if last && (*ordinal >= state.wanted || (*listed == Listed::Invited && used)) {
+    if is_highest && (*ordinal >= state.wanted || (*listed == Listed::Invited && has_old_pvc)) {
         return Some(shrink::retire((*ordinal).max(state.replicas.saturating_sub(1))));
     }
     Some(Box::new(match (listed, &state.window) {
-        (Listed::Invited, _) => admit(state, *ordinal),
+        (Listed::Invited, _) => invite_or_start(state, *ordinal),
         (_, Some(Window::Sealed)) => Grow::Promote(*ordinal),
         (..) => Grow::Seal,
     }))
 }
 
-fn admit(state: &State, ordinal: usize) -> Grow {
+fn invite_or_start(state: &State, ordinal: usize) -> Grow {
     let is_open = matches!(&state.window, Some(Window::Joining { ordinal: open, members })
         if *open == ordinal && members.iter().eq(state.members.keys()));
     if is_open { Grow::Start(ordinal) } else { Grow::Invite(ordinal) }
@@ -68,18 +68,18 @@ fn admit(state: &State, ordinal: usize) -> Grow {
 
 /// Starts a voter that was added by hand but never ran, if the user passed `--replace` for it. Adding such a voter
 /// to a single-member cluster breaks quorum, and only starting it restores quorum.
-pub fn rescue(state: &State) -> Option<Box<dyn Move>> {
+pub fn start_unstarted_voter(state: &State) -> Option<Box<dyn Move>> {
     // If another voter is unresponsive, the member list may be stale, and the new voter may have started since.
     let survivors_answer =
         state.silent.iter().all(|ordinal| state.members.get(ordinal) == Some(&Listed::Unstarted));
     if state.quorum || !survivors_answer {
         return None;
     }
-    let asked = |(ordinal, listed): &(&usize, &Listed)| {
+    let is_requested = |(ordinal, listed): &(&usize, &Listed)| {
         **listed == Listed::Unstarted && state.replace.contains_key(ordinal)
     };
-    let (ordinal, _) = state.members.iter().find(asked)?;
-    Some(Box::new(admit(state, *ordinal)))
+    let (ordinal, _) = state.members.iter().find(is_requested)?;
+    Some(Box::new(invite_or_start(state, *ordinal)))
 }
 
 /// Seals the cluster, so that no member can start without data.
@@ -103,7 +103,7 @@ impl Move for Grow {
                 }
                 state.window = Some(Window::Joining { ordinal: *ordinal, members: state.listed() });
             }
-            Grow::Start(ordinal) => started(state, *ordinal),
+            Grow::Start(ordinal) => mark_started(state, *ordinal),
             Grow::Seal => state.window = Some(Window::Sealed),
             Grow::Promote(ordinal) => {
                 state.members.insert(*ordinal, Listed::Voter);
@@ -117,13 +117,13 @@ impl Move for Grow {
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         let member = |ordinal: usize| inputs.desired.names.member(ordinal);
         match self {
-            Grow::Invite(ordinal) => open(inputs, before, *ordinal, &after.listed()),
-            Grow::Start(ordinal) => start(inputs, before, *ordinal),
+            Grow::Invite(ordinal) => invite_step(inputs, before, *ordinal, &after.listed()),
+            Grow::Start(ordinal) => start_step(inputs, before, *ordinal),
             Grow::Seal => Step::new(
                 "seal the cluster: members without data can no longer start",
                 vec![window(inputs, &Window::Sealed)],
             ),
-            Grow::Promote(ordinal) => promote(inputs, *ordinal),
+            Grow::Promote(ordinal) => promote_step(inputs, *ordinal),
             Grow::RecordMember(ordinal) => Step::new(
                 format!("record {} in the journal", member(*ordinal)),
                 vec![record_member(inputs, *ordinal)],
@@ -132,7 +132,7 @@ impl Move for Grow {
     }
 }
 
-fn started(state: &mut State, ordinal: usize) {
+fn mark_started(state: &mut State, ordinal: usize) {
     let joined = match state.members.get(&ordinal) {
         // Starting a voter that was added by hand restores the quorum.
         Some(Listed::Unstarted) => {
@@ -147,11 +147,11 @@ fn started(state: &mut State, ordinal: usize) {
     };
     state.members.insert(ordinal, joined);
     state.claims.insert(ordinal, Volume::Held);
-    state.answers(ordinal);
+    state.mark_responsive(ordinal);
     state.replicas = state.replicas.max(ordinal + 1);
 }
 
-fn open(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -> Step {
+fn invite_step(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -> Step {
     let names = &inputs.desired.names;
     let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
     let open = window(inputs, &Window::Joining { ordinal, members: listed.to_vec() });
@@ -160,7 +160,7 @@ fn open(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -
     }
     let is_new = !before.members.contains_key(&ordinal);
     let add = is_new.then(|| Action::AddLearner { ordinal, name: name.clone(), peer_url: peer_url.clone() });
-    let claim = if is_new { unused_claim(inputs, before, ordinal) } else { None };
+    let claim = if is_new { unused_pvc_precondition(inputs, before, ordinal) } else { None };
     let title = format!("add {name} as a learner (only {name} may join)");
     Step::new(title, add.into_iter().chain([open]).collect())
         .requires([Precondition::VotersHealthy, Precondition::NoOtherLearner { peer_url }])
@@ -169,7 +169,7 @@ fn open(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -
 
 /// Returns the precondition that keeps a new member from starting on old data: its PVC must either not exist, or
 /// differ from the PVC that was deleted.
-fn unused_claim(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Precondition> {
+fn unused_pvc_precondition(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Precondition> {
     if before.in_pods {
         // Only the recorded pod can hold old data.
         let record = inputs.roster.at(ordinal)?.record?;
@@ -188,7 +188,7 @@ fn unused_claim(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<P
     deleted.map(|uid| Precondition::ClaimIsNot { ordinal, uid })
 }
 
-fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+fn start_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
     let replicas = before.replicas.max(ordinal + 1);
@@ -215,12 +215,12 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
 fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Action> {
     let desired = inputs.desired;
     let lacks_volume = |lower: &usize| !before.claims.contains_key(lower);
-    let stops = before.replace.keys().any(|lower| *lower < ordinal && lacks_volume(lower));
+    let is_controller_stuck = before.replace.keys().any(|lower| *lower < ordinal && lacks_volume(lower));
     let claim = desired.claim_of(ordinal)?;
-    stops.then(|| Action::CreatePod { ordinal, claim, pod: desired.pod_of(ordinal) })
+    is_controller_stuck.then(|| Action::CreatePod { ordinal, claim, pod: desired.pod_of(ordinal) })
 }
 
-fn promote(inputs: &Inputs<'_>, ordinal: usize) -> Step {
+fn promote_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
     let title = format!("promote {name} once it is connected and has caught up");

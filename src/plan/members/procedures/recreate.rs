@@ -26,7 +26,7 @@ enum Recreate {
     /// Delete and recreate the StatefulSet while its pods keep running.
     KeepingPods,
     /// Create the missing StatefulSet with this many replicas. It adopts any orphaned pods.
-    MakeAgain(usize),
+    CreateMissing(usize),
 }
 
 /// Recreates the StatefulSet if needed, once its replicas match etcd's member list. Until they do, other procedures
@@ -42,8 +42,9 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 /// member.
 pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
     let can_grow = state.rollout.resizing.is_empty() && state.rollout.small.is_disjoint(&state.sick);
-    let needs_it = |one: &usize| state.recreate.is_theirs || state.claims.get(one) == Some(&Volume::Held);
-    let is_dead = |one: &usize| state.is_dead(*one) && needs_it(one);
+    let needs_new_template =
+        |ordinal: &usize| state.recreate.is_theirs || state.claims.get(ordinal) == Some(&Volume::Held);
+    let is_dead = |ordinal: &usize| state.is_dead(*ordinal) && needs_new_template(ordinal);
     if !can_grow || !state.replace.keys().any(is_dead) {
         return None;
     }
@@ -81,26 +82,26 @@ pub fn raise_replicas(state: &State) -> Option<Box<dyn Move>> {
 
 /// Returns the next move when the StatefulSet is missing. Seals the cluster and records the members before creating
 /// it, because the identity of an unrecorded member could not be verified later.
-pub fn recreate_move(state: &State, gone: &Gone) -> Box<dyn Move> {
+pub fn create_missing(state: &State, gone: &Gone) -> Box<dyn Move> {
     if state.window != Some(Window::Sealed) {
         return grow::seal();
     }
     let record = if state.quorum { grow::record(state) } else { None };
-    record.unwrap_or_else(|| Box::new(Recreate::MakeAgain(gone.replicas)))
+    record.unwrap_or_else(|| Box::new(Recreate::CreateMissing(gone.replicas)))
 }
 
 impl Move for Recreate {
     fn change(&self, state: &mut State) {
         match self {
             Recreate::BringBack(replicas) => {
-                (state.replicas..*replicas).for_each(|ordinal| gets_a_pod(state, ordinal));
+                (state.replicas..*replicas).for_each(|ordinal| mark_pod_created(state, ordinal));
                 state.replicas = *replicas;
             }
             Recreate::KeepingPods => state.recreate.is_due = false,
-            Recreate::MakeAgain(replicas) => {
+            Recreate::CreateMissing(replicas) => {
                 let pods = state.recreate.gone.take().map(|gone| gone.pods).unwrap_or_default();
                 let missing = (0..*replicas).filter(|ordinal| !pods.contains(ordinal));
-                missing.for_each(|ordinal| gets_a_pod(state, ordinal));
+                missing.for_each(|ordinal| mark_pod_created(state, ordinal));
                 state.replicas = *replicas;
             }
         }
@@ -108,9 +109,9 @@ impl Move for Recreate {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         match self {
-            Recreate::BringBack(replicas) => pods_come_back(inputs, before, *replicas),
+            Recreate::BringBack(replicas) => scale_up_step(inputs, before, *replicas),
             Recreate::KeepingPods => recreate_keeping_pods(inputs, before, after),
-            Recreate::MakeAgain(replicas) => create_again(inputs, before, *replicas),
+            Recreate::CreateMissing(replicas) => create_missing_step(inputs, before, *replicas),
         }
     }
 }
@@ -122,9 +123,9 @@ fn has_data(state: &State, ordinal: usize) -> bool {
 }
 
 /// Updates the state for a newly created pod. A pod without data cannot start, because the cluster is sealed.
-fn gets_a_pod(state: &mut State, ordinal: usize) {
+fn mark_pod_created(state: &mut State, ordinal: usize) {
     if has_data(state, ordinal) {
-        state.restarted(ordinal);
+        state.mark_restarted(ordinal);
     } else if state.replace.contains_key(&ordinal) {
         state.claims.entry(ordinal).or_insert(Volume::Fresh);
     }
@@ -132,18 +133,18 @@ fn gets_a_pod(state: &mut State, ordinal: usize) {
 
 /// Returns true for a voter that has its data. Learners and members being replaced may never start, so steps do not
 /// wait for them.
-fn votes(state: &State, ordinal: usize) -> bool {
+fn should_wait_for(state: &State, ordinal: usize) -> bool {
     state.members.get(&ordinal) == Some(&Listed::Voter)
         && !state.replace.contains_key(&ordinal)
         && has_data(state, ordinal)
 }
 
-fn pods_come_back(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
+fn scale_up_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let names = &inputs.desired.names;
     let ordinals = || before.replicas..replicas;
     let with_data = |ordinal: &usize| has_data(before, *ordinal);
     let members: Vec<String> = ordinals().filter(with_data).map(|ordinal| names.member(ordinal)).collect();
-    let voters = |ordinal: &usize| votes(before, *ordinal);
+    let voters = |ordinal: &usize| should_wait_for(before, *ordinal);
     // If a member lacks data, the cluster must be sealed, or that member could bootstrap a second cluster.
     let lacks_data = !before.lost.is_empty() || members.len() < ordinals().len();
     let title = format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning(&members));
@@ -178,11 +179,12 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
         .waits_for([Wait::Adopted { replicas }])
 }
 
-fn create_again(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
+fn create_missing_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let names = &inputs.desired.names;
     let pods = before.recreate.gone.as_ref().map(|gone| gone.pods.clone()).unwrap_or_default();
     let missing: Vec<usize> = (0..replicas).filter(|ordinal| !pods.contains(ordinal)).collect();
-    let back: Vec<usize> = missing.iter().copied().filter(|ordinal| votes(before, *ordinal)).collect();
+    let back: Vec<usize> =
+        missing.iter().copied().filter(|ordinal| should_wait_for(before, *ordinal)).collect();
     let with_data = missing.iter().filter(|ordinal| has_data(before, **ordinal));
     let members: Vec<String> = with_data.map(|ordinal| names.member(*ordinal)).collect();
     let how = match members.as_slice() {

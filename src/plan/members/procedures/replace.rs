@@ -3,7 +3,7 @@
 
 use super::{
     grow,
-    shrink::{remove_member, retire, saved_before},
+    shrink::{remove_member, retire, after_snapshot},
     state::{Move, Replacing, State, Volume},
 };
 use crate::{
@@ -19,64 +19,64 @@ enum Replace {
     /// Remove a member from etcd.
     Remove(usize),
     /// Remove an unknown member from etcd.
-    RemoveStranger(Id),
+    RemoveUnknown(Id),
     /// Recreate a pod that stores its data without a PVC, so that it gets one.
-    Vacate(usize),
+    RecreateWithVolume(usize),
 }
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
-    let is_first = state.replace.values().all(|how| *how == Replacing::Listed);
+    let is_first = state.replace.values().all(|progress| *progress == Replacing::Listed);
     // While joins are postponed, remove at most one member, and only if it has lost its PVC. It cannot restart, so
     // it would keep the downgrade or peer TLS switch from finishing.
     let may_leave =
-        |ordinal: &usize| !state.joins_wait || (is_first && state.without_claim.contains(ordinal));
-    let listed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Listed).then_some(*ordinal);
+        |ordinal: &usize| !state.joins_postponed || (is_first && state.without_claim.contains(ordinal));
+    let listed = |(ordinal, progress): (&usize, &Replacing)| (*progress == Replacing::Listed).then_some(*ordinal);
     let ordinal = state.replace.iter().filter_map(listed).find(may_leave)?;
     let has_volume = state.claims.contains_key(&ordinal) || state.in_pods;
-    let one = if has_volume { Replace::Remove(ordinal) } else { Replace::Vacate(ordinal) };
-    Some(saved_before(state, Box::new(one)))
+    let removal = if has_volume { Replace::Remove(ordinal) } else { Replace::RecreateWithVolume(ordinal) };
+    Some(after_snapshot(state, Box::new(removal)))
 }
 
 /// Replaces a member instead of restarting it, because its data is deleted with its pod.
-pub fn renew(state: &State, ordinal: usize) -> Box<dyn Move> {
-    saved_before(state, Box::new(Replace::Remove(ordinal)))
+pub fn instead_of_restart(state: &State, ordinal: usize) -> Box<dyn Move> {
+    after_snapshot(state, Box::new(Replace::Remove(ordinal)))
 }
 
 /// Removes the next unknown member, or the next dead voter or learner that is due to leave. No other member may
 /// join or leave while etcd still lists one of these.
-pub fn dead(state: &State) -> Option<Box<dyn Move>> {
-    let useless = |ordinal: &&usize| {
+pub fn remove_dead(state: &State) -> Option<Box<dyn Move>> {
+    let should_remove = |ordinal: &&usize| {
         let asked = state.replace.get(ordinal) == Some(&Replacing::Listed);
         let leaves = **ordinal >= state.wanted && state.voters() > 1;
         // A learner with the highest ordinal is left to `grow`, which also removes its pod.
         let is_below = state.members.keys().next_back() > Some(*ordinal);
-        if state.learns(**ordinal) {
+        if state.is_learner(**ordinal) {
             asked || (leaves && is_below)
         } else {
             (asked || leaves) && state.is_dead(**ordinal)
         }
     };
-    let stranger = state.unknown_members.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
+    let unknown = state.unknown_members.first_key_value().map(|(id, _)| Replace::RemoveUnknown(*id));
     // Remove corrupt members last. They still vote, and removing the others may need their votes.
-    let ours = state.members.keys().filter(useless).min_by_key(|ordinal| state.corrupt.contains(ordinal));
+    let ours = state.members.keys().filter(should_remove).min_by_key(|ordinal| state.corrupt.contains(ordinal));
     // If someone has already scaled the pod away, use the normal scale-down, which also updates the journal.
     let has_no_pod =
         |ordinal: &&usize| state.shrink.follows_replicas && **ordinal >= state.wanted.max(state.replicas);
-    let is_idle = |ordinal: &&usize| useless(ordinal) || state.learns(**ordinal);
+    let is_idle = |ordinal: &&usize| should_remove(ordinal) || state.is_learner(**ordinal);
     let highest = state.members.keys().next_back().filter(is_idle).filter(has_no_pod);
     if let Some(ordinal) = highest
-        && stranger.is_none()
+        && unknown.is_none()
         && state.corrupt.is_empty()
     {
-        return Some(saved_before(state, retire(*ordinal)));
+        return Some(after_snapshot(state, retire(*ordinal)));
     }
-    let one = stranger.or(ours.map(|ordinal| Replace::Remove(*ordinal)))?;
-    Some(saved_before(state, Box::new(one)))
+    let removal = unknown.or(ours.map(|ordinal| Replace::Remove(*ordinal)))?;
+    Some(after_snapshot(state, Box::new(removal)))
 }
 
 /// Lets a member that was removed for replacement join again.
 pub fn rejoin(state: &State) -> Option<Box<dyn Move>> {
-    let removed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Removed).then_some(*ordinal);
+    let removed = |(ordinal, progress): (&usize, &Replacing)| (*progress == Replacing::Removed).then_some(*ordinal);
     let may_join =
         |ordinal: &usize| state.bounds.as_ref().is_none_or(|bounds| !bounds.unplaced.contains(ordinal));
     let ordinal = state.replace.iter().filter_map(removed).find(may_join)?;
@@ -87,16 +87,16 @@ impl Move for Replace {
     fn change(&self, state: &mut State) {
         match self {
             Replace::Remove(ordinal) => {
-                state.forget(*ordinal);
+                state.mark_removed(*ordinal);
                 if *ordinal < state.wanted {
                     state.replace.insert(*ordinal, Replacing::Removed);
                 }
             }
-            Replace::RemoveStranger(id) => {
+            Replace::RemoveUnknown(id) => {
                 state.unknown_members.remove(id);
             }
-            Replace::Vacate(ordinal) => {
-                state.restarted(*ordinal);
+            Replace::RecreateWithVolume(ordinal) => {
+                state.mark_restarted(*ordinal);
                 state.claims.insert(*ordinal, Volume::Fresh);
                 state.sick.insert(*ordinal);
                 state.silent.insert(*ordinal);
@@ -106,19 +106,19 @@ impl Move for Replace {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
-            Replace::Remove(ordinal) => remove(inputs, before, *ordinal),
-            Replace::RemoveStranger(id) => remove_unknown_member(inputs, *id),
-            Replace::Vacate(ordinal) => empty_volume_step(inputs, before, *ordinal),
+            Replace::Remove(ordinal) => remove_step(inputs, before, *ordinal),
+            Replace::RemoveUnknown(id) => remove_unknown_member(inputs, *id),
+            Replace::RecreateWithVolume(ordinal) => empty_volume_step(inputs, before, *ordinal),
         }
     }
 }
 
-fn remove(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+fn remove_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let member = names.member(ordinal);
     let title = match ordinal < before.wanted {
         true => format!("remove {member}, so that a new member can take its place"),
-        false if before.learns(ordinal) => format!("remove {member}, which has not finished joining"),
+        false if before.is_learner(ordinal) => format!("remove {member}, which has not finished joining"),
         false => format!("remove {member}, which is unhealthy"),
     };
     Step::new(title, vec![remove_member(inputs, before, ordinal)])

@@ -20,7 +20,7 @@ pub fn for_crashing_member(state: &State) -> Option<Box<dyn Move>> {
         .rollout
         .small
         .intersection(&state.rollout.crashing)
-        .find(|one| !state.rollout.resizing.contains(one))?;
+        .find(|ordinal| !state.rollout.resizing.contains(ordinal))?;
     Some(Box::new(Resize(*ordinal)))
 }
 

@@ -33,11 +33,11 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
     let voters = || state.rollout.outdated.iter().filter(|ordinal| state.members.contains_key(ordinal));
     let behind = voters().find(|ordinal| state.behind.contains(ordinal));
-    let one = behind.or_else(|| voters().rev().find(follows)).or_else(|| voters().next())?;
+    let chosen = behind.or_else(|| voters().rev().find(follows)).or_else(|| voters().next())?;
     if state.in_pods {
-        return Some(replace::renew(state, *one));
+        return Some(replace::instead_of_restart(state, *chosen));
     }
-    Some(Box::new(Restart::One(*one)))
+    Some(Box::new(Restart::One(*chosen)))
 }
 
 /// Restarts a member whose file system is only resized when its pod starts.
@@ -56,14 +56,14 @@ pub fn revive(state: &State) -> Option<Box<dyn Move>> {
 /// Returns the members in `among` that need a restart. Skips members that are leaving, have lost their data, or
 /// keep their data in their pods.
 pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize> {
-    let goes =
+    let is_leaving =
         |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
     let holds_data = |ordinal: &usize| {
         state.in_pods || (state.replace.contains_key(ordinal) && !state.claims.contains_key(ordinal))
     };
     let outdated = among.intersection(&state.rollout.outdated).copied();
     outdated
-        .filter(|ordinal| !goes(ordinal) && !holds_data(ordinal) && !state.lost.contains(ordinal))
+        .filter(|ordinal| !is_leaving(ordinal) && !holds_data(ordinal) && !state.lost.contains(ordinal))
         .collect()
 }
 
@@ -76,14 +76,14 @@ impl Move for Restart {
     fn change(&self, state: &mut State) {
         match self {
             Restart::One(ordinal) => {
-                state.restarted(*ordinal);
+                state.mark_restarted(*ordinal);
                 state.rollout.resizing.remove(ordinal);
             }
             Restart::Revive(ordinals) | Restart::Unreachable(ordinals) => {
-                ordinals.iter().for_each(|ordinal| state.restarted(*ordinal))
+                ordinals.iter().for_each(|ordinal| state.mark_restarted(*ordinal))
             }
             Restart::Together(ordinals) => {
-                ordinals.iter().for_each(|ordinal| state.restarted(*ordinal));
+                ordinals.iter().for_each(|ordinal| state.mark_restarted(*ordinal));
                 state.refusing.clear();
             }
         }
@@ -92,19 +92,23 @@ impl Move for Restart {
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         match self {
             Restart::One(ordinal) => restart_step(inputs, before, after, *ordinal),
-            Restart::Revive(ordinals) => dead(inputs, before, ordinals),
-            Restart::Unreachable(ordinals) => unreachable(inputs, before, ordinals),
-            Restart::Together(ordinals) => refusing(inputs, before, ordinals),
+            Restart::Revive(ordinals) => restart_down_step(inputs, before, ordinals),
+            Restart::Unreachable(ordinals) => restart_unreachable_step(inputs, before, ordinals),
+            Restart::Together(ordinals) => restart_together_step(inputs, before, ordinals),
         }
     }
 }
 
 fn restart_step(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usize) -> Step {
     let member = inputs.desired.names.member(ordinal);
-    let down = can_lose(before.voters()) == 0;
-    let cost = |member: String| if down { Cost::Downtime { member } } else { Cost::Restart { member } };
-    let leads =
-        if before.leader == Some(ordinal) && !down { ", which transfers leadership first" } else { "" };
+    let causes_downtime = can_lose(before.voters()) == 0;
+    let cost =
+        |member: String| if causes_downtime { Cost::Downtime { member } } else { Cost::Restart { member } };
+    let leads = if before.leader == Some(ordinal) && !causes_downtime {
+        ", which transfers leadership first"
+    } else {
+        ""
+    };
     let reason = match () {
         () if before.rollout.resizing.contains(&ordinal) => {
             ", because its file system grows only during a restart"
@@ -115,35 +119,37 @@ fn restart_step(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usi
         () if before.rollout.reloading.contains(&ordinal) => ", because it loads CAs only when it starts",
         () => "",
     };
-    let step = Step::new(format!("restart {member}{leads}{reason}"), vec![restart(inputs, before, ordinal)])
-        .requires([may_restart(before, ordinal)])
-        .waits_for([restarted(inputs, ordinal)])
-        .costing([cost(member)]);
+    let step =
+        Step::new(format!("restart {member}{leads}{reason}"), vec![restart_action(inputs, before, ordinal)])
+            .requires([may_restart(before, ordinal)])
+            .waits_for([wait_for_restart(inputs, ordinal)])
+            .costing([cost(member)]);
     Step { tally: Some(after.tally_without_one()), ..step }
 }
 
-fn dead(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
-    let members = members(inputs, ordinals);
+fn restart_down_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
+    let members = member_names(inputs, ordinals);
     let serve = if members.len() == 1 { "serves" } else { "serve" };
     let title = format!("restart {}, which currently {serve} no requests", members.join(", "));
-    let step = Step::new(title, ordinals.iter().map(|ordinal| restart(inputs, before, *ordinal)).collect())
-        .requires(ordinals.iter().map(|ordinal| may_restart(before, *ordinal)))
-        .waits_for(ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)))
-        .costing(members.into_iter().map(|member| Cost::Restart { member }));
+    let step =
+        Step::new(title, ordinals.iter().map(|ordinal| restart_action(inputs, before, *ordinal)).collect())
+            .requires(ordinals.iter().map(|ordinal| may_restart(before, *ordinal)))
+            .waits_for(ordinals.iter().map(|ordinal| wait_for_restart(inputs, *ordinal)))
+            .costing(members.into_iter().map(|member| Cost::Restart { member }));
     // Use the earlier voter counts, because these members stay down until the step finishes.
     Step { tally: (before.voters() > 0).then(|| before.tally()), ..step }
 }
 
 /// Builds the step that restarts unreachable members, which may still be voting. Unless the healthy voters form a
 /// quorum without them, the step counts as downtime and has no health preconditions.
-fn unreachable(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
-    let members = members(inputs, ordinals);
+fn restart_unreachable_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
+    let members = member_names(inputs, ordinals);
     let since = match members.len() {
         1 => "has not answered since its pod changed",
         _ => "have not answered since their pods changed",
     };
     let title = format!("restart {}, which {since}", members.join(", "));
-    let step = Step { title, ..dead(inputs, before, ordinals) };
+    let step = Step { title, ..restart_down_step(inputs, before, ordinals) };
     if before.quorum && before.healthy() >= before.tally().quorum {
         return step;
     }
@@ -153,8 +159,8 @@ fn unreachable(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) 
 
 /// Builds the step that restarts members with an invalid CA. It has no preconditions, because they cannot be
 /// queried. They restart together because a member that restarted alone would be rejected by the rest.
-fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
-    let members = members(inputs, ordinals);
+fn restart_together_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
+    let members = member_names(inputs, ordinals);
     let (how, they) = match members.len() {
         1 => ("", "it has not loaded the CAs in use, and refuses"),
         _ => (" together", "they have not loaded the CAs in use, and refuse"),
@@ -166,11 +172,11 @@ fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> 
     if !before.recorded {
         return step;
     }
-    step.waits_for(ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)))
+    step.waits_for(ordinals.iter().map(|ordinal| wait_for_restart(inputs, *ordinal)))
         .costing(members.into_iter().map(|member| Cost::Downtime { member }))
 }
 
-fn members(inputs: &Inputs<'_>, ordinals: &BTreeSet<usize>) -> Vec<String> {
+fn member_names(inputs: &Inputs<'_>, ordinals: &BTreeSet<usize>) -> Vec<String> {
     ordinals.iter().map(|ordinal| inputs.desired.names.member(*ordinal)).collect()
 }
 
@@ -179,7 +185,7 @@ fn may_restart(before: &State, ordinal: usize) -> Precondition {
     Precondition::MayRestart { ordinal, full: before.space == Space::Regained, unreachable }
 }
 
-fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
+fn restart_action(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     let name = inputs.desired.names.member(ordinal);
     let asked = inputs.intended.restart.get(&name) == Some(&pod_uid(inputs, ordinal));
     let why = match (asked, before.rollout.resizing.contains(&ordinal)) {
@@ -192,7 +198,7 @@ fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     restart_pod(inputs, ordinal, why, before.next_leaders(ordinal))
 }
 
-fn restarted(inputs: &Inputs<'_>, ordinal: usize) -> Wait {
+fn wait_for_restart(inputs: &Inputs<'_>, ordinal: usize) -> Wait {
     let names = &inputs.desired.names;
     let pod_uid = pod_uid(inputs, ordinal);
     Wait::Restarted { ordinal, peer_url: names.peer_url(ordinal), pod_uid }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    shrink::saved_before,
+    shrink::after_snapshot,
     state::{Listed, Move, Restoring, State},
     stop::StopAll,
 };
@@ -29,68 +29,68 @@ enum Phase {
     /// Copy the snapshot into the Kubernetes cluster while the members are still serving clients.
     Stage,
     /// Save a snapshot of each member that still responds.
-    Rescue,
+    SaveSurvivors,
     /// Save the newest database found on the volumes of unresponsive members.
-    Read,
+    ReadVolumes,
     /// Delete the PVCs whose volumes are gone or too small.
-    Vacate,
+    DeletePvcs,
     /// Delete the scaled-down StatefulSet, so that new PVCs are created from the desired template.
-    Discard,
+    DeleteStatefulSet,
     /// Perform the next part of a `--move-in`.
     MoveIn,
     /// Restore the snapshot.
-    Bring,
+    RestoreSnapshot,
     /// Switch these members back to an earlier data directory.
-    Return(BTreeSet<usize>),
+    SwitchBack(BTreeSet<usize>),
 }
 
-pub fn next(state: &State, left: &Restoring) -> Box<dyn Move> {
-    let can_read = !(state.runs() && left.reads_after_stop);
-    let phase = match &left.earlier {
+pub fn next(state: &State, remaining: &Restoring) -> Box<dyn Move> {
+    let can_read = !(state.runs() && remaining.reads_after_stop);
+    let phase = match &remaining.earlier {
         // Staging can be slow, so it goes first. That keeps the snapshot of the current data as recent as possible.
-        _ if left.to_stage => Phase::Stage,
-        _ if !left.to_rescue.is_empty() => Phase::Rescue,
-        _ if !left.to_read.is_empty() && can_read => Phase::Read,
+        _ if remaining.to_stage => Phase::Stage,
+        _ if !remaining.to_rescue.is_empty() => Phase::SaveSurvivors,
+        _ if !remaining.to_read.is_empty() && can_read => Phase::ReadVolumes,
         _ if state.runs() => {
-            let staged = left.delivery.staged.as_ref().map(|pod| pod.key.clone());
-            let (downtime, is_recovery) = (left.delivery.downtime(), left.restored.is_recovery());
-            return saved_before(state, Box::new(StopAll { downtime, staged, is_recovery }));
+            let staged = remaining.delivery.staged.as_ref().map(|pod| pod.key.clone());
+            let (downtime, is_recovery) = (remaining.delivery.downtime(), remaining.restored.is_recovery());
+            return after_snapshot(state, Box::new(StopAll { downtime, staged, is_recovery }));
         }
-        _ if !left.to_delete.is_empty() => Phase::Vacate,
-        _ if state.recreate.is_due => Phase::Discard,
-        _ if !left.to_move.is_empty() => Phase::MoveIn,
-        None => Phase::Bring,
-        Some(members) => Phase::Return(members.clone()),
+        _ if !remaining.to_delete.is_empty() => Phase::DeletePvcs,
+        _ if state.recreate.is_due => Phase::DeleteStatefulSet,
+        _ if !remaining.to_move.is_empty() => Phase::MoveIn,
+        None => Phase::RestoreSnapshot,
+        Some(members) => Phase::SwitchBack(members.clone()),
     };
-    Box::new(Restore(phase, left.clone()))
+    Box::new(Restore(phase, remaining.clone()))
 }
 
 impl Move for Restore {
     fn change(&self, state: &mut State) {
-        let Restore(phase, left) = self;
+        let Restore(phase, remaining) = self;
         state.restore = match phase {
-            Phase::Stage => Some(Restoring { to_stage: false, ..left.clone() }),
-            Phase::Rescue => Some(Restoring { to_rescue: [].into(), has_survivors: true, ..left.clone() }),
-            Phase::Read => Some(Restoring { to_read: [].into(), ..left.clone() }),
-            Phase::Vacate => {
-                state.claims.retain(|ordinal, _| !left.to_delete.contains(ordinal));
-                Some(Restoring { to_delete: [].into(), ..left.clone() })
+            Phase::Stage => Some(Restoring { to_stage: false, ..remaining.clone() }),
+            Phase::SaveSurvivors => Some(Restoring { to_rescue: [].into(), has_survivors: true, ..remaining.clone() }),
+            Phase::ReadVolumes => Some(Restoring { to_read: [].into(), ..remaining.clone() }),
+            Phase::DeletePvcs => {
+                state.claims.retain(|ordinal, _| !remaining.to_delete.contains(ordinal));
+                Some(Restoring { to_delete: [].into(), ..remaining.clone() })
             }
-            Phase::Discard => {
+            Phase::DeleteStatefulSet => {
                 state.recreate.is_due = false;
-                Some(left.clone())
+                Some(remaining.clone())
             }
-            Phase::MoveIn => Some(Restoring { to_move: left.to_move[1..].to_vec(), ..left.clone() }),
-            Phase::Bring => {
+            Phase::MoveIn => Some(Restoring { to_move: remaining.to_move[1..].to_vec(), ..remaining.clone() }),
+            Phase::RestoreSnapshot => {
                 (state.has_data, state.window) = (true, Some(Window::Sealed));
                 None
             }
             // No member was ever recorded for that directory, so start it like a newly restored snapshot.
-            Phase::Return(members) if members.is_empty() => {
+            Phase::SwitchBack(members) if members.is_empty() => {
                 (state.has_data, state.window) = (true, Some(Window::Sealed));
                 None
             }
-            Phase::Return(members) => {
+            Phase::SwitchBack(members) => {
                 (state.recorded, state.window) = (true, Some(Window::Sealed));
                 state.sick.extend(&state.lost);
                 state.members = members.iter().map(|ordinal| (*ordinal, Listed::Voter)).collect();
@@ -100,27 +100,27 @@ impl Move for Restore {
     }
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
-        let Restore(phase, left) = self;
+        let Restore(phase, remaining) = self;
         match phase {
-            Phase::Stage => stage(left),
-            Phase::Rescue => rescue(inputs, left),
-            Phase::Read => read(inputs, left, before.has_pods),
-            Phase::Vacate => vacate(inputs, left),
-            Phase::Discard => discard(inputs),
-            Phase::MoveIn => move_in::step(inputs.desired, inputs.intended, left.to_move[0]),
-            Phase::Bring if inputs.intended.moves_in().is_some() => {
-                switch(inputs, left, "switch to the moved data", [])
+            Phase::Stage => stage_snapshot_step(remaining),
+            Phase::SaveSurvivors => save_survivors_step(inputs, remaining),
+            Phase::ReadVolumes => read_volumes_step(inputs, remaining, before.has_pods),
+            Phase::DeletePvcs => delete_pvcs_step(inputs, remaining),
+            Phase::DeleteStatefulSet => delete_stateful_set_step(inputs),
+            Phase::MoveIn => move_in::step(inputs.desired, inputs.intended, remaining.to_move[0]),
+            Phase::RestoreSnapshot if inputs.intended.moves_in().is_some() => {
+                switch_directory_step(inputs, remaining, "switch to the moved data", [])
             }
-            Phase::Bring => bring(inputs, left),
-            Phase::Return(members) => go_back(inputs, left, &(members - &before.lost)),
+            Phase::RestoreSnapshot => restore_snapshot_step(inputs, remaining),
+            Phase::SwitchBack(members) => switch_back_step(inputs, remaining, &(members - &before.lost)),
         }
     }
 }
 
-fn rescue(inputs: &Inputs<'_>, left: &Restoring) -> Step {
-    let ordinals: Vec<usize> = left.to_rescue.iter().copied().collect();
+fn save_survivors_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
+    let ordinals: Vec<usize> = remaining.to_rescue.iter().copied().collect();
     let names: Vec<String> = ordinals.iter().map(|ordinal| inputs.desired.names.member(*ordinal)).collect();
-    let title = match (names.len(), names.join(", "), left.restored.is_recovery()) {
+    let title = match (names.len(), names.join(", "), remaining.restored.is_recovery()) {
         (1, only, true) => format!("save a snapshot of {only}, the only member that is left, and verify it"),
         (1, only, false) => format!("save a snapshot of {only}, the only voter that answers, and verify it"),
         (_, all, true) => format!("save a snapshot of each remaining member ({all}), and use the newest"),
@@ -129,7 +129,7 @@ fn rescue(inputs: &Inputs<'_>, left: &Restoring) -> Step {
     Step::new(title, vec![Action::SaveSurvivors { ordinals }])
 }
 
-fn read(inputs: &Inputs<'_>, left: &Restoring, has_pods: bool) -> Step {
+fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool) -> Step {
     let Inputs { desired, live, roster, .. } = inputs;
     let folder = data_folder(desired, live);
     let pod = |ordinal: &usize| {
@@ -140,25 +140,25 @@ fn read(inputs: &Inputs<'_>, left: &Restoring, has_pods: bool) -> Step {
             reading_pod(&desired.stack, &desired.names, *ordinal, &folder, is_mounted),
         )
     };
-    let pods: BTreeMap<String, Object> = left.to_read.iter().map(pod).collect();
+    let pods: BTreeMap<String, Object> = remaining.to_read.iter().map(pod).collect();
     let newest = way_back::of_members(desired, live);
-    let newest = newest.map(|one| NewestSnapshot { path: one.path.clone(), revision: one.revision });
+    let newest = newest.map(|snapshot| NewestSnapshot { path: snapshot.path.clone(), revision: snapshot.revision });
     let names = pods.keys().cloned().collect::<Vec<_>>().join(", ");
-    let title = match (pods.len(), left.has_survivors) {
+    let title = match (pods.len(), remaining.has_survivors) {
         (1, false) => format!("verify a copy of the database on the volume of {names}, and save it"),
         (1, true) => {
             format!("verify a copy of the database on the volume of {names}, and use it if it is newer")
         }
         _ => format!("verify a copy of the database on each volume of {names}, and use the newest data"),
     };
-    Step::new(title, vec![Action::ReadVolumes { pods, after_survivors: left.has_survivors, newest }])
+    Step::new(title, vec![Action::ReadVolumes { pods, after_survivors: remaining.has_survivors, newest }])
 }
 
-fn vacate(inputs: &Inputs<'_>, left: &Restoring) -> Step {
-    let keys = || left.to_delete.iter().map(|ordinal| (*ordinal, inputs.desired.names.claim(*ordinal)));
+fn delete_pvcs_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
+    let keys = || remaining.to_delete.iter().map(|ordinal| (*ordinal, inputs.desired.names.claim(*ordinal)));
     let all = keys().map(|(_, key)| key.to_string()).collect::<Vec<_>>().join(", ");
     let is_gone = |ordinal: &usize| inputs.roster.at(*ordinal).is_some_and(|known| known.volume_is_gone());
-    let title = match left.to_delete.iter().all(is_gone) {
+    let title = match remaining.to_delete.iter().all(is_gone) {
         true => format!("delete {all} and its data, because its volume was deleted"),
         false => format!("delete {all} with the old data, because the volumes cannot grow"),
     };
@@ -166,11 +166,11 @@ fn vacate(inputs: &Inputs<'_>, left: &Restoring) -> Step {
         title,
         keys().map(|(ordinal, key)| Action::Delete { key, uid: claim_uid(inputs, ordinal) }).collect(),
     )
-    .requires((!left.to_delete.iter().all(is_gone)).then_some(Precondition::SnapshotReadable))
+    .requires((!remaining.to_delete.iter().all(is_gone)).then_some(Precondition::SnapshotReadable))
     .costing(keys().map(|(_, key)| Cost::DataLoss { claim: key.name }))
 }
 
-fn discard(inputs: &Inputs<'_>) -> Step {
+fn delete_stateful_set_step(inputs: &Inputs<'_>) -> Step {
     let key = inputs.desired.names.stateful_set();
     let what = inputs.recreated.get(&key).map(|recreated| recreated.what.as_str()).unwrap_or_default();
     let title = format!("delete {key}, to create it again: {what}");
@@ -179,7 +179,7 @@ fn discard(inputs: &Inputs<'_>) -> Step {
 }
 
 /// Returns the snapshot file that the user chose, if any, and the name to use in step titles.
-fn named(source: &Source) -> (Option<SnapshotFile>, &str) {
+fn snapshot_and_label(source: &Source) -> (Option<SnapshotFile>, &str) {
     match source {
         Source::Snapshot { sha256, path, .. } => {
             let file = path.rsplit('/').next().unwrap_or_default();
@@ -189,24 +189,24 @@ fn named(source: &Source) -> (Option<SnapshotFile>, &str) {
     }
 }
 
-fn stage(left: &Restoring) -> Step {
-    let (snapshot, file) = named(&left.restored.source);
-    let staged = snapshot.zip(left.delivery.staged.clone());
+fn stage_snapshot_step(remaining: &Restoring) -> Step {
+    let (snapshot, file) = snapshot_and_label(&remaining.restored.source);
+    let staged = snapshot.zip(remaining.delivery.staged.clone());
     Step::new(
         format!("bring {file} into the cluster and verify it there, while the members serve"),
         staged.map(|(snapshot, pod)| Action::StageSnapshot { snapshot, pod }).into_iter().collect(),
     )
 }
 
-fn bring(inputs: &Inputs<'_>, left: &Restoring) -> Step {
+fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     let (desired, names) = (inputs.desired, &inputs.desired.names);
-    let (snapshot, file) = named(&left.restored.source);
+    let (snapshot, file) = snapshot_and_label(&remaining.restored.source);
     let pod = way_back::restore_pod(desired, inputs.live, way_back::source(inputs.intended));
     let title = format!("restore {file} into a new folder on the volume of {}", names.member(0));
-    switch(inputs, left, &title, desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod }))
+    switch_directory_step(inputs, remaining, &title, desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod }))
 }
 
-fn go_back(inputs: &Inputs<'_>, left: &Restoring, members: &BTreeSet<usize>) -> Step {
+fn switch_back_step(inputs: &Inputs<'_>, remaining: &Restoring, members: &BTreeSet<usize>) -> Step {
     // Annotate the PVCs, which are the only record of the active data directory if the journal is deleted.
     let annotate = |ordinal: &usize| {
         let mut object = with_cluster_id(bare_claim(inputs, *ordinal), inputs.cluster_id);
@@ -215,17 +215,17 @@ fn go_back(inputs: &Inputs<'_>, left: &Restoring, members: &BTreeSet<usize>) -> 
         Action::Apply { object, expects, fill: Vec::new(), take: Vec::new() }
     };
     let title = "switch the members back to the data from before the last restore";
-    switch(inputs, left, title, members.iter().map(annotate))
+    switch_directory_step(inputs, remaining, title, members.iter().map(annotate))
 }
 
 /// Builds the step that points the stopped members at a different data directory, after the `first` actions.
-fn switch(
+fn switch_directory_step(
     inputs: &Inputs<'_>,
-    left: &Restoring,
+    remaining: &Restoring,
     title: &str,
     first: impl IntoIterator<Item = Action>,
 ) -> Step {
     Step::new(title, first.into_iter().chain([window(inputs, &Window::Sealed)]).collect())
         .requires([Precondition::Replicas { one_of: vec![0] }])
-        .costing(left.replaces_served.then_some(Cost::Rollback))
+        .costing(remaining.replaces_served.then_some(Cost::Rollback))
 }

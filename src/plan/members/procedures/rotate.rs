@@ -29,13 +29,13 @@ enum Rotate {
 /// A peer CA rotation runs to completion. A client CA rotation pauses after issuing the client certificates,
 /// because all clients must load the new CA before the members switch, and only the user knows when they have.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
-    let one = |(side, rotation): (&Side, &Rotation)| match (side, rotation) {
+    let next_move = |(side, rotation): (&Side, &Rotation)| match (side, rotation) {
         (_, Rotation::Presented) => Some(Rotate::Retire(*side)),
         (Side::Client, Rotation::Trusted) => Some(Rotate::Clients),
-        (Side::Client, Rotation::Given) if !state.rollout.clients_moved => None,
+        (Side::Client, Rotation::Given) if !state.rollout.may_retire_client_ca => None,
         (_, Rotation::Trusted | Rotation::Given) => Some(Rotate::Members(*side)),
     };
-    state.rollout.rotations.iter().find_map(one).map(|one| Box::new(one) as _)
+    state.rollout.rotations.iter().find_map(next_move).map(|next_move| Box::new(next_move) as _)
 }
 
 impl Move for Rotate {
@@ -70,11 +70,12 @@ impl Move for Rotate {
         match self {
             Rotate::Clients => {
                 // Skip clients whose certificate is already signed by the new CA.
-                let has_it = |secret: &&SecretRequest| {
+                let is_reissued = |secret: &&SecretRequest| {
                     let next = rotation::next(inputs.live, &key);
                     next.is_some_and(|next| rotation::is_signed_by(inputs.live, &secret.object.key, next))
                 };
-                let actions: Vec<Action> = clients.filter(|secret| !has_it(secret)).map(by_next).collect();
+                let actions: Vec<Action> =
+                    clients.filter(|secret| !is_reissued(secret)).map(by_next).collect();
                 let certificates = count(actions.len(), "client certificate");
                 let title = format!("issue {certificates} signed by `{next}`");
                 Step::new(title, actions).requires([Precondition::VotersHealthy, accepts])

@@ -31,19 +31,19 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let pod = state.replicas.checked_sub(1);
     let recorded = state.shrink.recorded_only.last().copied();
     let highest = listed.into_iter().chain(pod).chain(recorded).max()?;
-    let left = |(ordinal, volume): &(&usize, &Volume)| {
+    let is_leftover = |(ordinal, volume): &(&usize, &Volume)| {
         **ordinal >= state.wanted.max(highest + 1) && **volume == Volume::Old
     };
     if state.deletes_claims()
-        && let Some((ordinal, _)) = state.claims.iter().rev().find(left)
+        && let Some((ordinal, _)) = state.claims.iter().rev().find(is_leftover)
     {
-        return Some(saved_before(state, Box::new(Shrink::DeleteClaim(*ordinal))));
+        return Some(after_snapshot(state, Box::new(Shrink::DeleteClaim(*ordinal))));
     }
     if highest < state.wanted {
         return None;
     }
     Some(if state.members.contains_key(&highest) {
-        saved_before(state, retire(highest))
+        after_snapshot(state, retire(highest))
     } else {
         retire(highest)
     })
@@ -51,10 +51,10 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 
 /// Scales down before a replacement joins, since the replacement may need a departing member's node. The number of
 /// voters only drops below the desired size if no other node is available.
-pub fn before_a_replacement(state: &State) -> Option<Box<dyn Move>> {
-    let are_removed = state.replace.values().all(|how| *how == Replacing::Removed);
-    let least = if state.shrink.is_crowded { 1 } else { state.wanted };
-    if !state.replace.is_empty() && are_removed && state.voters() > least { next(state) } else { None }
+pub fn before_replacement_joins(state: &State) -> Option<Box<dyn Move>> {
+    let are_removed = state.replace.values().all(|progress| *progress == Replacing::Removed);
+    let min_voters = if state.shrink.is_crowded { 1 } else { state.wanted };
+    if !state.replace.is_empty() && are_removed && state.voters() > min_voters { next(state) } else { None }
 }
 
 pub fn retire(ordinal: usize) -> Box<dyn Move> {
@@ -62,14 +62,17 @@ pub fn retire(ordinal: usize) -> Box<dyn Move> {
 }
 
 /// Deletes a used volume, so that a member can join on an empty one.
-pub fn empty(state: &State, ordinal: usize) -> Box<dyn Move> {
+pub fn delete_old_volume(state: &State, ordinal: usize) -> Box<dyn Move> {
     let has_pod = state.replicas > ordinal;
-    saved_before(state, Box::new(if has_pod { Shrink::Empty(ordinal) } else { Shrink::DeleteClaim(ordinal) }))
+    after_snapshot(
+        state,
+        Box::new(if has_pod { Shrink::Empty(ordinal) } else { Shrink::DeleteClaim(ordinal) }),
+    )
 }
 
 /// Returns a move that saves a snapshot if one is still required, and otherwise the given move.
-pub fn saved_before(state: &State, one: Box<dyn Move>) -> Box<dyn Move> {
-    if state.snapshot.is_owed() { Box::new(Shrink::Save) } else { one }
+pub fn after_snapshot(state: &State, next_move: Box<dyn Move>) -> Box<dyn Move> {
+    if state.snapshot.is_owed() { Box::new(Shrink::Save) } else { next_move }
 }
 
 impl Move for Shrink {
@@ -77,7 +80,7 @@ impl Move for Shrink {
         match self {
             Shrink::Save => state.snapshot = Snapshot::Saved,
             Shrink::Retire(ordinal) => {
-                state.forget(*ordinal);
+                state.mark_removed(*ordinal);
                 state.replicas = state.replicas.min(*ordinal);
                 if state.in_pods {
                     state.claims.remove(ordinal);
@@ -97,7 +100,7 @@ impl Move for Shrink {
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
             Shrink::Save => Step::snapshot(),
-            Shrink::Retire(ordinal) => leave(inputs, before, *ordinal),
+            Shrink::Retire(ordinal) => scale_down_step(inputs, before, *ordinal),
             Shrink::DeleteClaim(ordinal) => delete_claim(inputs, *ordinal),
             Shrink::Empty(ordinal) => delete_claim_and_pod(inputs, *ordinal),
         }
@@ -106,7 +109,7 @@ impl Move for Shrink {
 
 /// Removes a member, lowers the replicas and waits until the pod is gone. This is a single step, because the pod
 /// should not keep running after etcd has removed its member.
-fn leave(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+fn scale_down_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
     let replicas = before.replicas.min(ordinal);

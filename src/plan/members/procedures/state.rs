@@ -85,7 +85,7 @@ pub struct State {
     /// Whether the NOSPACE alarm is active.
     pub has_alarm: bool,
     /// Whether joins are postponed to the next plan, because of a downgrade or a peer TLS switch.
-    pub joins_wait: bool,
+    pub joins_postponed: bool,
     /// Members that would not survive a restart, because their PVCs are gone or being deleted.
     pub without_claim: BTreeSet<usize>,
     /// Whether the stack file sets `cluster.hibernate`.
@@ -114,7 +114,7 @@ pub struct Rollout {
     /// The progress of each CA rotation.
     pub rotations: BTreeMap<Side, Rotation>,
     /// Whether the old client CA may be retired, because no client needs it any more.
-    pub clients_moved: bool,
+    pub may_retire_client_ca: bool,
     /// Members whose volumes must grow.
     pub small: BTreeSet<usize>,
     /// The members in `small` whose file system resize is waiting for a pod restart.
@@ -287,7 +287,7 @@ impl State {
     }
 
     /// Returns true if the member is a learner, whether or not it has started.
-    pub fn learns(&self, ordinal: usize) -> bool {
+    pub fn is_learner(&self, ordinal: usize) -> bool {
         matches!(self.members.get(&ordinal), Some(Listed::Invited | Listed::Learner))
     }
 
@@ -298,8 +298,8 @@ impl State {
     }
 
     /// Whether a member has yet to join, and cannot in this plan.
-    pub fn has_waiting_joins(&self) -> bool {
-        self.joins_wait && (!self.replace.is_empty() || self.members.len() < self.wanted)
+    pub fn has_postponed_joins(&self) -> bool {
+        self.joins_postponed && (!self.replace.is_empty() || self.members.len() < self.wanted)
     }
 
     /// Returns the ordinals in etcd's member list, in ascending order.
@@ -309,7 +309,7 @@ impl State {
 
     /// Counts the members, including those that were removed for replacement and will rejoin.
     pub fn size(&self) -> usize {
-        let joins_again = |(_, how): &(&usize, &Replacing)| **how == Replacing::Removed;
+        let joins_again = |(_, progress): &(&usize, &Replacing)| **progress == Replacing::Removed;
         self.members.len() + self.replace.iter().filter(joins_again).count()
     }
 
@@ -347,7 +347,7 @@ impl State {
     }
 
     /// Marks a member as responsive and running the current pod template.
-    pub fn answers(&mut self, ordinal: usize) {
+    pub fn mark_responsive(&mut self, ordinal: usize) {
         self.rollout.outdated.remove(&ordinal);
         self.rollout.reloading.remove(&ordinal);
         // A restart does not repair corrupt data.
@@ -360,15 +360,15 @@ impl State {
     }
 
     /// Marks a member as restarted. If it was the leader, leadership passes to another voter.
-    pub fn restarted(&mut self, ordinal: usize) {
-        self.answers(ordinal);
+    pub fn mark_restarted(&mut self, ordinal: usize) {
+        self.mark_responsive(ordinal);
         if self.leader == Some(ordinal) {
             self.leader = self.next_leaders(ordinal).first().copied();
         }
     }
 
     /// Marks a member as removed from etcd, and any data on its PVC as stale.
-    pub fn forget(&mut self, ordinal: usize) {
+    pub fn mark_removed(&mut self, ordinal: usize) {
         self.left.insert(ordinal);
         self.members.remove(&ordinal);
         self.corrupt.remove(&ordinal);
@@ -385,7 +385,7 @@ impl State {
             *claim = Volume::Old;
         }
         // Its replacement is made from the current template.
-        self.restarted(ordinal);
+        self.mark_restarted(ordinal);
     }
 
     /// Ranks the voters that could take over leadership from `ordinal`. Prefers healthy voters, and then those that
@@ -394,11 +394,13 @@ impl State {
         let votes = |(other, listed): (&usize, &Listed)| {
             (*other != ordinal && *listed == Listed::Voter).then_some(*other)
         };
-        let mut heirs: Vec<usize> = self.members.iter().filter_map(votes).collect();
-        let goes = |heir: &usize| {
-            *heir >= self.wanted || self.replace.contains_key(heir) || self.rollout.outdated.contains(heir)
+        let mut candidates: Vec<usize> = self.members.iter().filter_map(votes).collect();
+        let will_stop = |candidate: &usize| {
+            *candidate >= self.wanted
+                || self.replace.contains_key(candidate)
+                || self.rollout.outdated.contains(candidate)
         };
-        heirs.sort_by_key(|heir| (self.sick.contains(heir), goes(heir), *heir));
-        heirs
+        candidates.sort_by_key(|candidate| (self.sick.contains(candidate), will_stop(candidate), *candidate));
+        candidates
     }
 }

@@ -1,7 +1,7 @@
 //! Stops all members, for hibernation or a restore.
 
 use super::{
-    shrink::saved_before,
+    shrink::after_snapshot,
     state::{Move, State},
 };
 use crate::{
@@ -27,7 +27,7 @@ pub struct StopAll {
 /// Stops the members for hibernation. Saves a snapshot first, unless there is no quorum.
 pub fn to_hibernate(state: &State) -> Option<Box<dyn Move>> {
     let stop: Box<dyn Move> = Box::new(StopAll::default());
-    state.runs().then(|| if state.quorum { saved_before(state, stop) } else { stop })
+    state.runs().then(|| if state.quorum { after_snapshot(state, stop) } else { stop })
 }
 
 impl Move for StopAll {
@@ -37,9 +37,9 @@ impl Move for StopAll {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         let names = &inputs.desired.names;
-        let there =
+        let to_stop =
             inputs.roster.members().filter(|known| known.pod.is_some() || known.ordinal < before.replicas);
-        let ordinals: Vec<usize> = there.map(|known| known.ordinal).collect();
+        let ordinals: Vec<usize> = to_stop.map(|known| known.ordinal).collect();
         let members: Vec<String> = ordinals.iter().map(|ordinal| names.member(*ordinal)).collect();
         let has_quorum = inputs.roster.has_quorum()
             || inputs.roster.serves_unseen()
