@@ -31,11 +31,18 @@ pub struct Schedule {
     /// The value to apply along with the other objects, before the first move.
     first: Option<usize>,
     /// An increase, applied at the start of a move.
-    raise: Option<(usize, usize)>,
+    raise: Option<Adjustment>,
     /// A decrease, applied after a move.
-    lower: Option<(usize, usize)>,
+    lower: Option<Adjustment>,
     /// Whether `minAvailable` ends up below its live value. Such a decrease always gets its own step.
     is_permanent_decrease: bool,
+}
+
+/// A change to `minAvailable` that accompanies one move.
+#[derive(Clone, Copy, Debug)]
+struct Adjustment {
+    move_index: usize,
+    min_available: usize,
 }
 
 /// Decides when the budget changes during the moves. If a decrease must wait for a later plan, it is removed from
@@ -48,22 +55,32 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) 
     let Some(wanted) = min_available(budget) else {
         return Schedule { first: is_changed.then_some(0), ..Schedule::default() };
     };
-    let (live_value, now) = (live.and_then(min_available), min_available_now(given));
+    let live_value = live.and_then(min_available);
+    let now = min_available_now(given);
     let needs: Vec<usize> = moves.iter().map(|moved| min_available_during(given, moved)).collect();
     let last = wanted.max(moves.last().map_or(now, |moved| min_available_in(given, &moved.after)));
     let peak = needs.iter().copied().fold(last, usize::max);
     let first = if peak.max(now) > wanted { wanted.max(now).max(live_value.unwrap_or(0)) } else { wanted };
-    let raise = needs.iter().position(|need| *need > first).map(|index| (index, peak));
-    let highest_value = raise.map_or(first, |(_, raised)| raised);
+    let raise = needs
+        .iter()
+        .position(|need| *need > first)
+        .map(|move_index| Adjustment { move_index, min_available: peak });
+    let highest_value = raise.map_or(first, |raise| raise.min_available);
     let after = needs.iter().rposition(|need| *need > last).or(moves.len().checked_sub(1));
-    let lower = if highest_value > last { after.map(|index| (index, last)) } else { None };
-    let final_value = lower.map_or(highest_value, |(_, lowered)| lowered);
+    let lower = if highest_value > last {
+        after.map(|move_index| Adjustment { move_index, min_available: last })
+    } else {
+        None
+    };
+    let final_value = lower.map_or(highest_value, |lower| lower.min_available);
     let has_other_changes = changes_other_fields(comparison, budget);
     if Some(final_value) == live_value && final_value != wanted {
         postpone_min_available(comparison, budget);
     }
-    let first = (has_other_changes || is_changed && live_value.is_none() || live_value.is_some_and(|live_value| live_value != first))
-        .then_some(first);
+    let first = (has_other_changes
+        || is_changed && live_value.is_none()
+        || live_value.is_some_and(|live_value| live_value != first))
+    .then_some(first);
     // The dry run only reports a field manager conflict if it changes the value. Here the value only changes
     // temporarily, so we look for other managers ourselves.
     if let Some(live) = live
@@ -85,10 +102,13 @@ impl Schedule {
 
     /// Adds the scheduled budget changes to the step of move `index`. A decrease may become a second step.
     pub fn with_budget_steps(&self, inputs: &Inputs<'_>, index: usize, mut step: Step) -> Vec<Step> {
-        let due =
-            |entry: Option<(usize, usize)>| entry.filter(|(at, _)| *at == index).map(|(_, value)| value);
+        let due = |adjustment: Option<Adjustment>| {
+            let adjustment = adjustment?;
+            (adjustment.move_index == index).then_some(adjustment.min_available)
+        };
         step.actions.splice(0..0, due(self.raise).and_then(|value| apply_min_available(inputs, value)));
-        let Some((least, lower)) = due(self.lower).and_then(|value| Some((value, apply_min_available(inputs, value)?)))
+        let Some((least, lower)) =
+            due(self.lower).and_then(|value| Some((value, apply_min_available(inputs, value)?)))
         else {
             return vec![step];
         };
@@ -100,7 +120,8 @@ impl Schedule {
             step.actions.push(lower);
             return vec![step];
         }
-        let (key, members) = (inputs.desired.names.budget(), inputs.desired.stack.members);
+        let key = inputs.desired.names.budget();
+        let members = inputs.desired.stack.members;
         let of = if least <= members.into() { format!(" of {members}") } else { String::new() };
         vec![step, Step::new(format!("apply {key}: {least}{of} must stay up"), vec![lower])]
     }
@@ -122,7 +143,9 @@ fn min_available(budget: &Object) -> Option<usize> {
 /// it needs no apply.
 fn changes_other_fields(comparison: &Comparison, budget: &Object) -> bool {
     let mut changes = comparison.changes.iter().filter(|change| change.key == budget.key);
-    changes.any(|change| change.verb != Verb::Update || change.fields.iter().any(|field| field.path != MIN_AVAILABLE_PATH))
+    changes.any(|change| {
+        change.verb != Verb::Update || change.fields.iter().any(|field| field.path != MIN_AVAILABLE_PATH)
+    })
 }
 
 fn postpone_min_available(comparison: &mut Comparison, budget: &Object) {

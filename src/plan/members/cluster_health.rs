@@ -38,7 +38,8 @@ pub(super) const TRY_AGAIN: &str =
 
 /// Summarizes the cluster for the plan's header. Returns `None` if no member could be queried.
 pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Option<Etcd> {
-    let (reading, live) = (roster.reading?, &observed.live);
+    let reading = roster.reading?;
+    let live = &observed.live;
     let stateful_set = live.object(&desired.names.stateful_set()).map(|set| live.as_started(set));
     let leads = |member: &&Member| Some(member.id) == reading.leader();
     let healthy = healthy::members(desired, observed, roster, Some(now));
@@ -176,16 +177,18 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     // Version skew does not block restarts, because they may be what resolves it.
     let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
     let changes_members = guarded.iter().any(|(_, precondition)| changes(precondition));
-    let skew = size_to_keep(moves)
-        .filter(|_| changes_members)
-        .and_then(|size| blocked_by_version_skew(reading, size));
+    let skew = match size_to_keep(moves) {
+        Some(size) if changes_members => blocked_by_version_skew(reading, size),
+        _ => None,
+    };
     leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
 }
 
 /// Blocks a plan that keeps a learner while the NOSPACE alarm is active. A learner can neither restart with a
 /// larger quota nor be defragmented, so it would raise the alarm again.
 fn blocked_by_full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
-    let (first, last) = (&moves.first()?.before, &moves.last()?.after);
+    let first = &moves.first()?.before;
+    let last = &moves.last()?.after;
     if !first.has_alarm || !first.quorum {
         return None;
     }
@@ -320,7 +323,11 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, roster, .. } = given;
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
     let warning_for = |known: &Known<'_>| {
-        let (name, what) = (&known.name, roster.ailment(known).filter(|_| known.mixup().is_none())?);
+        let name = &known.name;
+        let what = roster.ailment(known)?;
+        if known.mixup().is_some() {
+            return None;
+        }
         if let Some(cause) = known.outside_cause() {
             return Some(format!("{name} {what}: {cause}"));
         }
@@ -392,7 +399,8 @@ fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
 /// Returns `None` when growing a cluster that tolerates no failures. Such a cluster grows before its members
 /// restart, so mixed versions are expected, and an interrupted run must be able to resume.
 fn size_to_keep(moves: &[Moved]) -> Option<usize> {
-    let (first, last) = (&moves.first()?.before, &moves.last()?.after);
+    let first = &moves.first()?.before;
+    let last = &moves.last()?.after;
     let grows_first = can_lose(first.voters()) == 0 && last.size() > first.size();
     (!grows_first && first.size() != last.size()).then_some(first.size())
 }

@@ -12,7 +12,10 @@ use crate::world::{
 pub fn warnings(roster: &Roster<'_>) -> Vec<String> {
     let mut shown = BTreeSet::new();
     let warning = |known: &Known<'_>| {
-        let clues = Some(known.clues()).filter(|clues| !clues.is_empty())?;
+        let clues = known.clues();
+        if clues.is_empty() {
+            return None;
+        }
         let cause = || known.verdict().or_else(|| known.why_down()).map(|cause| format!("cause: {cause}"));
         let cause = known.likely().map(Cause::as_line).or_else(cause);
         let lines: Vec<String> = cause.into_iter().chain(Clue::lines(&clues, &mut shown)).collect();

@@ -175,7 +175,8 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         |known: &Known<'_>| members.contains_key(&known.ordinal) && known.lost_claim().is_some();
     // Without a quorum, the member list may be incomplete, so it does not prove that a member has left.
     let has_left = |known: &Known<'_>| {
-        let (ordinal, recorded) = (known.ordinal, known.record.is_some());
+        let ordinal = known.ordinal;
+        let recorded = known.record.is_some();
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
     };
     let is_theirs = adopt_cluster::theirs(desired, &observed.live, &intended.adopt).is_some();
@@ -209,7 +210,8 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
 
 /// Works out the pending restarts and volume expansions. `reloading` are the members that must load new CAs.
 fn rollout(given: Given<'_>, template: &Template, reloading: &BTreeSet<usize>, state: &State) -> Rollout {
-    let (outdated, small) = (outdated_members(given, template), volumes::small(given, state));
+    let outdated = outdated_members(given, template);
+    let small = volumes::small(given, state);
     Rollout {
         // A member that has lost its PVC would not survive a restart.
         outdated: &(&outdated | reloading) - &state.without_claim,

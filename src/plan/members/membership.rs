@@ -120,7 +120,8 @@ impl<'a> DraftMoves<'a> {
         warnings: impl IntoIterator<Item = Option<String>>,
         reasons: Vec<Blocked>,
     ) -> (Moves, MemberFindings) {
-        let (given, state) = (self.given, self.state.known());
+        let given = self.given;
+        let state = self.state.known();
         let mut findings = MemberFindings { warnings: self.cluster_warnings(), ..MemberFindings::default() };
         findings.warnings.extend(warnings.into_iter().flatten());
         if let Some(state) = state {
@@ -248,7 +249,8 @@ fn field_conflicts(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let found = |wanted: &Object| given.observed.live.object(&wanted.key);
     let is_scaled = |set: &&Object| moves.iter().any(|moved| moved.after.replicas != facts::replicas(set));
     let opens = moves.iter().any(|moved| moved.before.window != moved.after.window);
-    let (set, bootstrap) = (&given.desired.stateful_set, &given.desired.bootstrap);
+    let set = &given.desired.stateful_set;
+    let bootstrap = &given.desired.bootstrap;
     let size = [Path::of(&["spec", "replicas"])];
     let sizes = found(set).filter(is_scaled).map(|live| contested(set, live, &size));
     let window = ["initial-cluster", "initial-cluster-state"].map(|key| Path::of(&["data", key]));

@@ -11,7 +11,8 @@ use crate::{
 /// Blocks the plan unless it replaces each affected member, restores the cluster or ends the stack. Otherwise a
 /// restart could let such a member serve the wrong data again.
 pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
-    let (intended, mut reasons) = (&plan.intended, Vec::new());
+    let intended = &plan.intended;
+    let mut reasons = Vec::new();
     for known in roster.members() {
         let Some(what) = known.describe_mixup().map(|what| format!("{} {what}", known.name)) else {
             continue;

@@ -61,12 +61,14 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison)
     let first =
         if is_sick && is_adopting_self_signed(given) { first.map(without_preconditions) } else { first };
     let is_listed = roster.members().any(|known| known.listed.is_some());
-    let can_be_set = is_confirmed || is_listed && first.is_none();
-    if let Some(reason) = mode_change_blocker(given, can_be_set, first.is_some() && is_sick, moves) {
+    let can_register_urls = is_confirmed || is_listed && first.is_none();
+    let readiness = Readiness { can_register_urls, begins_unhealthy: first.is_some() && is_sick };
+    if let Some(reason) = mode_change_blocker(given, readiness, moves) {
         comparison.blocked.push(reason);
         return PeerUrls::default();
     }
-    let last = moves.last().filter(|_| leaves_no_restarts(moves)).and_then(|last| {
+    let final_move = if leaves_no_restarts(moves) { moves.last() } else { None };
+    let last = final_move.and_then(|last| {
         let title = format!("list each member only at its peer URL {how}");
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
         set_peer_urls_step(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
@@ -77,7 +79,8 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison)
 /// Returns true if members use a different peer TLS mode than the stack file asks for. Looks at the pods or, if
 /// there are none, at the peer URLs in the journal.
 pub fn is_mode_changing(given: Given<'_>) -> bool {
-    let (roster, tls) = (given.roster, given.desired.names.peer_tls);
+    let roster = given.roster;
+    let tls = given.desired.names.peer_tls;
     // Ignore a removed member's pod, because it is recreated before the replacement joins.
     let counts = |known: &&Known<'_>| known.listed.is_some() || !roster.has_quorum();
     let mut pods = roster.members().filter(counts).filter_map(|known| known.pod).peekable();
@@ -139,19 +142,24 @@ fn changes_members(moves: &[Moved]) -> bool {
     moves.iter().flat_map(|moved| &moved.step.actions).any(joins_or_leaves)
 }
 
+/// Whether the cluster is ready for a peer TLS switch.
+struct Readiness {
+    /// Whether both peer URLs are already registered, or there is a quorum to register them.
+    can_register_urls: bool,
+    /// Whether a member is unhealthy while the peer URLs still have to be registered.
+    begins_unhealthy: bool,
+}
+
 /// Returns the reason why the peer TLS mode cannot change now, if any.
-fn mode_change_blocker(
-    given: Given<'_>,
-    can_be_set: bool,
-    begins_sick: bool,
-    moves: &[Moved],
-) -> Option<Blocked> {
-    let (bootstrapped, names) = (given.bootstrapped, &given.desired.names);
+fn mode_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) -> Option<Blocked> {
+    let Readiness { can_register_urls, begins_unhealthy } = readiness;
+    let bootstrapped = given.bootstrapped;
+    let names = &given.desired.names;
     let (why, help) = match () {
         () if !bootstrapped => {
             ("the cluster is not bootstrapped yet", "first apply the stack with the old mode")
         }
-        () if !can_be_set => (
+        () if !can_register_urls => (
             "the members have no quorum, so their peer URLs cannot be changed",
             if names.peer_tls {
                 "their pods run without TLS: first apply with `mode = \"off\"` until every member is healthy"
@@ -171,7 +179,7 @@ fn mode_change_blocker(
                 "first apply with the old mode, then change it"
             },
         ),
-        () if begins_sick && !is_adopting_self_signed(given) => (
+        () if begins_unhealthy && !is_adopting_self_signed(given) => (
             "a member is unhealthy",
             "first apply with the old mode until every member is healthy; `status` shows what is wrong, and \
              `--replace` rebuilds a member that has lost its data",

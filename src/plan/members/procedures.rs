@@ -148,11 +148,11 @@ pub fn leaves_no_restarts(moves: &[Moved]) -> bool {
 
 /// Plans all remaining moves. Fails if they do not converge, which would be a bug.
 pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
-    let all: Vec<_> = simulate_moves(state).take(MOST).collect();
-    if all.len() == MOST {
+    let all: Vec<_> = simulate_moves(state).take(MAX_MOVES).collect();
+    if all.len() == MAX_MOVES {
         return Err(Blocked::because(
             Code::NotSupportedYet,
-            format!("the changes to the members do not end within {MOST} steps"),
+            format!("the changes to the members do not end within {MAX_MOVES} steps"),
             "apply one change at a time, and report this as a bug",
         ));
     }
@@ -165,12 +165,13 @@ pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
 }
 
 /// Guards against an endless loop. Even replacing and restarting seven members takes fewer moves.
-const MOST: usize = 200;
+const MAX_MOVES: usize = 200;
 
 /// Simulates the remaining moves, yielding each as `(state before, move, state after)`.
 fn simulate_moves(mut state: State) -> impl Iterator<Item = (State, Box<dyn Move>, State)> {
     std::iter::from_fn(move || {
-        let (next_move, before) = (next(&state)?, state.clone());
+        let next_move = next(&state)?;
+        let before = state.clone();
         next_move.change(&mut state);
         Some((before, next_move, state.clone()))
     })

@@ -112,8 +112,8 @@ pub fn upgrade(
     if comparison.blocked.iter().any(is_version_problem) {
         return Upgrade::default();
     }
-    let is_told = comparison.blocked.iter().any(|reason| reason.is(Code::Unhealthy));
-    if begins_change && let Some(reason) = version_change_blocker(given, &running, moves, is_told) {
+    if begins_change && let Some(reason) = version_change_blocker(given, &running, moves, &comparison.blocked)
+    {
         comparison.blocked.push(reason);
         return Upgrade::default();
     }
@@ -128,15 +128,20 @@ pub fn upgrade(
     if second.is_none() {
         first.extend(format_steps(&running, wanted, preparation));
     }
+    let direction = if running.is_at_or_below(wanted) { Direction::Up } else { Direction::Down };
     let last = (leaves_no_restarts(moves) && !running.is_settled(wanted))
-        .then(|| wait_for_data_format(wanted, running.is_at_or_below(wanted)));
+        .then(|| wait_for_data_format(wanted, direction));
     Upgrade { first, preparation, second, last }
 }
 
 /// Returns the preparation that the data needs, if this plan begins an upgrade.
 fn preparation(given: Given<'_>, running: &RunningVersions) -> Option<Preparation> {
     let wanted = given.desired.stack.version;
-    preparation_for(given, wanted).filter(|_| running.begins_change(wanted) && running.is_at_or_below(wanted))
+    if running.begins_change(wanted) && running.is_at_or_below(wanted) {
+        preparation_for(given, wanted)
+    } else {
+        None
+    }
 }
 
 fn preparation_for(given: Given<'_>, wanted: Version) -> Option<Preparation> {
@@ -162,7 +167,7 @@ fn format_steps(running: &RunningVersions, wanted: Version, preparation: Option<
                 && running.can_roll_back_by_restart(wanted)
                 && !running.is_anybody_silent =>
         {
-            vec![wait_for_data_format(running.oldest, true), lower_data_format(wanted)]
+            vec![wait_for_data_format(running.oldest, Direction::Up), lower_data_format(wanted)]
         }
         false if !running.has_format_of(wanted) => vec![lower_data_format(wanted)],
         _ => Vec::new(),
@@ -175,7 +180,7 @@ impl Upgrade {
         let preparation = preparation_for(given, wanted);
         warnings
             .extend((preparation == Some(Preparation::CheckRemovalMarks)).then(|| v2_data_warning(given)));
-        Upgrade { preparation, last: Some(wait_for_data_format(wanted, true)), ..Upgrade::default() }
+        Upgrade { preparation, last: Some(wait_for_data_format(wanted, Direction::Up)), ..Upgrade::default() }
     }
 
     /// Adds the preparation to the first step that applies the StatefulSet while members are running. They share a
@@ -220,7 +225,10 @@ struct RunningVersions {
 impl RunningVersions {
     /// Returns `None` if no member reports a version, or if the cluster is not bootstrapped.
     fn of(given: Given<'_>) -> Option<RunningVersions> {
-        let (true, Some(reading)) = (given.bootstrapped, given.roster.reading) else { return None };
+        if !given.bootstrapped {
+            return None;
+        }
+        let reading = given.roster.reading?;
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
         let versions = reading.versions();
         let oldest = *versions.first()?;
@@ -411,7 +419,7 @@ fn version_change_blocker(
     given: Given<'_>,
     running: &RunningVersions,
     moves: &[Moved],
-    is_told: bool,
+    already_blocked: &[Blocked],
 ) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let refuse = |why: &str, help: &str| {
@@ -448,7 +456,8 @@ fn version_change_blocker(
         known.listed?;
         Some(format!("{} {}", known.name, given.roster.complaint(known)?))
     });
-    if !is_told
+    let is_reported = already_blocked.iter().any(|reason| reason.is(Code::Unhealthy));
+    if !is_reported
         && !can_roll_back_by_restart
         && let Some(why) = sick
     {
@@ -478,9 +487,16 @@ fn lower_data_format(wanted: Version) -> Step {
         .waits_for([Wait::DataOf { minor, settled: false }])
 }
 
-fn wait_for_data_format(wanted: Version, is_at_or_below: bool) -> Step {
+/// Whether a version change is an upgrade or a downgrade.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Direction {
+    Up,
+    Down,
+}
+
+fn wait_for_data_format(wanted: Version, direction: Direction) -> Step {
     let minor = major_minor(wanted);
-    let title = if is_at_or_below {
+    let title = if direction == Direction::Up {
         format!(
             "wait until the data has the format of {minor}: from then on, going back requires a downgrade"
         )

@@ -193,7 +193,8 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let effect =
         if are_all_recreated { "may not have its latest data" } else { "cannot restart with its data" };
     let lost = listed().filter(|known| !is_leaving(&known.ordinal) && !has_logged_loss(known)).filter_map(|known| {
-        let (what, member) = (known.lost_claim()?, &known.name);
+        let what = known.lost_claim()?;
+        let member = &known.name;
         Some(Blocked::because(
             Code::ClaimLost,
             format!("{} {what}, so {member} {effect}", names.holder(known.ordinal)),
@@ -226,7 +227,11 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
     // A member on a NotReady node may have newer data.
     let are_all_seen = roster.members().all(|known| known.unseen_on().is_none());
     let survivor = roster.newest_voter().filter(|known| known.mixup().is_none());
-    if let Some(survivor) = survivor.filter(|_| !state.quorum && is_mostly_lost && are_all_seen) {
+    if let Some(survivor) = survivor
+        && !state.quorum
+        && is_mostly_lost
+        && are_all_seen
+    {
         return format!(
             "too few members have their data to form a quorum again: save the data of {} with {}, then continue \
              from that file with {}",
@@ -340,7 +345,8 @@ fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
         **listed == Listed::Unstarted && !state.replace.contains_key(ordinal) && !leaves
     };
     let voter = |(ordinal, _): (&usize, &Listed)| {
-        let (member, url) = (desired.names.member(*ordinal), desired.names.peer_url(*ordinal));
+        let member = desired.names.member(*ordinal);
+        let url = desired.names.peer_url(*ordinal);
         let help = if state.quorum {
             format!("{} removes it and lets it join as a learner", Command::replace(&member))
         } else {
@@ -449,7 +455,8 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
 /// without a quorum they would not respond after a restart.
 pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading) -> Blocked {
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
-    let (mut answer, mut silent) = (Vec::new(), Vec::new());
+    let mut answer = Vec::new();
+    let mut silent = Vec::new();
     for member in voters {
         match roster.with_id(member.id) {
             Some(known) if known.answer().is_some() => answer.push(known.name.as_str()),

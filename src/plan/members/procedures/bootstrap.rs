@@ -40,7 +40,8 @@ impl Move for Bootstrap {
             Bootstrap::OpenFounding => state.window = Some(Window::Founding),
             Bootstrap::StartFounder => state.replicas = 1,
             Bootstrap::RecordCluster => {
-                (state.recorded, state.quorum) = (true, true);
+                state.recorded = true;
+                state.quorum = true;
                 state.members.insert(0, Listed::Voter);
                 state.claims.entry(0).and_modify(|volume| *volume = Volume::Held);
                 state.unrecorded.insert(0);
@@ -65,7 +66,8 @@ fn allow_bootstrap_step(inputs: &Inputs<'_>) -> Step {
 }
 
 fn start_first_member_step(inputs: &Inputs<'_>, before: &State) -> Step {
-    let (first, set) = (inputs.desired.names.member(0), &stateful_set(inputs, before.recreate.is_due));
+    let first = inputs.desired.names.member(0);
+    let set = &stateful_set(inputs, before.recreate.is_due);
     let title = if before.has_data
         && inputs.live.object(&set.key).is_some()
         && !inputs.recreated.contains_key(&set.key)

@@ -153,7 +153,8 @@ fn mark_started(state: &mut State, ordinal: usize) {
 
 fn invite_step(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -> Step {
     let names = &inputs.desired.names;
-    let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
+    let name = names.member(ordinal);
+    let peer_url = names.peer_url(ordinal);
     let open = window(inputs, &Window::Joining { ordinal, members: listed.to_vec() });
     if !before.quorum {
         return Step::new(format!("allow only {name} to join, which restores the quorum"), vec![open]);
@@ -190,7 +191,8 @@ fn unused_pvc_precondition(inputs: &Inputs<'_>, before: &State, ordinal: usize) 
 
 fn start_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
-    let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
+    let name = names.member(ordinal);
+    let peer_url = names.peer_url(ordinal);
     let replicas = before.replicas.max(ordinal + 1);
     let title = if before.replicas <= ordinal {
         format!("replicas {ordinal} -> {replicas}, then wait until {name} has joined")
@@ -222,7 +224,8 @@ fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> O
 
 fn promote_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
-    let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
+    let name = names.member(ordinal);
+    let peer_url = names.peer_url(ordinal);
     let title = format!("promote {name} once it is connected and has caught up");
     let promote = Action::Promote { ordinal, name, peer_url: peer_url.clone() };
     Step::new(title, vec![promote, record_member(inputs, ordinal)])

@@ -3,7 +3,7 @@
 
 use super::{
     grow,
-    shrink::{remove_member, retire, after_snapshot},
+    shrink::{after_snapshot, remove_member, retire},
     state::{Move, Replacing, State, Volume},
 };
 use crate::{
@@ -30,7 +30,8 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     // it would keep the downgrade or peer TLS switch from finishing.
     let may_leave =
         |ordinal: &usize| !state.joins_postponed || (is_first && state.without_claim.contains(ordinal));
-    let listed = |(ordinal, progress): (&usize, &Replacing)| (*progress == Replacing::Listed).then_some(*ordinal);
+    let listed =
+        |(ordinal, progress): (&usize, &Replacing)| (*progress == Replacing::Listed).then_some(*ordinal);
     let ordinal = state.replace.iter().filter_map(listed).find(may_leave)?;
     let has_volume = state.claims.contains_key(&ordinal) || state.in_pods;
     let removal = if has_volume { Replace::Remove(ordinal) } else { Replace::RecreateWithVolume(ordinal) };
@@ -58,7 +59,8 @@ pub fn remove_dead(state: &State) -> Option<Box<dyn Move>> {
     };
     let unknown = state.unknown_members.first_key_value().map(|(id, _)| Replace::RemoveUnknown(*id));
     // Remove corrupt members last. They still vote, and removing the others may need their votes.
-    let ours = state.members.keys().filter(should_remove).min_by_key(|ordinal| state.corrupt.contains(ordinal));
+    let ours =
+        state.members.keys().filter(should_remove).min_by_key(|ordinal| state.corrupt.contains(ordinal));
     // If someone has already scaled the pod away, use the normal scale-down, which also updates the journal.
     let has_no_pod =
         |ordinal: &&usize| state.shrink.follows_replicas && **ordinal >= state.wanted.max(state.replicas);
@@ -76,7 +78,8 @@ pub fn remove_dead(state: &State) -> Option<Box<dyn Move>> {
 
 /// Lets a member that was removed for replacement join again.
 pub fn rejoin(state: &State) -> Option<Box<dyn Move>> {
-    let removed = |(ordinal, progress): (&usize, &Replacing)| (*progress == Replacing::Removed).then_some(*ordinal);
+    let removed =
+        |(ordinal, progress): (&usize, &Replacing)| (*progress == Replacing::Removed).then_some(*ordinal);
     let may_join =
         |ordinal: &usize| state.bounds.as_ref().is_none_or(|bounds| !bounds.unplaced.contains(ordinal));
     let ordinal = state.replace.iter().filter_map(removed).find(may_join)?;

@@ -53,7 +53,8 @@ pub fn next(state: &State, remaining: &Restoring) -> Box<dyn Move> {
         _ if !remaining.to_read.is_empty() && can_read => Phase::ReadVolumes,
         _ if state.runs() => {
             let staged = remaining.delivery.staged.as_ref().map(|pod| pod.key.clone());
-            let (downtime, is_recovery) = (remaining.delivery.downtime(), remaining.restored.is_recovery());
+            let downtime = remaining.delivery.downtime();
+            let is_recovery = remaining.restored.is_recovery();
             return after_snapshot(state, Box::new(StopAll { downtime, staged, is_recovery }));
         }
         _ if !remaining.to_delete.is_empty() => Phase::DeletePvcs,
@@ -70,7 +71,9 @@ impl Move for Restore {
         let Restore(phase, remaining) = self;
         state.restore = match phase {
             Phase::Stage => Some(Restoring { to_stage: false, ..remaining.clone() }),
-            Phase::SaveSurvivors => Some(Restoring { to_rescue: [].into(), has_survivors: true, ..remaining.clone() }),
+            Phase::SaveSurvivors => {
+                Some(Restoring { to_rescue: [].into(), has_survivors: true, ..remaining.clone() })
+            }
             Phase::ReadVolumes => Some(Restoring { to_read: [].into(), ..remaining.clone() }),
             Phase::DeletePvcs => {
                 state.claims.retain(|ordinal, _| !remaining.to_delete.contains(ordinal));
@@ -80,18 +83,23 @@ impl Move for Restore {
                 state.recreate.is_due = false;
                 Some(remaining.clone())
             }
-            Phase::MoveIn => Some(Restoring { to_move: remaining.to_move[1..].to_vec(), ..remaining.clone() }),
+            Phase::MoveIn => {
+                Some(Restoring { to_move: remaining.to_move[1..].to_vec(), ..remaining.clone() })
+            }
             Phase::RestoreSnapshot => {
-                (state.has_data, state.window) = (true, Some(Window::Sealed));
+                state.has_data = true;
+                state.window = Some(Window::Sealed);
                 None
             }
             // No member was ever recorded for that directory, so start it like a newly restored snapshot.
             Phase::SwitchBack(members) if members.is_empty() => {
-                (state.has_data, state.window) = (true, Some(Window::Sealed));
+                state.has_data = true;
+                state.window = Some(Window::Sealed);
                 None
             }
             Phase::SwitchBack(members) => {
-                (state.recorded, state.window) = (true, Some(Window::Sealed));
+                state.recorded = true;
+                state.window = Some(Window::Sealed);
                 state.sick.extend(&state.lost);
                 state.members = members.iter().map(|ordinal| (*ordinal, Listed::Voter)).collect();
                 None
@@ -142,7 +150,8 @@ fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool)
     };
     let pods: BTreeMap<String, Object> = remaining.to_read.iter().map(pod).collect();
     let newest = way_back::of_members(desired, live);
-    let newest = newest.map(|snapshot| NewestSnapshot { path: snapshot.path.clone(), revision: snapshot.revision });
+    let newest =
+        newest.map(|snapshot| NewestSnapshot { path: snapshot.path.clone(), revision: snapshot.revision });
     let names = pods.keys().cloned().collect::<Vec<_>>().join(", ");
     let title = match (pods.len(), remaining.has_survivors) {
         (1, false) => format!("verify a copy of the database on the volume of {names}, and save it"),
@@ -199,11 +208,17 @@ fn stage_snapshot_step(remaining: &Restoring) -> Step {
 }
 
 fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
-    let (desired, names) = (inputs.desired, &inputs.desired.names);
+    let desired = inputs.desired;
+    let names = &inputs.desired.names;
     let (snapshot, file) = snapshot_and_label(&remaining.restored.source);
     let pod = way_back::restore_pod(desired, inputs.live, way_back::source(inputs.intended));
     let title = format!("restore {file} into a new folder on the volume of {}", names.member(0));
-    switch_directory_step(inputs, remaining, &title, desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod }))
+    switch_directory_step(
+        inputs,
+        remaining,
+        &title,
+        desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod }),
+    )
 }
 
 fn switch_back_step(inputs: &Inputs<'_>, remaining: &Restoring, members: &BTreeSet<usize>) -> Step {

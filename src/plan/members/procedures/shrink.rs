@@ -111,7 +111,8 @@ impl Move for Shrink {
 /// should not keep running after etcd has removed its member.
 fn scale_down_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
-    let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
+    let name = names.member(ordinal);
+    let peer_url = names.peer_url(ordinal);
     let replicas = before.replicas.min(ordinal);
     let title = match before.members.contains_key(&ordinal) {
         true if replicas == before.replicas => format!("remove {name}, which has no pod"),
@@ -133,7 +134,8 @@ fn scale_down_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step 
 
 fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
-    let (key, uid) = (names.claim(ordinal), claim_uid(inputs, ordinal));
+    let key = names.claim(ordinal);
+    let uid = claim_uid(inputs, ordinal);
     let why = if ordinal < usize::from(inputs.desired.stack.members) {
         "a joining member needs an empty volume"
     } else {
@@ -148,7 +150,9 @@ fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
 
 fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
-    let (name, key, uid) = (names.member(ordinal), names.claim(ordinal), claim_uid(inputs, ordinal));
+    let name = names.member(ordinal);
+    let key = names.claim(ordinal);
+    let uid = claim_uid(inputs, ordinal);
     let emptied = Wait::Emptied { ordinal, claim_uid: uid.clone() };
     let (title, cost, action) = if names.data_in_pods {
         // The other members have all the data that is deleted with the pod.

@@ -32,7 +32,9 @@ pub fn to_hibernate(state: &State) -> Option<Box<dyn Move>> {
 
 impl Move for StopAll {
     fn change(&self, state: &mut State) {
-        (state.replicas, state.has_pods, state.quorum) = (0, false, false);
+        state.replicas = 0;
+        state.has_pods = false;
+        state.quorum = false;
     }
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {

@@ -22,7 +22,7 @@ fn healthy_cluster(members: usize, wanted: usize) -> State {
 }
 
 fn simulate_moves(state: State) -> Vec<(State, Box<dyn Move>, State)> {
-    super::simulate_moves(state).take(MOST).collect()
+    super::simulate_moves(state).take(MAX_MOVES).collect()
 }
 
 /// Returns the `Debug` names of all remaining moves, separated by spaces.
@@ -31,7 +31,7 @@ fn planned_moves(state: State) -> String {
 }
 
 fn describe(moves: &[(State, Box<dyn Move>, State)]) -> String {
-    let words: Vec<String> = moves.iter().map(|(_, one, _)| format!("{one:?}")).collect();
+    let words: Vec<String> = moves.iter().map(|(_, next_move, _)| format!("{next_move:?}")).collect();
     words.join(" ")
 }
 
@@ -59,8 +59,8 @@ fn starting_states() -> Vec<State> {
                             silent: dead.clone(),
                             ..healthy_cluster(members, wanted)
                         };
-                        (state.rollout.outdated, state.shrink.delete_claims) =
-                            (outdated.clone(), delete_claims);
+                        state.rollout.outdated = outdated.clone();
+                        state.shrink.delete_claims = delete_claims;
                         starting_states.push(state);
                     }
                 }
@@ -120,7 +120,8 @@ fn dead_members_restart_first_and_the_leader_last() {
     let rollout = Rollout { outdated: (0..3).collect(), ..Rollout::default() };
     let state = State { rollout: rollout.clone(), leader: Some(2), ..healthy_cluster(3, 3) };
     assert_eq!(planned_moves(state), "One(1) One(0) One(2)");
-    let (sick, silent) = (BTreeSet::from([0]), BTreeSet::from([0]));
+    let sick = BTreeSet::from([0]);
+    let silent = BTreeSet::from([0]);
     let state = State { rollout, sick, silent, leader: Some(2), ..healthy_cluster(3, 3) };
     assert_eq!(planned_moves(state), "Revive({0}) One(1) One(2)");
 }
@@ -184,23 +185,23 @@ fn stale_bootstrap_config_is_updated_before_a_learner_starts() {
 
 #[test]
 fn every_plan_reaches_the_desired_state() {
-    for world in starting_states() {
-        let last = simulate_moves(world.clone()).pop().map_or(world.clone(), |last| last.2);
+    for start in starting_states() {
+        let last = simulate_moves(start.clone()).pop().map_or(start.clone(), |last| last.2);
         let voters: BTreeMap<usize, Listed> =
-            (0..world.wanted).map(|ordinal| (ordinal, Listed::Voter)).collect();
-        assert_eq!((&last.members, last.replicas), (&voters, world.wanted), "{world:#?}");
+            (0..start.wanted).map(|ordinal| (ordinal, Listed::Voter)).collect();
+        assert_eq!((&last.members, last.replicas), (&voters, start.wanted), "{start:#?}");
         assert_eq!(
             (&last.window, last.rollout.outdated.len(), last.replace.len()),
             (&Some(Window::Sealed), 0, 0),
-            "{world:#?}"
+            "{start:#?}"
         );
     }
 }
 
 #[test]
 fn replanning_after_any_move_yields_the_remaining_moves() {
-    for world in starting_states() {
-        let whole = simulate_moves(world);
+    for start in starting_states() {
+        let whole = simulate_moves(start);
         for (done, (before, ..)) in whole.iter().enumerate() {
             assert_eq!(planned_moves(before.clone()), describe(&whole[done..]));
         }
@@ -209,52 +210,52 @@ fn replanning_after_any_move_yields_the_remaining_moves() {
 
 #[test]
 fn no_move_changes_more_than_one_voter_and_no_state_has_two_learners() {
-    for (before, one, after) in starting_states().into_iter().flat_map(simulate_moves) {
-        assert!(before.voters().abs_diff(after.voters()) <= 1, "{one:?}");
+    for (before, next_move, after) in starting_states().into_iter().flat_map(simulate_moves) {
+        assert!(before.voters().abs_diff(after.voters()) <= 1, "{next_move:?}");
         let learners = after.members.keys().filter(|ordinal| after.is_learner(**ordinal)).count();
-        assert!(learners <= 1, "{one:?} of {before:#?}");
+        assert!(learners <= 1, "{next_move:?} of {before:#?}");
     }
 }
 
 #[test]
 fn quorum_holds_before_and_after_every_membership_change() {
-    for (before, one, after) in starting_states().into_iter().flat_map(simulate_moves) {
+    for (before, next_move, after) in starting_states().into_iter().flat_map(simulate_moves) {
         if before.members == after.members {
             continue;
         }
-        assert!(before.healthy() >= quorum(before.voters()), "{one:?} of {before:#?}");
-        assert!(after.healthy() >= quorum(after.voters()), "{one:?} of {before:#?}");
+        assert!(before.healthy() >= quorum(before.voters()), "{next_move:?} of {before:#?}");
+        assert!(after.healthy() >= quorum(after.voters()), "{next_move:?} of {before:#?}");
     }
 }
 
 #[test]
 fn scaling_never_starts_a_non_member_or_stops_a_member() {
-    for (before, one, after) in starting_states().into_iter().flat_map(simulate_moves) {
+    for (before, next_move, after) in starting_states().into_iter().flat_map(simulate_moves) {
         let raised = before.replicas..after.replicas;
         assert!(
             raised.clone().all(|ordinal| before.members.contains_key(&ordinal)),
-            "{one:?} of {before:#?}"
+            "{next_move:?} of {before:#?}"
         );
         assert!(
             after
                 .members
                 .keys()
                 .all(|ordinal| { *ordinal < after.replicas || after.members[ordinal] == Listed::Invited }),
-            "{one:?} of {before:#?}"
+            "{next_move:?} of {before:#?}"
         );
     }
 }
 
 #[test]
 fn deletions_follow_a_snapshot_and_members_join_on_empty_volumes() {
-    for (before, one, after) in starting_states().into_iter().flat_map(simulate_moves) {
-        let name = format!("{one:?}");
+    for (before, next_move, after) in starting_states().into_iter().flat_map(simulate_moves) {
+        let name = format!("{next_move:?}");
         let is_destructive =
             ["Remove(", "DeleteClaim(", "Empty("].iter().any(|start| name.starts_with(start));
-        assert!(!is_destructive || !before.snapshot.is_owed(), "{one:?} of {before:#?}");
+        assert!(!is_destructive || !before.snapshot.is_owed(), "{next_move:?} of {before:#?}");
         for joins in after.members.keys().filter(|ordinal| !before.members.contains_key(ordinal)) {
             let claim = before.claims.get(joins);
-            assert!(matches!(claim, None | Some(Volume::Fresh)), "{one:?} of {before:#?}");
+            assert!(matches!(claim, None | Some(Volume::Fresh)), "{next_move:?} of {before:#?}");
         }
     }
 }
