@@ -97,37 +97,83 @@ fn seal_if_open(state: &State) -> Option<Box<dyn Move>> {
     (state.window != Some(Window::Sealed)).then(grow::seal)
 }
 
+/// Returns a procedure's next move, or `None` if it has nothing to do in this state.
+type Procedure = fn(&State) -> Option<Box<dyn Move>>;
+
+/// The procedures for a cluster that has a quorum, in order of priority. Each comment explains the position.
+const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
+    // A full database blocks most other moves, and maintenance frees space.
+    maintain_after_removing_dead,
+    // The NOSPACE alarm blocks client writes and joins, so it is cleared as early as possible.
+    disarm::next,
+    // Another tool's StatefulSet cannot start a new member, so it is recreated before any join.
+    recreate::before_rejoining,
+    // A replacement's PVC must come from the new template. Once the dead member is removed, the replicas no
+    // longer match the member list, and the StatefulSet could not be recreated in time.
+    recreate::before_replacing,
+    // Joins and rolling restarts require every voter to be healthy.
+    replace::remove_dead,
+    // Only one learner may exist at a time, so a join in progress finishes before another change begins.
+    grow::continue_join,
+    // No member is joining at this point, so none of the pods recreated below may start without data.
+    seal_if_open,
+    // The journal must identify each member and its PVC before the moves below stop any pod.
+    grow::record,
+    // The replacement that joins next may need the node of a departing member.
+    shrink::before_replacement_joins,
+    // A removed member rejoins before another is restarted or replaced, which restores fault tolerance.
+    rejoin_if_allowed,
+    // `resize::next` waits for the file system to grow, which for these members takes a restart.
+    restart::resizing,
+    // Existing PVCs are expanded before the volume claim template changes.
+    resize::next,
+    // The members that are replaced or added below must get their PVCs from the new template.
+    recreate::next,
+    // etcd refuses writes until every member has the larger quota, so these restarts precede membership changes.
+    restart_for_larger_quota,
+    // A replacement starts with the current pod template, so replacing first saves a restart.
+    replace::next,
+    // Scaling down first avoids restarting members that are about to leave.
+    shrink::next,
+    // New members may depend on a change to the running pods, such as relaxed anti-affinity.
+    restart_if_fault_tolerant,
+    // A cluster that tolerates no failures grows first, so that its restarts may avoid downtime.
+    grow_if_allowed,
+    // Any restarts that are still pending cause downtime, so they come as late as possible.
+    restart::next,
+    // Certificates from a new CA are only issued after every member has restarted and loaded that CA.
+    rotate::next,
+];
+
 /// Returns the next move for a cluster that has a quorum.
 fn with_quorum(state: &State) -> Option<Box<dyn Move>> {
-    let when =
-        |applies: bool, next: fn(&State) -> Option<Box<dyn Move>>| if applies { next(state) } else { None };
-    let may_join = !state.joins_postponed && state.space != Space::Regained;
-    // Defragmentation pauses a member, so dead members are removed first.
-    maintain::next(state)
-        .map(|next| replace::remove_dead(state).unwrap_or(next))
-        .or_else(|| disarm::next(state))
-        .or_else(|| recreate::before_rejoining(state))
-        .or_else(|| recreate::before_replacing(state))
-        .or_else(|| replace::remove_dead(state))
-        .or_else(|| grow::continue_join(state))
-        .or_else(|| seal_if_open(state))
-        .or_else(|| grow::record(state))
-        .or_else(|| shrink::before_replacement_joins(state))
-        .or_else(|| when(may_join, replace::rejoin))
-        .or_else(|| restart::resizing(state))
-        .or_else(|| resize::next(state))
-        .or_else(|| recreate::next(state))
-        // Writes are refused until every member has the larger quota.
-        .or_else(|| when(state.space == Space::Regained, restart::next))
-        .or_else(|| replace::next(state))
-        .or_else(|| shrink::next(state))
-        // New members may depend on a change to the running ones, such as being allowed
-        // next to them.
-        .or_else(|| when(can_lose(state.voters()) > 0, restart::next))
-        .or_else(|| when(may_join, grow::next))
-        .or_else(|| restart::next(state))
-        // By then every member has loaded the authorities that it needs.
-        .or_else(|| rotate::next(state))
+    PROCEDURES_WITH_QUORUM.iter().find_map(|procedure| procedure(state))
+}
+
+/// Defragmentation pauses a member, so dead members that are due to leave are removed before maintenance.
+fn maintain_after_removing_dead(state: &State) -> Option<Box<dyn Move>> {
+    let maintenance = maintain::next(state)?;
+    Some(replace::remove_dead(state).unwrap_or(maintenance))
+}
+
+fn may_add_members(state: &State) -> bool {
+    !state.joins_postponed && state.space != Space::Regained
+}
+
+fn rejoin_if_allowed(state: &State) -> Option<Box<dyn Move>> {
+    if may_add_members(state) { replace::rejoin(state) } else { None }
+}
+
+fn grow_if_allowed(state: &State) -> Option<Box<dyn Move>> {
+    if may_add_members(state) { grow::next(state) } else { None }
+}
+
+fn restart_for_larger_quota(state: &State) -> Option<Box<dyn Move>> {
+    if state.space == Space::Regained { restart::next(state) } else { None }
+}
+
+fn restart_if_fault_tolerant(state: &State) -> Option<Box<dyn Move>> {
+    if can_lose(state.voters()) > 0 { restart::next(state) } else { None }
 }
 
 /// The step for one move, with the states before and after it.
