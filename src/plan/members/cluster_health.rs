@@ -34,7 +34,7 @@ use crate::{
 
 /// The advice for when the members appear to be running but this tool cannot reach them.
 pub(super) const TRY_AGAIN: &str =
-    "their pods are Ready, and only this tool's own connections are known to fail, so try again";
+    "their pods are Ready, so the problem may only be this tool's connection to them; try again";
 
 /// Summarizes the cluster for the plan's header. Returns `None` if no member could be queried.
 pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Option<Etcd> {
@@ -202,7 +202,7 @@ fn blocked_by_full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Block
     Some(Blocked::because(
         Code::Alarm,
         format!("the database became full while {name} was joining"),
-        format!("use {}{room}: it then joins again once there is room", Command::replace(name)),
+        format!("use {}{room}: the member rejoins once the database has free space", Command::replace(name)),
     ))
 }
 
@@ -299,7 +299,7 @@ fn blocked_by_unhealthy_voters(
          `--maintain`"
             .to_owned()
     } else if pod_problems.is_empty() && sick.iter().all(|known| known.evidence().is_some()) {
-        "first fix what is reported about them above, or revert the stack file if a change to it broke them"
+        "first fix the problems reported above, or revert the stack file if a change to it broke them"
             .to_owned()
     } else if pod_problems.is_empty() {
         "check the pods named here. Revert the stack file if a change to it broke them, or use `--replace` to \

@@ -19,7 +19,7 @@ pub fn warnings(roster: &Roster<'_>) -> Vec<String> {
         let cause = || known.verdict().or_else(|| known.why_down()).map(|cause| format!("cause: {cause}"));
         let cause = known.likely().map(Cause::as_line).or_else(cause);
         let lines: Vec<String> = cause.into_iter().chain(Clue::lines(&clues, &mut shown)).collect();
-        Some(format!("what is reported about {}:\n{}", known.name, lines.join("\n")))
+        Some(format!("diagnostics for {}:\n{}", known.name, lines.join("\n")))
     };
     roster.members().filter_map(warning).collect()
 }

@@ -207,11 +207,11 @@ impl<'a> DraftMoves<'a> {
     }
 }
 
-const CERTIFICATES_NEEDED_WARNING: &str = "the members cannot connect to each other or be checked until certificates are issued: plan \
-                       again after that";
+const CERTIFICATES_NEEDED_WARNING: &str = "the members cannot connect to each other or be checked \
+    until certificates are issued: plan again after that";
 
-const JOINS_POSTPONED_WARNING: &str = "members cannot join during a downgrade or a change of `tls.peer.mode`: this plan finishes \
-                          the change. Apply again afterwards to let them join";
+const JOINS_POSTPONED_WARNING: &str = "members cannot join during a downgrade or a change of \
+    `tls.peer.mode`: this plan finishes the change. Apply again afterwards to let them join";
 
 fn no_fault_tolerance_warning(BeforeAfter { before, after }: BeforeAfter) -> Option<String> {
     let copy = if after == 1 { ", and one member has the only copy of the data" } else { "" };

@@ -38,7 +38,7 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
             && known.mixup() == Some(&Mixup::Unseen)
         {
             plan.warnings.push(format!(
-                "{what}. A recovery does not read another member's data there, which may be newer"
+                "{what}. If that volume holds another member's data, the recovery ignores it, even if it is newer"
             ));
         }
     }

@@ -31,7 +31,7 @@ pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
     is_exposed.then(|| {
         format!(
             "while the StatefulSet is recreated, an Argo CD application named `{}` could prune its pods, unless \
-             you may `patch` pods. If there is one, run {} before you make this change",
+             you have permission to `patch` pods. If that application exists, run {} before you make this change",
             names.stack,
             Command::restart()
         )

@@ -64,7 +64,7 @@ pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
     let name = &given.roster.members().find(is_stuck_learner)?.name;
     Some(format!(
         "{name} is a learner that does not answer, so it cannot be promoted. If its pod template is the cause, \
-         {} lets it join again with the current one",
+         {} lets it rejoin with the current template",
         Command::replace(name)
     ))
 }

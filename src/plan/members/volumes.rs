@@ -204,8 +204,8 @@ pub fn kept_pvcs_warning(desired: &Desired, moves: &[Moved]) -> Option<String> {
     let kept: Vec<String> = kept.collect();
     (!kept.is_empty()).then(|| {
         format!(
-            "the volumes of removed members are kept ({}) but never reused: they and their data are deleted \
-             before members are added again; `storage.on_scale_down = \"delete\"` deletes them now",
+            "the volumes of removed members are kept ({}) but never reused: if you add members later, \
+             these volumes and their data are deleted first; `storage.on_scale_down = \"delete\"` deletes them now",
             kept.join(", ")
         )
     })

@@ -101,7 +101,7 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
             if let Some(known) = roster.members().find(|known| roster.moved(known) == Some(member)) {
                 let url = desired.names.peer_url(known.ordinal);
                 let help = format!(
-                    "`etcdctl-stack connect FILE -- etcdctl member update {} --peer-urls={url}` puts it back",
+                    "`etcdctl-stack connect FILE -- etcdctl member update {} --peer-urls={url}` restores the URL",
                     member.id
                 );
                 return Blocked::because(
@@ -168,7 +168,7 @@ pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let warning = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
         format!(
-            "{member} cannot go on with its data: once the other members are running, {} rebuilds it from them",
+            "{member} cannot restart with its data: once the other members are running, {} rebuilds it from them",
             Command::replace(&member)
         )
     };
@@ -418,12 +418,13 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
     let adoption = adopt_cluster::deleted_during(desired, &observed.live);
     let help = match adoption.and_then(|run| run.snapshot.as_ref()) {
         Some(saved) => format!(
-            "keep it: the cluster was deleted during its adoption. Bring it back with its old tool, or go back \
-             to the snapshot that was saved: {}",
+            "keep this data: the cluster was deleted during its adoption. Recreate the cluster with its old tool, \
+             or go back to the snapshot that was saved: {}",
             Command::restore(&saved.path)
         ),
         None if observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) => format!(
-            "a move has created it, and was given up. {} starts over; for an empty cluster, delete the PVC first",
+            "the PVC is left over from an abandoned move. {} starts the move again; for an empty cluster, \
+             delete the PVC first",
             Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
         ),
         None if names.data_in_pods => format!(
@@ -478,7 +479,8 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
     let (with, holder) =
         if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "PVC") };
     let meanwhile = format!(
-        "Until then, do not delete any {holder} whose data may still be usable, and do not restart {}, which would stop answering: save its data with {}",
+        "Until then, do not delete any {holder} whose data may still be usable, and do not restart {}, \
+         which would stop answering: save its data with {}",
         answer.join(" or "),
         answer.first().map(|name| saves(name)).unwrap_or_default(),
     );
