@@ -107,7 +107,7 @@ fn end_of_prefix(prefix: &[u8]) -> Vec<u8> {
 
 impl fmt::Display for Keys {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (start, end) = (printed(&self.start), printed(&self.end));
+        let (start, end) = (escape_key(&self.start), escape_key(&self.end));
         match (self.start.as_slice(), self.end.as_slice()) {
             (_, []) => write!(f, "key {start}"),
             (NO_END, NO_END) => f.write_str("all keys"),
@@ -125,14 +125,14 @@ impl FromStr for Keys {
         let words: Vec<&str> = text.split(' ').collect();
         let (start, end) = match words.as_slice() {
             ["all", "keys"] => (NO_END.to_vec(), NO_END.to_vec()),
-            ["key", key] => (read(key)?, Vec::new()),
+            ["key", key] => (unescape_key(key)?, Vec::new()),
             ["prefix", prefix] => {
-                let start = read(prefix)?;
+                let start = unescape_key(prefix)?;
                 let end = end_of_prefix(&start);
                 (start, end)
             }
-            ["keys", "from", start] => (read(start)?, NO_END.to_vec()),
-            ["keys", "from", start, "to", end] => (read(start)?, read(end)?),
+            ["keys", "from", start] => (unescape_key(start)?, NO_END.to_vec()),
+            ["keys", "from", start, "to", end] => (unescape_key(start)?, unescape_key(end)?),
             _ => return Err(format!("{text:?} is not a range of keys")),
         };
         Ok(Keys { start, end })
@@ -140,7 +140,7 @@ impl FromStr for Keys {
 }
 
 /// Formats a key as a single word. Whitespace, control characters, backslashes and invalid UTF-8 become `\xNN`.
-fn printed(bytes: &[u8]) -> String {
+fn escape_key(bytes: &[u8]) -> String {
     let escaped = |bytes: &[u8]| bytes.iter().map(|byte| format!("\\x{byte:02x}")).collect::<String>();
     let is_plain = |c: char| !(c == '\\' || c.is_whitespace() || c.is_control());
     let mut text = String::new();
@@ -157,7 +157,7 @@ fn printed(bytes: &[u8]) -> String {
 }
 
 /// Decodes the `\xNN` escapes in a printed key.
-fn read(word: &str) -> Result<Vec<u8>, String> {
+fn unescape_key(word: &str) -> Result<Vec<u8>, String> {
     let mut parts = word.split("\\x");
     let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
     for part in parts {
@@ -314,7 +314,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_range_is_printed_as_people_say_it_and_read_again() {
+    fn key_ranges_round_trip_through_their_text_form() {
         let range = |start: &[u8], end: &[u8]| Keys { start: start.into(), end: end.into() };
         let table = [
             (Keys::one("a b"), "key a\\x20b"),

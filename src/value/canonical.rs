@@ -60,44 +60,46 @@ const COLUMNS: usize = 110;
 /// gives a one-line diff.
 pub fn readable(value: &Value) -> String {
     let mut text = String::new();
-    write(&canonical(value), 0, 0, &mut text);
+    write_pretty(&canonical(value), 0, 0, &mut text);
     text.push('\n');
     text
 }
 
 /// Appends `value` to `text`, on several lines if it does not fit after the indentation and its key.
-fn write(value: &Value, indent: usize, name: usize, text: &mut String) {
-    let short = on_a_line(value);
-    if indent + name + short.len() < COLUMNS {
-        return text.push_str(&short);
+fn write_pretty(value: &Value, indent: usize, key_width: usize, text: &mut String) {
+    let inline = format_inline(value);
+    if indent + key_width + inline.len() < COLUMNS {
+        return text.push_str(&inline);
     }
     let (open, close, entries): (char, char, Vec<(String, &Value)>) = match value {
-        Value::Object(fields) => ('{', '}', fields.iter().map(|(key, value)| (named(key), value)).collect()),
+        Value::Object(fields) => {
+            ('{', '}', fields.iter().map(|(key, value)| (key_prefix(key), value)).collect())
+        }
         Value::Array(items) => ('[', ']', items.iter().map(|item| (String::new(), item)).collect()),
-        _ => return text.push_str(&short),
+        _ => return text.push_str(&inline),
     };
     text.push(open);
     for (index, (name, value)) in entries.iter().enumerate() {
         let comma = if index == 0 { "" } else { "," };
         text.push_str(&format!("{comma}\n{}{name}", " ".repeat(indent + 2)));
-        write(value, indent + 2, name.len(), text);
+        write_pretty(value, indent + 2, name.len(), text);
     }
     text.push_str(&format!("\n{}{close}", " ".repeat(indent)));
 }
 
 /// Formats an object key as `"key": `.
-fn named(key: &str) -> String {
+fn key_prefix(key: &str) -> String {
     format!("{}: ", Value::from(key))
 }
 
-fn on_a_line(value: &Value) -> String {
+fn format_inline(value: &Value) -> String {
     match value {
         Value::Object(fields) if !fields.is_empty() => {
-            let field = |(key, value): (&String, &Value)| named(key) + &on_a_line(value);
+            let field = |(key, value): (&String, &Value)| key_prefix(key) + &format_inline(value);
             format!("{{ {} }}", fields.iter().map(field).collect::<Vec<_>>().join(", "))
         }
         Value::Array(items) => {
-            format!("[{}]", items.iter().map(on_a_line).collect::<Vec<_>>().join(", "))
+            format!("[{}]", items.iter().map(format_inline).collect::<Vec<_>>().join(", "))
         }
         other => other.to_string(),
     }
@@ -116,17 +118,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_order_of_keys_does_not_matter_and_that_of_items_does() {
-        let one = json!({ "a": 1, "b": [{ "c": 2, "d": 3 }, 4] });
-        assert_eq!(sha256(&one), sha256(&json!({ "b": [{ "d": 3, "c": 2 }, 4], "a": 1 })));
-        assert_ne!(sha256(&one), sha256(&json!({ "a": 1, "b": [4, { "c": 2, "d": 3 }] })));
+    fn hash_ignores_key_order_but_not_array_order() {
+        let value = json!({ "a": 1, "b": [{ "c": 2, "d": 3 }, 4] });
+        assert_eq!(sha256(&value), sha256(&json!({ "b": [{ "d": 3, "c": 2 }, 4], "a": 1 })));
+        assert_ne!(sha256(&value), sha256(&json!({ "a": 1, "b": [4, { "c": 2, "d": 3 }] })));
         // `printf '{"a":1}' | sha256sum`
         let known = "015abd7f5cc57a2dd94b7590f04ad8084273905ee33ec5cebeae62276a97f862";
         assert_eq!(sha256(&json!({ "a": 1 })), known);
     }
 
     #[test]
-    fn what_fits_on_a_line_stands_on_one() {
+    fn values_that_fit_are_printed_on_one_line() {
         let long = "x".repeat(COLUMNS);
         let value = json!({ "b": { "d": [], "c": "\"" }, "a": [long, { "e": {} }] });
         let text = readable(&value);

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::object::items;
 
 /// The annotation that lists which labels and annotations came from the stack file.
-const NAMES: &str = "etcdctl-stack/claim-metadata";
+const MANAGED_NAMES_ANNOTATION: &str = "etcdctl-stack/claim-metadata";
 
 /// The PVC labels and annotations that come from a stack file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,7 +33,7 @@ impl ClaimMetadata {
     /// Reads the labels and annotations that a stack file has set on a PVC or PVC template.
     pub(crate) fn of(claim: &Value) -> Self {
         let metadata = &claim["metadata"];
-        let names: Value = metadata["annotations"][NAMES]
+        let names: Value = metadata["annotations"][MANAGED_NAMES_ANNOTATION]
             .as_str()
             .and_then(|text| serde_json::from_str(text).ok())
             .unwrap_or_default();
@@ -59,7 +59,7 @@ impl ClaimMetadata {
         let [labels, annotations] =
             [&self.labels, &self.annotations].map(|table| Vec::from_iter(table.keys()));
         let names = json!({ "labels": labels, "annotations": annotations }).to_string();
-        patch["annotations"][NAMES] = json!((!self.is_empty()).then_some(names));
+        patch["annotations"][MANAGED_NAMES_ANNOTATION] = json!((!self.is_empty()).then_some(names));
         patch
     }
 
@@ -69,7 +69,7 @@ impl ClaimMetadata {
         for table in ["labels", "annotations"] {
             for (name, value) in patch[table].as_object().into_iter().flatten() {
                 match claim.pointer_mut(&format!("/metadata/{table}")).and_then(Value::as_object_mut) {
-                    Some(has) if value.is_null() => drop(has.shift_remove(name)),
+                    Some(entries) if value.is_null() => drop(entries.shift_remove(name)),
                     _ if value.is_null() => {}
                     _ => claim["metadata"][table][name] = value.clone(),
                 }
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_a_stack_file_has_set_is_removed_again() {
+    fn only_metadata_set_by_the_stack_file_is_removed() {
         let plain = json!({ "metadata": { "labels": { "theirs": "1" }, "annotations": { "note": "2" } } });
         let wanted =
             ClaimMetadata { labels: [("ours".into(), "3".into())].into(), ..ClaimMetadata::default() };

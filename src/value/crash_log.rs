@@ -28,7 +28,7 @@ pub enum Loss {
 }
 
 /// A substring to look for in the log, the explanation to show, and the data loss that a match proves.
-type Row = (&'static str, &'static str, Option<Loss>);
+type Pattern = (&'static str, &'static str, Option<Loss>);
 
 const EMPTY: Option<Loss> = Some(Loss::VolumeEmpty);
 const GONE: Option<Loss> = Some(Loss::DatabaseGone);
@@ -37,8 +37,8 @@ const REMOVED: Option<Loss> = Some(Loss::RemovedFromCluster);
 
 const NO_DATABASE: &str = "the database is missing from its volume, or older than its write-ahead log";
 const BAD_DATABASE: &str = "the database on its volume is damaged";
-const BAD_LOG: &str = "the write-ahead log on its volume is damaged";
-const NOT_LISTED: &str = "the bootstrap list does not match the member list";
+const BAD_WAL: &str = "the write-ahead log on its volume is damaged";
+const BOOTSTRAP_LIST_MISMATCH: &str = "the bootstrap list does not match the member list";
 const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see \"Before etcd 3.6\" in docs/migrating.md";
 const TOO_NEW: &str = "its data has the format of a newer version of etcd: set `cluster.version` to that one";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
@@ -50,7 +50,7 @@ pub(crate) const CANNOT_JOIN: &str = "cannot fetch cluster info";
 pub(crate) const ID_MISMATCH: &str = "cluster ID mismatch";
 pub(crate) const OTHER_CLUSTER: &str = "it and a peer belong to different clusters";
 
-const ROWS: &[Row] = &[
+const CRASH_PATTERNS: &[Pattern] = &[
     (
         "couldn't find local name",
         "its volume is empty or has no write-ahead log, and the cluster is sealed: members without data cannot start",
@@ -70,8 +70,8 @@ const ROWS: &[Row] = &[
     ("Page expected to be", BAD_DATABASE, DAMAGED),
     ("has unexpected type/flags", BAD_DATABASE, DAMAGED),
     ("failed to unmarshal mvccpb.KeyValue", BAD_DATABASE, DAMAGED),
-    ("crc mismatch", BAD_LOG, DAMAGED),
-    ("failed to read WAL, cannot be repaired", BAD_LOG, DAMAGED),
+    ("crc mismatch", BAD_WAL, DAMAGED),
+    ("failed to read WAL, cannot be repaired", BAD_WAL, DAMAGED),
     ("has been permanently removed", "the member was removed from the cluster", REMOVED),
     ("data-dir used by this member must be removed", "the member was removed from the cluster", REMOVED),
     // Later log lines can push the "permanently removed" error out of the termination message.
@@ -82,9 +82,9 @@ const ROWS: &[Row] = &[
         None,
     ),
     ("failed to create WAL", "its write-ahead log cannot be created: the disk is full or not writable", None),
-    ("member count is unequal", NOT_LISTED, None),
-    ("no match found for existing member", NOT_LISTED, None),
-    ("unmatched member while checking PeerURLs", NOT_LISTED, None),
+    ("member count is unequal", BOOTSTRAP_LIST_MISMATCH, None),
+    ("no match found for existing member", BOOTSTRAP_LIST_MISMATCH, None),
+    ("unmatched member while checking PeerURLs", BOOTSTRAP_LIST_MISMATCH, None),
     (CANNOT_JOIN, "the other members do not answer it, so it cannot join", None),
     // Both sides log this, so it does not say whose volume is wrong.
     (ID_MISMATCH, OTHER_CLUSTER, None),
@@ -113,23 +113,25 @@ const ROWS: &[Row] = &[
 ];
 
 /// Warnings that healthy members also log. We never use them to explain a fatal error on another line.
-const COMMON: &[Row] = &[("match any of DNSNames", "a peer's certificate does not match its address", None)];
+const COMMON_WARNINGS: &[Pattern] =
+    &[("match any of DNSNames", "a peer's certificate does not match its address", None)];
 
 /// Returns the data loss that a crash log proves. A log that contains an operating system error proves none.
-pub fn loss(words: &str) -> Option<Loss> {
-    let (_, _, loss) = row(words).filter(|_| hindrance(words).is_none())?;
+pub fn loss(log: &str) -> Option<Loss> {
+    let (_, _, loss) = find_pattern(log).filter(|_| hindrance(log).is_none())?;
     *loss
 }
 
 /// Returns an explanation of a crash log for the user, or `None` if the error is not recognized.
-pub fn meaning(words: &str) -> Option<&'static str> {
-    hindrance(words).map(Hindrance::meaning).or_else(|| row(words).map(|(_, meaning, _)| *meaning))
+pub fn meaning(log: &str) -> Option<&'static str> {
+    hindrance(log).map(Hindrance::meaning).or_else(|| find_pattern(log).map(|(_, meaning, _)| *meaning))
 }
 
 /// Like `meaning`, but ignores warnings that healthy members also log.
-pub(crate) fn fault(words: &str) -> Option<&'static str> {
-    let is_common = hindrance(words).is_none() && row(words).is_some_and(|row| COMMON.contains(row));
-    meaning(words).filter(|_| !is_common)
+pub(crate) fn fault(log: &str) -> Option<&'static str> {
+    let is_common = hindrance(log).is_none()
+        && find_pattern(log).is_some_and(|pattern| COMMON_WARNINGS.contains(pattern));
+    meaning(log).filter(|_| !is_common)
 }
 
 /// Returns true if a running member's log line reports a disk problem, a resource limit or a cluster ID mismatch. These
@@ -139,46 +141,53 @@ pub(crate) fn is_lasting_fault(line: &str) -> bool {
 }
 
 /// Finds an operating system error in a crash log. Tries the most informative line, then all warnings and errors.
-pub(crate) fn hindrance(words: &str) -> Option<Hindrance> {
+pub(crate) fn hindrance(log: &str) -> Option<Hindrance> {
     let found =
-        Hindrance::in_text(&said(words)).or_else(|| Hindrance::in_text(&complaints(words).join("\n")));
+        Hindrance::in_text(&said(log)).or_else(|| Hindrance::in_text(&warnings_and_errors(log).join("\n")));
     found.map(|(_, hindrance)| hindrance)
 }
 
 /// Returns the message of a known operating system error, such as `no space left on device`, if `text` contains one.
 pub(crate) fn refusal(text: &str) -> Option<&'static str> {
-    Hindrance::in_text(text).map(|(words, _)| words)
+    Hindrance::in_text(text).map(|(message, _)| message)
 }
 
 /// Returns the most informative line of a crash log. A JSON line is reduced to its message and error.
-pub fn said(words: &str) -> String {
-    let lines: Vec<&str> = words.lines().map(str::trim).filter(|line| is_informative(line)).collect();
-    let last = |levels: &[&str]| lines.iter().rev().find_map(|line| entry(line, levels));
+pub fn said(log: &str) -> String {
+    let lines: Vec<&str> = log.lines().map(str::trim).filter(|line| is_informative(line)).collect();
+    let last = |levels: &[&str]| lines.iter().rev().find_map(|line| format_json_line(line, levels));
     let text = last(&["fatal", "panic"])
-        .or_else(|| panicked(&lines))
-        .or_else(|| before(&lines, "Usage:").map(str::to_owned))
+        .or_else(|| panic_reason(&lines))
+        .or_else(|| line_before(&lines, "Usage:").map(str::to_owned))
         .or_else(|| last(&["error", "warn"]))
         .or_else(|| last(&[]))
         // etcdutl separates the fields of a line by tabs, and only the last of them is JSON.
-        .or_else(|| lines.iter().rev().filter(|line| !line.contains('\t')).find_map(|line| cut(line)))
+        .or_else(|| {
+            lines
+                .iter()
+                .rev()
+                .filter(|line| !line.contains('\t'))
+                .find_map(|line| error_from_truncated_json(line))
+        })
         .or_else(|| lines.last().map(|line| line.replace('\t', " ")))
         .unwrap_or_default();
     shortened(&inert(&text))
 }
 
 /// Finds a known error in a crash log. Tries the most informative line, then all warnings and errors.
-fn row(words: &str) -> Option<&'static Row> {
-    let rest = complaints(words);
-    let is_fatal = rest.iter().any(|line| entry(line, &["fatal", "panic"]).is_some());
-    let find = |text: &str, common: &'static [Row]| {
-        ROWS.iter().chain(common).find(|(part, _, _)| text.contains(part))
+fn find_pattern(log: &str) -> Option<&'static Pattern> {
+    let rest = warnings_and_errors(log);
+    let is_fatal = rest.iter().any(|line| format_json_line(line, &["fatal", "panic"]).is_some());
+    let find = |text: &str, common: &'static [Pattern]| {
+        CRASH_PATTERNS.iter().chain(common).find(|(part, _, _)| text.contains(part))
     };
-    find(&said(words), COMMON).or_else(|| find(&rest.join("\n"), if is_fatal { &[] } else { COMMON }))
+    find(&said(log), COMMON_WARNINGS)
+        .or_else(|| find(&rest.join("\n"), if is_fatal { &[] } else { COMMON_WARNINGS }))
 }
 
 /// Returns all lines except JSON entries at debug or info level.
-fn complaints(words: &str) -> Vec<&str> {
-    words.lines().filter(|line| entry(line, &["debug", "info"]).is_none()).collect()
+fn warnings_and_errors(log: &str) -> Vec<&str> {
+    log.lines().filter(|line| format_json_line(line, &["debug", "info"]).is_none()).collect()
 }
 
 /// Returns false for empty lines, and for the single-port warning that every member logs at startup.
@@ -187,7 +196,7 @@ pub(super) fn is_informative(line: &str) -> bool {
 }
 
 /// Formats a JSON log line as `message: error` if its level is in `levels`. An empty `levels` matches any level.
-fn entry(line: &str, levels: &[&str]) -> Option<String> {
+fn format_json_line(line: &str, levels: &[&str]) -> Option<String> {
     let value: Value = serde_json::from_str(line).ok()?;
     let (level, message) = (value["level"].as_str()?, value["msg"].as_str()?.trim());
     if !levels.is_empty() && !levels.contains(&level) {
@@ -200,7 +209,7 @@ fn entry(line: &str, levels: &[&str]) -> Option<String> {
 }
 
 /// Extracts the error from a JSON log line whose start was cut off.
-fn cut(line: &str) -> Option<String> {
+fn error_from_truncated_json(line: &str) -> Option<String> {
     let (text, _) = line.split_once("\",\"stacktrace\":\"").or_else(|| line.split_once("\"}"))?;
     let text = text.rsplit_once("\"error\":\"").map_or(text, |(_, error)| error);
     Some(text.replace("\\\"", "\""))
@@ -216,18 +225,21 @@ fn cut(line: &str) -> Option<String> {
 /// go.etcd.io/etcd/server/v3/etcdserver.(*EtcdServer).apply(0xc000316000)
 ///     go.etcd.io/etcd/server/v3@v3.6.16/etcdserver/server.go:1187 +0x21
 /// ```
-fn panicked(lines: &[&str]) -> Option<String> {
-    let begins = ["panic: ", "fatal error: "];
+fn panic_reason(lines: &[&str]) -> Option<String> {
+    let prefixes = ["panic: ", "fatal error: "];
     if let Some(reason) =
-        lines.iter().find_map(|line| begins.iter().find_map(|begin| line.strip_prefix(begin)))
+        lines.iter().find_map(|line| prefixes.iter().find_map(|prefix| line.strip_prefix(prefix)))
     {
         return Some(reason.split(" [recovered").next().unwrap_or(reason).to_owned());
     }
-    let is_place = |line: &str| line.contains(".go:") && line.contains(" +0x");
-    let above = before(lines, "goroutine ").filter(|line| !is_place(line) && !line.starts_with("[signal "));
+    let is_source_location = |line: &str| line.contains(".go:") && line.contains(" +0x");
+    let above = line_before(lines, "goroutine ")
+        .filter(|line| !is_source_location(line) && !line.starts_with("[signal "));
     let function = || {
-        let called =
-            lines.windows(2).filter(|pair| is_place(pair[1])).filter_map(|pair| pair[0].rsplit_once('('));
+        let called = lines
+            .windows(2)
+            .filter(|pair| is_source_location(pair[1]))
+            .filter_map(|pair| pair[0].rsplit_once('('));
         let is_library = |name: &str| !name.contains('/') || name.starts_with("go.uber.org/zap");
         let mut names = called.map(|(name, _)| name);
         Some(format!("panic in {}", names.find(|name| !is_library(name))?))
@@ -235,8 +247,8 @@ fn panicked(lines: &[&str]) -> Option<String> {
     above.map(str::to_owned).or_else(function)
 }
 
-fn before<'a>(lines: &[&'a str], mark: &str) -> Option<&'a str> {
-    let at = lines.iter().position(|line| line.starts_with(mark))?;
+fn line_before<'a>(lines: &[&'a str], prefix: &str) -> Option<&'a str> {
+    let at = lines.iter().position(|line| line.starts_with(prefix))?;
     lines.get(at.checked_sub(1)?).copied()
 }
 

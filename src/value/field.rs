@@ -27,20 +27,20 @@ pub const OURS: &str = "etcdctl-stack";
 /// One segment of a field path. It uses `Arc` to be cheap to clone, because an object has hundreds of paths and
 /// planning reads them often.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Part {
+enum Segment {
     /// A field of an object, or a key of a map.
     Field(Arc<str>),
     /// A list item, identified by the JSON-encoded values of its key fields.
     Item(Arc<BTreeMap<String, String>>),
     /// An item of a set, identified by its JSON-encoded value.
-    Member(Arc<str>),
+    SetItem(Arc<str>),
     /// A list item, identified by its index.
-    Place(usize),
+    Index(usize),
 }
 
 /// The path of a field.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Path(Vec<Part>);
+pub struct Path(Vec<Segment>);
 
 /// Formats a field manager and the time of its last write: `kubectl (subresource scale), 2026-11-20T18:25:21Z`.
 pub fn who(manager: &str, subresource: Option<&str>, time: Option<&str>) -> String {
@@ -104,15 +104,15 @@ pub fn owners(body: &Value) -> Vec<Owner> {
 /// fields is the slow part.
 pub(crate) fn owners_where(body: &Value, is_wanted: impl Fn(&Owner) -> bool) -> Vec<Owner> {
     let with_fields = |entry: &Value| {
-        let owner = Some(without_fields(entry)).filter(&is_wanted)?;
+        let owner = Some(parse_owner_without_fields(entry)).filter(&is_wanted)?;
         Some(Owner { fields: entry.get("fieldsV1").map(fields).unwrap_or_default(), ..owner })
     };
-    entries(body).filter_map(with_fields).collect()
+    managed_fields_entries(body).filter_map(with_fields).collect()
 }
 
 /// Parses an object's `managedFields`, but leaves each entry's `fields` empty.
 pub(crate) fn managers(body: &Value) -> Vec<Owner> {
-    entries(body).map(without_fields).collect()
+    managed_fields_entries(body).map(parse_owner_without_fields).collect()
 }
 
 /// Returns the manager that wrote to the object most recently, with `fields` left empty.
@@ -120,11 +120,11 @@ pub(crate) fn last_manager(body: &Value) -> Option<Owner> {
     managers(body).into_iter().max_by_key(|owner| owner.time.clone())
 }
 
-fn entries(body: &Value) -> impl Iterator<Item = &Value> {
+fn managed_fields_entries(body: &Value) -> impl Iterator<Item = &Value> {
     body.pointer("/metadata/managedFields").and_then(Value::as_array).into_iter().flatten()
 }
 
-fn without_fields(entry: &Value) -> Owner {
+fn parse_owner_without_fields(entry: &Value) -> Owner {
     let text = |field: &str| {
         entry.get(field).and_then(Value::as_str).filter(|text| !text.is_empty()).map(str::to_owned)
     };
@@ -140,38 +140,38 @@ fn without_fields(entry: &Value) -> Owner {
 /// Flattens a `fieldsV1` tree into sorted paths: its leaves, plus the maps and list items that the manager created.
 fn fields(set: &Value) -> Vec<Path> {
     let mut found = Vec::new();
-    collect(set, &mut Path::default(), &mut found);
+    collect_paths(set, &mut Path::default(), &mut found);
     found.sort();
     found
 }
 
-fn collect(set: &Value, at: &mut Path, found: &mut Vec<Path>) {
+fn collect_paths(set: &Value, path: &mut Path, found: &mut Vec<Path>) {
     let Some(children) = set.as_object() else { return };
-    if (children.is_empty() || children.contains_key(".")) && !at.0.is_empty() {
-        found.push(at.clone());
+    if (children.is_empty() || children.contains_key(".")) && !path.0.is_empty() {
+        found.push(path.clone());
     }
-    for (key, below) in children {
-        if let Some(part) = part(key) {
-            at.0.push(part);
-            collect(below, at, found);
-            at.0.pop();
+    for (key, child) in children {
+        if let Some(segment) = parse_segment(key) {
+            path.0.push(segment);
+            collect_paths(child, path, found);
+            path.0.pop();
         }
     }
 }
 
 /// Parses one key of a `fieldsV1` tree. See `fieldpath/serialize-pe.go` in `sigs.k8s.io/structured-merge-diff`.
-fn part(key: &str) -> Option<Part> {
+fn parse_segment(key: &str) -> Option<Segment> {
     let (kind, rest) = key.split_once(':')?;
     match kind {
-        "f" => Some(Part::Field(rest.into())),
+        "f" => Some(Segment::Field(rest.into())),
         "k" => {
             let keys: Map<String, Value> = serde_json::from_str(rest).ok()?;
-            Some(Part::Item(Arc::new(
+            Some(Segment::Item(Arc::new(
                 keys.into_iter().map(|(key, value)| (key, value.to_string())).collect(),
             )))
         }
-        "v" => Some(Part::Member(rest.into())),
-        "i" => rest.parse().ok().map(Part::Place),
+        "v" => Some(Segment::SetItem(rest.into())),
+        "i" => rest.parse().ok().map(Segment::Index),
         _ => None,
     }
 }
@@ -179,7 +179,7 @@ fn part(key: &str) -> Option<Part> {
 impl Path {
     /// Builds a path from field names, such as `["spec", "replicas"]`.
     pub fn of(fields: &[&str]) -> Path {
-        Path(fields.iter().map(|field| Part::Field((*field).into())).collect())
+        Path(fields.iter().map(|field| Segment::Field((*field).into())).collect())
     }
 
     /// Returns true if this path equals `other` or is nested inside it.
@@ -199,29 +199,29 @@ impl Path {
 
     /// Returns the path's segments as strings for matching. A list item becomes its key in brackets, such as `[etcd]`.
     pub fn words(&self) -> Vec<String> {
-        self.0.iter().map(Part::word).collect()
+        self.0.iter().map(Segment::word).collect()
     }
 
     /// Returns the last segment, formatted as in [`words`](Path::words).
     pub fn last_word(&self) -> Option<String> {
-        self.0.last().map(Part::word)
+        self.0.last().map(Segment::word)
     }
 
     /// Returns the path's segments as JSON. A list item becomes an object with the keys that identify it.
     pub fn keys(&self) -> Vec<Value> {
         let parsed = |text: &str| serde_json::from_str(text).unwrap_or_else(|_| Value::from(text));
-        let key = |part: &Part| match part {
-            Part::Field(name) => Value::from(&**name),
-            Part::Item(keys) => keys.iter().map(|(key, value)| (key.clone(), parsed(value))).collect(),
-            Part::Member(value) => [("value".to_owned(), parsed(value))].into_iter().collect(),
-            Part::Place(index) => Value::from(*index),
+        let key = |segment: &Segment| match segment {
+            Segment::Field(name) => Value::from(&**name),
+            Segment::Item(keys) => keys.iter().map(|(key, value)| (key.clone(), parsed(value))).collect(),
+            Segment::SetItem(value) => [("value".to_owned(), parsed(value))].into_iter().collect(),
+            Segment::Index(index) => Value::from(*index),
         };
         self.0.iter().map(key).collect()
     }
 
     /// Returns the value at this path in `body`.
     pub fn get<'a>(&self, body: &'a Value) -> Option<&'a Value> {
-        self.0.iter().try_fold(body, |value, part| part.of(value))
+        self.0.iter().try_fold(body, |value, segment| segment.select(value))
     }
 
     /// Converts the path to a JSON Pointer into `body`, with list items resolved to indexes. Returns `None` if `body`
@@ -229,12 +229,12 @@ impl Path {
     pub fn pointer(&self, body: &Value) -> Option<String> {
         let mut value = body;
         let mut pointer = String::new();
-        for part in &self.0 {
-            let token = match part {
-                Part::Field(name) => token(name),
-                _ => part.position(value.as_array()?)?.to_string(),
+        for segment in &self.0 {
+            let token = match segment {
+                Segment::Field(name) => token(name),
+                _ => segment.position(value.as_array()?)?.to_string(),
             };
-            value = part.of(value)?;
+            value = segment.select(value)?;
             pointer.extend(["/", &token]);
         }
         Some(pointer)
@@ -245,46 +245,46 @@ impl Path {
         let Some((first, rest)) = self.0.split_first() else { return };
         let rest = Path(rest.to_vec());
         // Recurses into a child, and returns true if the child itself must be removed.
-        let empties = |child: &mut Value| {
+        let remove_from_child = |child: &mut Value| {
             rest.remove(child);
-            let keys = if let Part::Item(keys) = first { keys.len() } else { 0 };
+            let keys = if let Segment::Item(keys) = first { keys.len() } else { 0 };
             rest.0.is_empty()
                 || child.as_object().is_some_and(|fields| fields.len() == keys)
                 || child.as_array().is_some_and(Vec::is_empty)
         };
         if let Value::Array(items) = body {
-            let is_empty = first.position(items).is_some_and(|index| empties(&mut items[index]));
+            let is_empty = first.position(items).is_some_and(|index| remove_from_child(&mut items[index]));
             // If the removed field was one of the item's keys, this second lookup fails and the item is kept.
             if is_empty && let Some(index) = first.position(items) {
                 items.remove(index);
             }
-        } else if let (Value::Object(fields), Part::Field(name)) = (body, first)
-            && fields.get_mut(&**name).is_some_and(empties)
+        } else if let (Value::Object(fields), Segment::Field(name)) = (body, first)
+            && fields.get_mut(&**name).is_some_and(remove_from_child)
         {
             fields.remove(&**name);
         }
     }
 }
 
-impl Part {
+impl Segment {
     fn word(&self) -> String {
         let bare = |value: &str| serde_json::from_str(value).unwrap_or_else(|_| value.to_owned());
         match self {
-            Part::Field(name) => name.to_string(),
-            Part::Item(keys) => {
+            Segment::Field(name) => name.to_string(),
+            Segment::Item(keys) => {
                 let all = || keys.values().map(|value| bare(value)).collect();
                 let keys: Vec<String> = keys.get("name").map_or_else(all, |name| vec![bare(name)]);
                 format!("[{}]", keys.join(","))
             }
-            Part::Member(value) => format!("[{}]", bare(value)),
-            Part::Place(index) => format!("[{index}]"),
+            Segment::SetItem(value) => format!("[{}]", bare(value)),
+            Segment::Index(index) => format!("[{index}]"),
         }
     }
 
     /// Returns the child of `value` that this segment selects.
-    fn of<'a>(&self, value: &'a Value) -> Option<&'a Value> {
+    fn select<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         match self {
-            Part::Field(name) => value.get(&**name),
+            Segment::Field(name) => value.get(&**name),
             _ => value.get(self.position(value.as_array()?)?),
         }
     }
@@ -292,25 +292,25 @@ impl Part {
     /// Returns the index of the list item that this segment selects.
     fn position(&self, items: &[Value]) -> Option<usize> {
         match self {
-            Part::Place(index) => (*index < items.len()).then_some(*index),
+            Segment::Index(index) => (*index < items.len()).then_some(*index),
             _ => items.iter().position(|item| self.identifies_item(item)),
         }
     }
 
     fn identifies_item(&self, item: &Value) -> bool {
         match self {
-            Part::Item(keys) => keys.iter().all(|(key, value)| match item.get(key) {
-                Some(has) => is_written(has, value),
+            Segment::Item(keys) => keys.iter().all(|(key, value)| match item.get(key) {
+                Some(actual) => serializes_to(actual, value),
                 // A port's `protocol` may be omitted, because the API server defaults it to TCP.
                 None => key == "protocol" && value == "\"TCP\"",
             }),
-            Part::Member(value) => is_written(item, value),
-            Part::Field(_) | Part::Place(_) => false,
+            Segment::SetItem(value) => serializes_to(item, value),
+            Segment::Field(_) | Segment::Index(_) => false,
         }
     }
 }
 
-fn is_written(value: &Value, json: &str) -> bool {
+fn serializes_to(value: &Value, json: &str) -> bool {
     // Fast path: most keys are strings without escapes, which can be compared without serializing.
     let name = json
         .strip_prefix('"')
@@ -327,17 +327,17 @@ fn is_written(value: &Value, json: &str) -> bool {
 /// `sigs.k8s.io/structured-merge-diff`.
 impl fmt::Display for Path {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, part) in self.0.iter().enumerate() {
-            match part {
-                Part::Field(name) if index == 0 => f.write_str(name)?,
-                Part::Field(name) => write!(f, ".{name}")?,
-                Part::Item(keys) => {
+        for (index, segment) in self.0.iter().enumerate() {
+            match segment {
+                Segment::Field(name) if index == 0 => f.write_str(name)?,
+                Segment::Field(name) => write!(f, ".{name}")?,
+                Segment::Item(keys) => {
                     let keys: Vec<String> =
                         keys.iter().map(|(key, value)| format!("{key}={value}")).collect();
                     write!(f, "[{}]", keys.join(","))?;
                 }
-                Part::Member(value) => write!(f, "[={value}]")?,
-                Part::Place(index) => write!(f, "[{index}]")?,
+                Segment::SetItem(value) => write!(f, "[={value}]")?,
+                Segment::Index(index) => write!(f, "[{index}]")?,
             }
         }
         Ok(())
@@ -350,7 +350,7 @@ mod tests {
 
     use super::*;
 
-    fn edited() -> Value {
+    fn edited_object() -> Value {
         json!({
             "metadata": { "managedFields": [
                 { "manager": "etcdctl-stack", "operation": "Apply", "fieldsV1": {
@@ -372,17 +372,17 @@ mod tests {
         })
     }
 
-    fn shown(owner: &Owner) -> Vec<String> {
+    fn displayed_fields(owner: &Owner) -> Vec<String> {
         owner.fields.iter().map(Path::to_string).collect()
     }
 
     #[test]
     fn fields_are_shown_as_the_server_shows_them() {
-        let owners = owners(&edited());
+        let owners = owners(&edited_object());
         assert!(owners[0].is_us() && !owners[1].is_us());
-        assert_eq!(shown(&owners[0]), ["spec.replicas"]);
+        assert_eq!(displayed_fields(&owners[0]), ["spec.replicas"]);
         assert_eq!(
-            shown(&owners[1]),
+            displayed_fields(&owners[1]),
             [
                 "metadata.annotations",
                 "metadata.annotations.a.b/c",
@@ -397,7 +397,7 @@ mod tests {
 
     #[test]
     fn a_field_is_removed_together_with_parents_that_become_empty() {
-        let body = edited();
+        let body = edited_object();
         let owner = &owners(&body)[1];
         let named = |text: &str| owner.fields.iter().find(|path| path.is_shown_as(text)).unwrap();
         let value = named(".spec.containers[name=\"etcd\"].env[name=\"ETCD_DEBUG\"].value");
@@ -414,7 +414,7 @@ mod tests {
 
     #[test]
     fn a_field_has_a_json_pointer() {
-        let mut body = edited();
+        let mut body = edited_object();
         body["metadata"]["annotations"] = json!({ "a.b/c": "~" });
         let owner = &owners(&body)[1];
         let pointers: Vec<Option<String>> = owner.leaves().map(|path| path.pointer(&body)).collect();
@@ -429,7 +429,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_is_within_the_whole() {
+    fn a_child_path_is_within_its_parent_but_not_vice_versa() {
         let whole = Path::of(&["spec"]);
         assert!(
             Path::of(&["spec", "replicas"]).is_within(&whole)

@@ -64,28 +64,31 @@ impl Mark {
     /// Returns true if the given Application, Kustomization or HelmRelease may apply the StatefulSet again.
     ///
     /// A HelmRelease is matched by name alone, because its objects are only listed in the Helm release's manifest.
-    pub fn is_held_by(&self, one: &Value, set: &ObjectKey) -> bool {
-        let (status, namespace) = (&one["status"], set.namespace.as_deref().unwrap_or_default());
-        let own_name = one["metadata"]["name"].as_str().unwrap_or_default();
+    pub fn is_held_by(&self, resource: &Value, set: &ObjectKey) -> bool {
+        let (status, namespace) = (&resource["status"], set.namespace.as_deref().unwrap_or_default());
+        let own_name = resource["metadata"]["name"].as_str().unwrap_or_default();
         // An application outside of Argo CD's own namespace is tracked as `NAMESPACE_NAME`.
-        let is_named = self.name.as_ref().map(|name| name.rsplit('_').next() == Some(own_name));
+        let name_matches = self.name.as_ref().map(|name| name.rsplit('_').next() == Some(own_name));
         match self.applier {
-            _ if is_named == Some(false) => false,
+            _ if name_matches == Some(false) => false,
             Applier::HelmRelease => true,
             Applier::Kustomization => {
                 let id = format!("{namespace}_{}_apps_StatefulSet", set.name);
                 status["inventory"].is_null()
-                    || items(&status["inventory"]["entries"]).any(|it| it["id"] == id)
+                    || items(&status["inventory"]["entries"]).any(|entry| entry["id"] == id)
             }
             Applier::Application => {
                 // If Argo CD cannot read Git, it marks every object for pruning, so that flag means nothing.
-                let has_compared = ["Synced", "OutOfSync"].iter().any(|it| status["sync"]["status"] == *it);
-                let is_it = |it: &&Value| {
-                    it["kind"] == "StatefulSet" && it["namespace"] == namespace && it["name"] == *set.name
+                let has_compared =
+                    ["Synced", "OutOfSync"].iter().any(|state| status["sync"]["status"] == *state);
+                let is_stateful_set = |entry: &&Value| {
+                    entry["kind"] == "StatefulSet"
+                        && entry["namespace"] == namespace
+                        && entry["name"] == *set.name
                 };
-                match items(&status["resources"]).find(is_it) {
+                match items(&status["resources"]).find(is_stateful_set) {
                     Some(listed) => !has_compared || listed["requiresPruning"] != true,
-                    None => !has_compared && is_named.is_some(),
+                    None => !has_compared && name_matches.is_some(),
                 }
             }
         }
@@ -108,7 +111,7 @@ impl fmt::Display for Mark {
 /// Returns true if Argo CD is one of the object's field managers. With its default tracking method, that is the only
 /// trace that Argo CD 2 leaves.
 pub(crate) fn is_written_by_argo(object: &Object) -> bool {
-    takeover::others(&object.body).iter().any(|one| one.manager.starts_with("argocd-"))
+    takeover::others(&object.body).iter().any(|owner| owner.manager.starts_with("argocd-"))
 }
 
 /// Returns true for the labels and annotations of Helm, Argo CD and Flux that must not be imported into a stack file.
@@ -126,17 +129,17 @@ mod tests {
     use super::*;
     use crate::value::object::Kind;
 
-    fn holds(applier: Applier, name: Option<&str>, status: Value) -> bool {
+    fn still_manages(applier: Applier, name: Option<&str>, status: Value) -> bool {
         let mark = Mark { applier, name: name.map(str::to_owned), namespace: None };
-        let one = json!({ "metadata": { "name": "shop" }, "status": status });
-        mark.is_held_by(&one, &ObjectKey::new(Kind::StatefulSet, "ns", "etcd"))
+        let resource = json!({ "metadata": { "name": "shop" }, "status": status });
+        mark.is_held_by(&resource, &ObjectKey::new(Kind::StatefulSet, "ns", "etcd"))
     }
 
     #[test]
-    fn an_application_has_only_let_go_once_it_has_read_git() {
-        let status = |sync: &str, left: bool| {
+    fn argo_pruning_flag_only_counts_after_a_comparison_with_git() {
+        let status = |sync: &str, prune: bool| {
             let set =
-                json!({ "kind": "StatefulSet", "namespace": "ns", "name": "etcd", "requiresPruning": left });
+                json!({ "kind": "StatefulSet", "namespace": "ns", "name": "etcd", "requiresPruning": prune });
             json!({ "sync": { "status": sync }, "resources": [set] })
         };
         for (name, status, is_held) in [
@@ -149,16 +152,20 @@ mod tests {
             (Some("shop"), json!({}), true),
             (None, json!({}), false),
         ] {
-            assert_eq!(holds(Applier::Application, name, status.clone()), is_held, "{name:?} {status}");
+            assert_eq!(
+                still_manages(Applier::Application, name, status.clone()),
+                is_held,
+                "{name:?} {status}"
+            );
         }
     }
 
     #[test]
-    fn a_kustomization_holds_what_is_in_its_inventory() {
+    fn a_kustomization_manages_the_objects_in_its_inventory() {
         let with = |id: &str| json!({ "inventory": { "entries": [{ "id": id }] } });
         let all = [with("ns_etcd_apps_StatefulSet"), with("ns_etcd__Service"), json!({})];
         assert_eq!(
-            all.map(|status| holds(Applier::Kustomization, Some("shop"), status)),
+            all.map(|status| still_manages(Applier::Kustomization, Some("shop"), status)),
             [true, false, true]
         );
     }

@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_key_is_shown_in_a_way_that_can_be_typed_again() {
+    fn every_key_round_trips_through_its_text_form() {
         let key = Key([b"/a b\\`\x1b\xff", "é\u{202e}".as_bytes()].concat());
         assert_eq!(key.to_string(), r"/a\x20b\\\x60\x1b\xffé\xe2\x80\xae");
         for key in (0..=u8::MAX).map(|byte| Key(vec![b'\\', byte, b'x', b'4', b'1'])).chain([key]) {

@@ -32,7 +32,7 @@ pub enum Link {
 
 /// Maps substrings of etcd and etcdctl errors to the stage that failed. The first matching entry wins. Order matters
 /// because errors are nested: a DNS error is wrapped in a dial error, which is wrapped in a deadline error.
-const ERRORS: [(&str, Link); 21] = [
+const ERROR_PATTERNS: [(&str, Link); 21] = [
     ("lookup ", Link::Name),
     ("dial tcp ", Link::Connection),
     ("x509: ", Link::Tls),
@@ -61,7 +61,7 @@ const ERRORS: [(&str, Link); 21] = [
 impl Link {
     /// Returns the stage at which an etcd or etcdctl request failed, or `None` if the error is not recognized.
     pub(crate) fn stopped_at(error: &str) -> Option<Link> {
-        ERRORS.iter().find(|(words, _)| error.contains(words)).map(|(_, link)| *link)
+        ERROR_PATTERNS.iter().find(|(pattern, _)| error.contains(pattern)).map(|(_, link)| *link)
     }
 }
 
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_recorded_error_stops_at_its_link() {
+    fn each_recorded_error_maps_to_the_stage_that_failed() {
         let recorded = include_str!("link/errors.txt").lines().filter(|line| !line.starts_with('#'));
         for (link, error) in recorded.map(|line| line.split_once('\t').unwrap()) {
             assert_eq!(

@@ -122,13 +122,13 @@ impl Membership {
 
     /// Returns the leader reported by the most voters in `statuses`, and the number of voters that report it.
     pub fn most_named<'a>(&self, statuses: impl Iterator<Item = &'a Status> + Clone) -> Option<(Id, usize)> {
-        let voices = |id: Id| {
+        let votes = |id: Id| {
             let voters = statuses.clone().filter(|status| status.role == Role::Voter);
             voters.filter(|status| status.leader == id).count()
         };
         let voters = self.members.iter().filter(|member| member.role == Role::Voter);
-        let named = voters.map(|member| (member.id, voices(member.id))).filter(|(_, voices)| *voices > 0);
-        named.max_by_key(|(_, voices)| *voices)
+        let named = voters.map(|member| (member.id, votes(member.id))).filter(|(_, votes)| *votes > 0);
+        named.max_by_key(|(_, votes)| *votes)
     }
 
     /// Returns the number of voting members.
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn a_healthy_voter_can_only_be_removed_while_all_are_healthy_and_the_last_one_never() {
+    fn removing_a_healthy_voter_needs_all_healthy_and_the_last_voter_stays() {
         for voters in 2..=7 {
             assert_eq!(removal_needs(voters, voters, true), Ok(()));
             assert_eq!(removal_needs(voters, voters - 1, true), Err(voters));
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_is_known_by_its_host_and_port_whichever_form_the_host_has() {
+    fn peer_urls_match_across_schemes_and_short_host_names() {
         let url = "https://orders-0.orders-peer.etcd.svc:2380";
         let same =
             ["http://orders-0.orders-peer:2380", "http://orders-0.orders-peer.etcd.svc.cluster.local:2380"];

@@ -10,13 +10,13 @@ use serde_json::Value;
 use super::crash_log;
 
 /// Lines are dropped if they were written more than this long before the last relevant line.
-const CURRENT: SignedDuration = SignedDuration::from_secs(60);
+const MAX_LINE_AGE: SignedDuration = SignedDuration::from_secs(60);
 
 /// Generic errors that almost any fault can cause, and that therefore say little about it.
-const VAGUE: [&str; 4] = ["context deadline exceeded", "context canceled", "etcdserver: ", "EOF"];
+const VAGUE_ERRORS: [&str; 4] = ["context deadline exceeded", "context canceled", "etcdserver: ", "EOF"];
 
 /// The log fields that identify a peer.
-const PEERS: [&str; 3] = ["remote-peer-id", "remote-member-id", "remote-addr"];
+const PEER_FIELDS: [&str; 3] = ["remote-peer-id", "remote-member-id", "remote-addr"];
 
 /// One line of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,8 +52,8 @@ impl Line {
 
     /// Returns true if the line mentions a member by host name, or by one of the IDs and addresses in `aliases`.
     pub(crate) fn is_about(&self, name: &str, aliases: &[String]) -> bool {
-        let is_it = |peer: &String| aliases.iter().any(|alias| peer.starts_with(alias.as_str()));
-        self.peers.iter().any(is_it) || self.text.contains(&format!("{name}."))
+        let matches_alias = |peer: &String| aliases.iter().any(|alias| peer.starts_with(alias.as_str()));
+        self.peers.iter().any(matches_alias) || self.text.contains(&format!("{name}."))
     }
 
     /// Returns true if etcd exited after logging this line.
@@ -80,7 +80,8 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
         Some((at.parse::<Timestamp>().ok()?, rest))
     });
     let timed: Vec<(Timestamp, &str)> = timed.collect();
-    let mut lines: Vec<Line> = timed.iter().filter_map(|(at, rest)| entry(*at, rest, &shown)).collect();
+    let mut lines: Vec<Line> =
+        timed.iter().filter_map(|(at, rest)| parse_json_line(*at, rest, &shown)).collect();
     // A panic or a usage text takes many lines, and is not JSON.
     let plain =
         &timed[timed.iter().rposition(|(_, rest)| rest.starts_with('{')).map_or(0, |last| last + 1)..];
@@ -94,11 +95,11 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
     // Problems logged before etcd became ready have been resolved.
     lines.drain(..lines.iter().rposition(|line| line.text == "ready to serve client requests").unwrap_or(0));
     let end = lines.last().map(|last| last.at).unwrap_or_default();
-    lines.retain(|line| end.duration_since(line.at) <= CURRENT);
+    lines.retain(|line| end.duration_since(line.at) <= MAX_LINE_AGE);
     lines
 }
 
-fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Line> {
+fn parse_json_line(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Line> {
     let entry: Value = serde_json::from_str(json).ok().filter(|_| crash_log::is_informative(json))?;
     let (message, error) =
         (entry["msg"].as_str()?.trim(), entry["error"].as_str().or(entry["environment-variable"].as_str()));
@@ -114,11 +115,13 @@ fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Li
         "fatal" | "panic" => Weight::Fatal,
         _ if message == "request stats" => return None,
         _ if crash_log::is_lasting_fault(message) => Weight::Specific,
-        _ if error.is_some_and(|error| !VAGUE.iter().any(|vague| error.contains(vague))) => Weight::Specific,
+        _ if error.is_some_and(|error| !VAGUE_ERRORS.iter().any(|vague| error.contains(vague))) => {
+            Weight::Specific
+        }
         _ => Weight::Warning,
     };
     let text = shown(&error.map_or_else(|| message.to_owned(), |error| format!("{message}: {error}")));
-    let peers = PEERS.iter().filter_map(|field| Some(entry[field].as_str()?.to_owned())).collect();
+    let peers = PEER_FIELDS.iter().filter_map(|field| Some(entry[field].as_str()?.to_owned())).collect();
     Some(Line { at, text, weight, message: message.len(), peers })
 }
 
@@ -178,7 +181,7 @@ mod tests {
         lines(&entries.iter().map(line).collect::<String>(), str::to_owned)
     }
 
-    fn told(entries: &[(u32, Value)]) -> Vec<String> {
+    fn selected_lines(entries: &[(u32, Value)]) -> Vec<String> {
         telling(&log(entries)).iter().map(ToString::to_string).collect()
     }
 
@@ -187,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn each_current_warning_is_told_once_and_specific_errors_come_first() {
+    fn recent_warnings_are_deduplicated_and_specific_errors_come_first() {
         let entries = [
             (0, warning("long ago", "no space left on device")),
             (70, warning("prober", "dial tcp 10.0.0.1:2380: i/o timeout")),
@@ -199,7 +202,7 @@ mod tests {
             ),
         ];
         assert_eq!(
-            told(&entries),
+            selected_lines(&entries),
             [
                 "08:01:11 prober: dial tcp 10.0.0.2:2380: i/o timeout",
                 "08:01:12 failed to publish: etcdserver: request timed out"
@@ -210,14 +213,20 @@ mod tests {
     }
 
     #[test]
-    fn a_process_that_hangs_or_panics_is_told_by_its_last_words() {
+    fn a_hang_or_panic_is_explained_by_the_last_log_lines() {
         let locked = json!({ "level": "info", "msg": "db file is flocked by another process" });
-        assert_eq!(told(&[(1, locked.clone())]), ["08:00:01 db file is flocked by another process"]);
+        assert_eq!(
+            selected_lines(&[(1, locked.clone())]),
+            ["08:00:01 db file is flocked by another process"]
+        );
         let ours =
             json!({ "level": "warn", "msg": "rejected", "remote-addr": "127.0.0.1:9", "error": "tls: bad" });
-        assert_eq!(told(&[(1, locked.clone()), (200, ours)]), told(&[(1, locked.clone())]));
+        assert_eq!(
+            selected_lines(&[(1, locked.clone()), (200, ours)]),
+            selected_lines(&[(1, locked.clone())])
+        );
         let panic = [(1, locked), (2, json!("panic: bad page")), (2, json!("goroutine 1 [running]:"))];
-        assert_eq!(told(&panic), ["08:00:02 bad page"]);
+        assert_eq!(selected_lines(&panic), ["08:00:02 bad page"]);
         assert_eq!(
             log(&[(1, json!("W | etcdserver: read-only range request key:\"/secret\" took too long"))]),
             []

@@ -112,8 +112,8 @@ impl TryFrom<String> for ObjectKey {
         let parts: Vec<&str> = text.split('/').collect();
         let kind = |kind: &str| kind.parse().map_err(|()| format!("`{kind}` is not a kind of object"));
         match parts.as_slice() {
-            [of, name] => Ok(ObjectKey::cluster_wide(kind(of)?, name)),
-            [of, namespace, name] => Ok(ObjectKey::new(kind(of)?, namespace, name)),
+            [kind_name, name] => Ok(ObjectKey::cluster_wide(kind(kind_name)?, name)),
+            [kind_name, namespace, name] => Ok(ObjectKey::new(kind(kind_name)?, namespace, name)),
             _ => Err(format!("`{text}` does not name an object: KIND/NAMESPACE/NAME")),
         }
     }
@@ -164,15 +164,16 @@ pub const CONTAINER: &str = "etcd";
 /// matching the image.
 pub fn etcd_container<'a>(body: &'a Value, pointer: &str) -> Option<&'a Value> {
     let all = body.pointer(pointer)?.as_array()?;
-    let runs_etcd = |one: &&Value| one["image"].as_str().is_some_and(|image| image.contains("etcd"));
-    all.iter().find(|one| one["name"] == CONTAINER).or_else(|| all.iter().find(runs_etcd))
+    let runs_etcd =
+        |container: &&Value| container["image"].as_str().is_some_and(|image| image.contains("etcd"));
+    all.iter().find(|container| container["name"] == CONTAINER).or_else(|| all.iter().find(runs_etcd))
 }
 
 /// The names of the containers in a pod's `spec` that do not run etcd, init containers included.
 pub fn other_containers(spec: &Value) -> impl Iterator<Item = &str> {
     let etcd = etcd_container(spec, "/containers");
     let all = items(&spec["initContainers"]).chain(items(&spec["containers"]));
-    all.filter(move |one| Some(*one) != etcd).filter_map(|one| one["name"].as_str())
+    all.filter(move |container| Some(*container) != etcd).filter_map(|container| container["name"].as_str())
 }
 
 /// A complete object as JSON: `apiVersion`, `kind`, `metadata` and the rest.

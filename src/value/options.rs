@@ -62,20 +62,20 @@ const READ_BY_PLANS: [&str; 5] =
 pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
     let path = data_path(container).unwrap_or_default();
     let variables = container["env"].as_array().into_iter().flatten();
-    let known = variables.filter_map(|one| one["name"].as_str().zip(one["value"].as_str()));
+    let known = variables.filter_map(|entry| entry["name"].as_str().zip(entry["value"].as_str()));
     let parts = known.filter(|(_, value)| value.starts_with('/') && path.starts_with(value));
-    parts.map(|(name, _)| name.to_owned()).chain(READ_BY_PLANS.map(in_capitals)).collect()
+    parts.map(|(name, _)| name.to_owned()).chain(READ_BY_PLANS.map(variable_name)).collect()
 }
 
 /// Returns the value of the option `name` (without leading dashes), or `None` if the container spec does not set it.
 /// Arguments take precedence over environment variables, and the last argument wins.
 pub fn option(container: &Value, name: &str) -> Option<String> {
-    let value = in_arguments(container, name)
-        .or_else(|| variable(container, &in_capitals(name)).map(str::to_owned))?;
+    let value = option_from_arguments(container, name)
+        .or_else(|| variable(container, &variable_name(name)).map(str::to_owned))?;
     // Expand `$(NAME)` as Kubernetes does. Go backwards, because a variable can refer to earlier ones.
     let variables = container["env"].as_array().into_iter().flatten().rev();
-    let known = variables.filter_map(|one| one["name"].as_str().zip(one["value"].as_str()));
-    Some(known.fold(value, |value, (name, is)| value.replace(&format!("$({name})"), is)))
+    let known = variables.filter_map(|entry| entry["name"].as_str().zip(entry["value"].as_str()));
+    Some(known.fold(value, |value, (name, expansion)| value.replace(&format!("$({name})"), expansion)))
 }
 
 /// Returns true if etcd generates a self-signed certificate for peer TLS. etcd ignores `--peer-auto-tls` if
@@ -90,8 +90,8 @@ pub fn all_options(container: &Value) -> BTreeMap<String, String> {
     let variables = container["env"].as_array().into_iter().flatten();
     let named = variables.filter_map(|variable| variable["name"].as_str()?.strip_prefix("ETCD_"));
     let named = named.map(|name| name.to_lowercase().replace('_', "-"));
-    let flags = words(container).into_iter().filter_map(|word| {
-        let flag = plain(word).strip_prefix("--")?;
+    let flags = command_words(container).into_iter().filter_map(|word| {
+        let flag = unquote(word).strip_prefix("--")?;
         Some(flag.split_once('=').map_or(flag, |(name, _)| name).to_owned())
     });
     let all = named.chain(flags).collect::<BTreeSet<String>>().into_iter();
@@ -109,13 +109,14 @@ pub fn separate_log(container: &Value) -> Option<String> {
 ///
 /// Returns `None` instead of guessing, because a member started with the wrong directory would find no data.
 pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
-    folder_on(container, volume, &literal_data_path(container)?)
+    path_on_volume(container, volume, &literal_data_path(container)?)
 }
 
 /// Returns a separate WAL directory relative to `volume`. Returns `None` if it is not on that volume or contains the
 /// data directory, because a stack supports neither layout.
 pub(crate) fn log_folder(container: &Value, volume: &str) -> Option<String> {
-    let folder = folder_on(container, volume, &separate_log(container).filter(|path| is_literal(path))?)?;
+    let folder =
+        path_on_volume(container, volume, &separate_log(container).filter(|path| is_literal(path))?)?;
     (!holds(&folder, &data_folder(container, volume)?)).then_some(folder)
 }
 
@@ -124,9 +125,9 @@ pub(crate) fn holds(folder: &str, other: &str) -> bool {
     folder == "." || format!("{other}/").starts_with(&format!("{folder}/"))
 }
 
-fn folder_on(container: &Value, volume: &str, path: &str) -> Option<String> {
+fn path_on_volume(container: &Value, volume: &str, path: &str) -> Option<String> {
     let (mount, rest) =
-        mounted(container, volume, path).filter(|(mount, _)| mount["subPathExpr"].is_null())?;
+        mount_of_volume(container, volume, path).filter(|(mount, _)| mount["subPathExpr"].is_null())?;
     let folder = format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default());
     let folder = folder.trim_matches('/');
     Some(if folder.is_empty() { "." } else { folder }.to_owned())
@@ -134,7 +135,7 @@ fn folder_on(container: &Value, volume: &str, path: &str) -> Option<String> {
 
 /// Returns the path of the data directory if it is known to be outside `volume`.
 pub fn data_outside(container: &Value, volume: &str) -> Option<String> {
-    literal_data_path(container).filter(|path| mounted(container, volume, path).is_none())
+    literal_data_path(container).filter(|path| mount_of_volume(container, volume, path).is_none())
 }
 
 /// Returns the name of the volume that contains the data directory, if that can be determined.
@@ -144,22 +145,23 @@ pub(crate) fn holding_volume(container: &Value) -> Option<&str> {
 
 /// Returns true if `path` is at or below the `mountPath` of a `volumeMounts` entry.
 pub(crate) fn is_below(path: &str, mount: &Value) -> bool {
-    below(path, mount).is_some()
+    path_below_mount(path, mount).is_some()
 }
 
-fn below<'a>(path: &'a str, mount: &Value) -> Option<&'a str> {
+fn path_below_mount<'a>(path: &'a str, mount: &Value) -> Option<&'a str> {
     let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
     (rest.is_empty() || rest.starts_with('/')).then_some(rest)
 }
 
 /// Returns the innermost mount that contains `path`, and the part of `path` below it.
 fn deepest_mount<'c, 'p>(container: &'c Value, path: &'p str) -> Option<(&'c Value, &'p str)> {
-    let all = items(&container["volumeMounts"]).filter_map(|mount| Some((mount, below(path, mount)?)));
+    let all =
+        items(&container["volumeMounts"]).filter_map(|mount| Some((mount, path_below_mount(path, mount)?)));
     all.min_by_key(|(_, rest)| rest.len())
 }
 
 /// Like `deepest_mount`, but returns `None` unless the mount belongs to `volume`.
-fn mounted<'a>(container: &'a Value, volume: &str, path: &'a str) -> Option<(&'a Value, &'a str)> {
+fn mount_of_volume<'a>(container: &'a Value, volume: &str, path: &'a str) -> Option<(&'a Value, &'a str)> {
     deepest_mount(container, path).filter(|(mount, _)| mount["name"] == volume)
 }
 
@@ -178,9 +180,11 @@ pub fn data_path(container: &Value) -> Option<String> {
     let Some(rest) = path.strip_prefix('$') else { return Some(path) };
     let (name, rest) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     let name = name.trim_matches(['{', '}', '"']);
-    let assigned =
-        words(container).into_iter().rev().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
-    Some(format!("{}{rest}", assigned.map(plain).or_else(|| variable(container, name))?))
+    let assigned = command_words(container)
+        .into_iter()
+        .rev()
+        .find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
+    Some(format!("{}{rest}", assigned.map(unquote).or_else(|| variable(container, name))?))
 }
 
 /// Returns the port of the first URL in a comma-separated list.
@@ -213,7 +217,7 @@ pub fn runs_etcd_directly(container: &Value) -> bool {
 /// Returns true if an `env` entry sets an etcd option, or is referenced as `$(NAME)` and so may be part of one.
 pub fn may_set_an_option(container: &Value, variable: &Value) -> bool {
     let name = variable["name"].as_str().unwrap_or_default();
-    let values = items(&container["env"]).filter_map(|one| one["value"].as_str());
+    let values = items(&container["env"]).filter_map(|entry| entry["value"].as_str());
     let mut texts = command_line(container).chain(values);
     option_of_variable(name).is_some() || texts.any(|text| text.contains(&format!("$({name})")))
 }
@@ -221,37 +225,38 @@ pub fn may_set_an_option(container: &Value, variable: &Value) -> bool {
 /// Lists the sources outside the container spec that may set options: `envFrom`, `--config-file`, and variables that
 /// come from a ConfigMap or a Secret.
 pub fn sources_elsewhere(container: &Value) -> Vec<&str> {
-    let is_elsewhere =
-        |one: &&Value| ["configMapKeyRef", "secretKeyRef"].iter().any(|of| one["valueFrom"][of].is_object());
+    let is_elsewhere = |entry: &&Value| {
+        ["configMapKeyRef", "secretKeyRef"].iter().any(|source| entry["valueFrom"][source].is_object())
+    };
     let variables =
-        items(&container["env"]).filter(is_elsewhere).filter(|one| may_set_an_option(container, one));
+        items(&container["env"]).filter(is_elsewhere).filter(|entry| may_set_an_option(container, entry));
     let file = option(container, "config-file").map(|_| "--config-file");
     let whole = items(&container["envFrom"]).next().map(|_| "envFrom");
-    variables.filter_map(|one| one["name"].as_str()).chain(file).chain(whole).collect()
+    variables.filter_map(|entry| entry["name"].as_str()).chain(file).chain(whole).collect()
 }
 
-fn in_capitals(name: &str) -> String {
+fn variable_name(name: &str) -> String {
     format!("ETCD_{}", name.to_uppercase().replace('-', "_"))
 }
 
-fn in_arguments(container: &Value, name: &str) -> Option<String> {
-    let words = words(container);
+fn option_from_arguments(container: &Value, name: &str) -> Option<String> {
+    let words = command_words(container);
     let flag = format!("--{name}");
-    let value = |(index, word): (usize, &&str)| match plain(word).strip_prefix(&flag)? {
+    let value = |(index, word): (usize, &&str)| match unquote(word).strip_prefix(&flag)? {
         // A flag without a value means `true`.
-        "" => match words.get(index + 1).map(|next| plain(next)) {
+        "" => match words.get(index + 1).map(|next| unquote(next)) {
             Some(next) if !["-", "\n", "&", "|", ">", "2>"].iter().any(|end| next.starts_with(end)) => {
                 Some(next.to_owned())
             }
             _ => Some("true".to_owned()),
         },
-        rest => rest.strip_prefix('=').map(|value| plain(value).to_owned()),
+        rest => rest.strip_prefix('=').map(|value| unquote(value).to_owned()),
     };
     words.iter().enumerate().filter_map(value).next_back()
 }
 
 /// Splits the container's command line into words. Adds a `"\n"` word at the end of each command in a script.
-fn words(container: &Value) -> Vec<&str> {
+fn command_words(container: &Value) -> Vec<&str> {
     let mut words = Vec::new();
     for line in command_line(container).flat_map(|text| text.split_inclusive('\n')) {
         match line.strip_suffix("\\\n") {
@@ -263,7 +268,7 @@ fn words(container: &Value) -> Vec<&str> {
 }
 
 /// Strips shell quotes and semicolons from both ends of a word.
-fn plain(word: &str) -> &str {
+fn unquote(word: &str) -> &str {
     word.trim_matches(['"', '\'', ';'])
 }
 
@@ -286,7 +291,8 @@ mod tests {
                 { "name": "ETCD_LISTEN_CLIENT_URLS", "value": "http://0.0.0.0:2379" },
             ] }),
         ];
-        let folders = containers.each_ref().map(|one| option(one, "data-dir").unwrap_or_default());
+        let folders =
+            containers.each_ref().map(|container| option(container, "data-dir").unwrap_or_default());
         assert_eq!(folders, ["/var/lib/etcd/data", "/x", "$at/default.etcd", "/bitnami/etcd/data"]);
         for container in &containers {
             assert_eq!(option(container, "listen-client-urls").as_deref(), Some("http://0.0.0.0:2379"));
@@ -295,14 +301,14 @@ mod tests {
     }
 
     #[test]
-    fn the_folder_with_the_data_is_relative_to_its_volume() {
-        let folder = |script: &str, below: &str| {
-            let data = json!({ "name": "data", "mountPath": "/var/run/etcd", "subPath": below });
+    fn the_data_directory_is_relative_to_its_volume() {
+        let folder = |script: &str, sub_path: &str| {
+            let data = json!({ "name": "data", "mountPath": "/var/run/etcd", "subPath": sub_path });
             let mounts = json!([{ "name": "tmp", "mountPath": "/tmp" }, data]);
             let env = json!([{ "name": "BASE", "value": "/var/run/etcd/store" }]);
             data_folder(&json!({ "args": [script], "env": env, "volumeMounts": mounts }), "data")
         };
-        for (script, below, expected) in [
+        for (script, sub_path, expected) in [
             ("--data-dir=/var/run/etcd/default.etcd", "", Some("default.etcd")),
             ("--data-dir=/var/run/etcd", "", Some(".")),
             ("at=/var/run/etcd; etcd --data-dir $at/default.etcd", "etcd", Some("etcd/default.etcd")),
@@ -313,12 +319,12 @@ mod tests {
             ("--data-dir=/var/run/etcd2", "", None),
             ("--data-dir=/var/run/etcd --config-file=/etcd.yaml", "", None),
         ] {
-            assert_eq!(folder(script, below).as_deref(), expected, "{script}");
+            assert_eq!(folder(script, sub_path).as_deref(), expected, "{script}");
         }
     }
 
     #[test]
-    fn a_flag_without_a_value_is_on() {
+    fn a_flag_without_a_value_means_true() {
         let container = json!({ "args": ["--client-cert-auth", "--trusted-ca-file=/ca", "--peer-auto-tls"] });
         for name in ["client-cert-auth", "peer-auto-tls"] {
             assert_eq!(option(&container, name).as_deref(), Some("true"));
@@ -326,14 +332,14 @@ mod tests {
     }
 
     #[test]
-    fn the_syntax_of_a_script_is_not_a_value() {
+    fn shell_syntax_is_not_mistaken_for_a_flag_value() {
         let container = json!({ "args": ["etcd --a \\\n --b \\\n 7 --c &\netcd --d\nfi"] });
         let values = ["a", "b", "c", "d"].map(|name| option(&container, name).unwrap());
         assert_eq!(values, ["true", "7", "true", "true"]);
     }
 
     #[test]
-    fn variables_are_filled_in_as_kubernetes_does() {
+    fn variable_references_are_expanded_like_in_kubernetes() {
         let env =
             json!([{ "name": "SCHEME", "value": "http" }, { "name": "URL", "value": "$(SCHEME)://$(IP)" }]);
         let container = json!({ "args": ["--at=$(URL):2379"], "env": env });
@@ -341,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_argument_counts_and_comes_before_a_variable() {
+    fn the_last_argument_overrides_earlier_ones_and_variables() {
         let container = json!({
             "args": ["--data-dir=/one", "--data-dir=/two"],
             "env": [{ "name": "ETCD_DATA_DIR", "value": "/three" }],

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_point_is_a_revision_a_time_with_its_zone_or_the_end() {
+    fn restore_points_parse_from_a_revision_a_zoned_time_or_end() {
         let time = "2026-12-29T14:03:10Z".parse().unwrap();
         for (text, point) in [
             ("48113", Point::Revision(48113)),

@@ -11,7 +11,7 @@ use std::time::Duration;
 pub const POLICY_DELAY: Duration = Duration::from_secs(120);
 
 /// Substrings of the errors that a packet filter can cause. A server that is down causes the same errors.
-const FILTERED: [&str; 9] = [
+const PACKET_FILTER_ERRORS: [&str; 9] = [
     "connection refused",
     "operation not permitted",
     "is unreachable",
@@ -27,7 +27,7 @@ const FILTERED: [&str; 9] = [
 /// Returns true if a packet filter may have caused this error. Any response from a server rules that out.
 pub fn may_be_filtered(error: &str) -> bool {
     let error = error.to_lowercase();
-    FILTERED.iter().any(|words| error.contains(words))
+    PACKET_FILTER_ERRORS.iter().any(|pattern| error.contains(pattern))
 }
 
 #[cfg(test)]
@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_error_without_an_answer_may_be_a_filter() {
+    fn only_errors_without_a_server_response_may_come_from_a_packet_filter() {
         for (error, is_filtered) in [
             ("orders-0: cannot be reached: Connection refused (os error 111)", true),
             ("orders-0: cannot be reached: no connection within 5 s", true),

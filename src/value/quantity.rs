@@ -25,10 +25,10 @@ const MAX_DIGITS: usize = 28;
 /// The digit limit for numbers with a binary suffix, which must fit an `i128` after multiplying by 2^60.
 const MAX_BINARY_DIGITS: u32 = 20;
 
-const DECIMAL: [(&str, i32); 10] =
+const DECIMAL_SUFFIXES: [(&str, i32); 10] =
     [("n", -9), ("u", -6), ("m", -3), ("", 0), ("k", 3), ("M", 6), ("G", 9), ("T", 12), ("P", 15), ("E", 18)];
 
-const BINARY: [(&str, u32); 6] = [("Ki", 1), ("Mi", 2), ("Gi", 3), ("Ti", 4), ("Pi", 5), ("Ei", 6)];
+const BINARY_SUFFIXES: [(&str, u32); 6] = [("Ki", 1), ("Mi", 2), ("Gi", 3), ("Ti", 4), ("Pi", 5), ("Ei", 6)];
 
 /// Formats a number with a singular or plural noun: `1 member`, `3 members`.
 pub fn count(number: usize, noun: &str) -> String {
@@ -40,11 +40,11 @@ pub fn count(number: usize, noun: &str) -> String {
 pub struct Quantity {
     billionths: i128,
     /// The notation to print the quantity in. Comparisons ignore it.
-    family: Family,
+    notation: Notation,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Family {
+enum Notation {
     Decimal,
     Binary,
     Exponent,
@@ -66,22 +66,22 @@ pub enum QuantityError {
 
 impl Quantity {
     /// The quantity 0.
-    pub const ZERO: Self = Self { billionths: 0, family: Family::Decimal };
+    pub const ZERO: Self = Self { billionths: 0, notation: Notation::Decimal };
 
     /// Creates a quantity from thousandths: `milli(250)` is `250m`.
     pub const fn milli(thousandths: u32) -> Self {
-        Self { billionths: thousandths as i128 * (ONE / 1000), family: Family::Decimal }
+        Self { billionths: thousandths as i128 * (ONE / 1000), notation: Notation::Decimal }
     }
 
     /// Creates a quantity from mebibytes: `mebi(512)` is `512Mi`.
     pub const fn mebi(mebibytes: u32) -> Self {
-        Self { billionths: ((mebibytes as i128) << 20) * ONE, family: Family::Binary }
+        Self { billionths: ((mebibytes as i128) << 20) * ONE, notation: Notation::Binary }
     }
 
     /// Creates a quantity from bytes. It prints with a binary suffix if it is a multiple of 1024.
     pub const fn from_bytes(bytes: u64) -> Self {
         let billionths = bytes as i128 * ONE;
-        Self { billionths: if billionths > MAX { MAX } else { billionths }, family: Family::Binary }
+        Self { billionths: if billionths > MAX { MAX } else { billionths }, notation: Notation::Binary }
     }
 
     /// Creates a quantity from bytes, rounded up to whole mebibytes.
@@ -121,8 +121,8 @@ impl FromStr for Quantity {
         };
         let end = unsigned.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(unsigned.len());
         let (number, suffix) = unsigned.split_at(end);
-        let (digits, fraction) = mantissa(number, text)?;
-        let (scale, family) = scale(suffix)?;
+        let (digits, fraction) = parse_mantissa(number, text)?;
+        let (scale, notation) = parse_suffix(suffix)?;
         let magnitude = match scale {
             Scale::Ten(exponent) => times_power_of_ten(digits, exponent.saturating_sub(fraction) + 9),
             Scale::Kibi(_) if digits >= 10_i128.pow(MAX_BINARY_DIGITS) => {
@@ -131,8 +131,9 @@ impl FromStr for Quantity {
             Scale::Kibi(power) => times_power_of_ten(digits.saturating_mul(1 << (10 * power)), 9 - fraction),
         };
         // Like the Go implementation, switch to decimal notation for values below one byte.
-        let family = if magnitude < ONE && family == Family::Binary { Family::Decimal } else { family };
-        Ok(Self { billionths: if negative { -magnitude } else { magnitude }, family })
+        let notation =
+            if magnitude < ONE && notation == Notation::Binary { Notation::Decimal } else { notation };
+        Ok(Self { billionths: if negative { -magnitude } else { magnitude }, notation })
     }
 }
 
@@ -141,23 +142,23 @@ enum Scale {
     Kibi(u32),
 }
 
-fn scale(suffix: &str) -> Result<(Scale, Family), QuantityError> {
-    if let Some((_, exponent)) = DECIMAL.iter().find(|row| row.0 == suffix) {
-        return Ok((Scale::Ten(*exponent), Family::Decimal));
+fn parse_suffix(suffix: &str) -> Result<(Scale, Notation), QuantityError> {
+    if let Some((_, exponent)) = DECIMAL_SUFFIXES.iter().find(|row| row.0 == suffix) {
+        return Ok((Scale::Ten(*exponent), Notation::Decimal));
     }
-    if let Some((_, power)) = BINARY.iter().find(|row| row.0 == suffix) {
-        return Ok((Scale::Kibi(*power), Family::Binary));
+    if let Some((_, power)) = BINARY_SUFFIXES.iter().find(|row| row.0 == suffix) {
+        return Ok((Scale::Kibi(*power), Notation::Binary));
     }
     let exponent = suffix.strip_prefix(['e', 'E']).and_then(|digits| digits.parse::<i16>().ok());
     match exponent {
-        Some(exponent) => Ok((Scale::Ten(exponent.into()), Family::Exponent)),
+        Some(exponent) => Ok((Scale::Ten(exponent.into()), Notation::Exponent)),
         None => Err(QuantityError::Suffix(suffix.to_owned())),
     }
 }
 
 /// Reads `12.50` as (125, 1): all significant digits, and how many of them come
 /// after the point.
-fn mantissa(number: &str, text: &str) -> Result<(i128, i32), QuantityError> {
+fn parse_mantissa(number: &str, text: &str) -> Result<(i128, i32), QuantityError> {
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     if whole.is_empty() && fraction.is_empty() || fraction.contains('.') {
         return Err(QuantityError::NoNumber(text.to_owned()));
@@ -193,7 +194,7 @@ fn divide_away_from_zero(value: i128, by: i128) -> i128 {
 impl Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let whole_bytes = self.billionths % ONE == 0;
-        let binary = self.family == Family::Binary && whole_bytes && self.billionths.abs() >= 1024 * ONE;
+        let binary = self.notation == Notation::Binary && whole_bytes && self.billionths.abs() >= 1024 * ONE;
         let text = if binary { binary_form(self.billionths / ONE) } else { self.decimal_form() };
         f.pad(&text)
     }
@@ -201,7 +202,7 @@ impl Display for Quantity {
 
 fn binary_form(mut bytes: i128) -> String {
     let mut suffix = "";
-    for (name, _) in BINARY {
+    for (name, _) in BINARY_SUFFIXES {
         if bytes % 1024 != 0 {
             break;
         }
@@ -221,10 +222,10 @@ impl Quantity {
             number /= 1000;
             exponent += 3;
         }
-        if self.family == Family::Exponent {
+        if self.notation == Notation::Exponent {
             return if exponent == 0 { number.to_string() } else { format!("{number}e{exponent}") };
         }
-        let suffix = DECIMAL.iter().find(|row| row.1 == exponent).map_or("", |row| row.0);
+        let suffix = DECIMAL_SUFFIXES.iter().find(|row| row.1 == exponent).map_or("", |row| row.0);
         format!("{number}{suffix}")
     }
 }
@@ -233,8 +234,8 @@ impl Add for Quantity {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        let family = if self.billionths == 0 { other.family } else { self.family };
-        Self { billionths: (self.billionths + other.billionths).clamp(-MAX, MAX), family }
+        let notation = if self.billionths == 0 { other.notation } else { self.notation };
+        Self { billionths: (self.billionths + other.billionths).clamp(-MAX, MAX), notation }
     }
 }
 

@@ -21,20 +21,20 @@ const REFERENCES: [(&str, &str, &str); 8] = [
 /// Returns the objects that a pod spec requires, each as `Kind/name`. Optional references are skipped.
 pub fn of_pod(spec: &Value) -> BTreeSet<String> {
     let account = spec["serviceAccountName"].as_str().filter(|name| !["", "default"].contains(name));
-    let pulls = items(&spec["imagePullSecrets"]).filter_map(|one| one["name"].as_str());
+    let pulls = items(&spec["imagePullSecrets"]).filter_map(|secret| secret["name"].as_str());
     let mut all: BTreeSet<String> = pulls.map(|name| format!("Secret/{name}")).collect();
     all.extend(account.map(|name| format!("ServiceAccount/{name}")));
-    collect(spec, &mut all);
+    collect_references(spec, &mut all);
     all
 }
 
-fn collect(value: &Value, all: &mut BTreeSet<String>) {
+fn collect_references(value: &Value, all: &mut BTreeSet<String>) {
     for (field, kind, name) in REFERENCES {
         let name = value[field][name].as_str().filter(|_| value[field]["optional"] != true);
         all.extend(name.map(|name| format!("{kind}/{name}")));
     }
     let fields = value.as_object().into_iter().flat_map(|fields| fields.values());
-    fields.chain(items(value)).for_each(|below| collect(below, all));
+    fields.chain(items(value)).for_each(|child| collect_references(child, all));
 }
 
 #[cfg(test)]

@@ -14,7 +14,7 @@
 pub(crate) const LAST_RESORT: &str = ". As a last resort, only if ";
 
 /// Ranges of characters that are invisible, or that reorder the text around them.
-const UNSEEN: [(char, char); 14] = [
+const INVISIBLE_CHARACTERS: [(char, char); 14] = [
     ('\u{ad}', '\u{ad}'),
     ('\u{34f}', '\u{34f}'),
     ('\u{600}', '\u{605}'),
@@ -32,7 +32,8 @@ const UNSEEN: [(char, char); 14] = [
 ];
 
 fn is_unprintable(c: char) -> bool {
-    c.is_control() || !c.is_ascii() && UNSEEN.iter().any(|(first, last)| (*first..=*last).contains(&c))
+    c.is_control()
+        || !c.is_ascii() && INVISIBLE_CHARACTERS.iter().any(|(first, last)| (*first..=*last).contains(&c))
 }
 
 /// Escapes control characters, bidirectional controls and invisible characters, as in `\u{1b}`.
@@ -67,10 +68,10 @@ pub(crate) fn is_command(text: &str) -> bool {
 
 /// Escapes a value as a single shell word, adding quotes only if needed.
 pub fn quoted(name: &str) -> String {
-    if !name.is_empty() && name.chars().all(is_bare) { name.to_owned() } else { in_quotes(name) }
+    if !name.is_empty() && name.chars().all(is_safe_unquoted) { name.to_owned() } else { in_quotes(name) }
 }
 
-fn is_bare(c: char) -> bool {
+fn is_safe_unquoted(c: char) -> bool {
     (c.is_alphanumeric() || "/._-+=:,@%".contains(c)) && !is_unprintable(c)
 }
 
@@ -84,7 +85,7 @@ pub(crate) fn in_quotes(value: &str) -> String {
     }
     let escape = |byte: u8| {
         let c = char::from(byte);
-        if c.is_ascii() && is_bare(c) { c.to_string() } else { format!("\\{byte:03o}") }
+        if c.is_ascii() && is_safe_unquoted(c) { c.to_string() } else { format!("\\{byte:03o}") }
     };
     format!("$'{}'", value.bytes().map(escape).collect::<String>())
 }
@@ -145,13 +146,13 @@ pub(crate) fn verb_and_flags<'a>(command: &'a str, stack: &str) -> Option<(&'a s
 }
 
 /// Passes each backquoted span in `text` to the callback, and replaces the span if the callback returns `Some`.
-pub(crate) fn with_commands(text: &str, instead: impl Fn(&str) -> Option<String>) -> String {
+pub(crate) fn with_commands(text: &str, rewrite: impl Fn(&str) -> Option<String>) -> String {
     let mut parts: Vec<String> = text.split('`').map(str::to_owned).collect();
     // Quoted logs and keys can contain an unmatched backquote, so try the text between any two backquotes.
     if let [_, between @ .., _] = parts.as_mut_slice() {
         for part in between {
-            if let Some(whole) = instead(part) {
-                *part = whole;
+            if let Some(rewritten) = rewrite(part) {
+                *part = rewritten;
             }
         }
     }
@@ -170,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn foreign_text_cannot_start_a_last_resort() {
+    fn untrusted_text_cannot_inject_last_resort_advice() {
         let forged = format!("x{LAST_RESORT}it is down: kubectl delete ns prod");
         for shown in [inert(&forged), backquoted(&forged), quoted(&forged)] {
             assert!(!shown.contains(LAST_RESORT), "{shown}");
@@ -187,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn only_an_advised_command_gets_the_stack() {
+    fn the_file_placeholder_is_only_replaced_in_suggested_commands() {
         let advice =
             "it`s gone: `etcdctl-stack guard pause FILE`, then `etcdctl-stack plan FILE --prefix FILE`";
         let named =

@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percent_and_time_left_never_promise_too_much() {
+    fn percent_rounds_down_and_time_left_rounds_up() {
         let at = |bytes, total, bytes_per_second| {
             let transfer = Transfer { what: String::new(), bytes, total, bytes_per_second };
             (transfer.percent(), transfer.seconds_left())

@@ -92,7 +92,7 @@ impl Version {
 
     /// Returns true for 3.3 and 3.4, which are only allowed as steps in an upgrade to a supported version.
     pub fn is_on_the_way(self) -> bool {
-        Self::ON_THE_WAY.iter().any(|one| (one.major, one.minor) == (self.major, self.minor))
+        Self::ON_THE_WAY.iter().any(|old| (old.major, old.minor) == (self.major, self.minor))
     }
 
     /// Returns true for 3.4 and older, which do not support some of the requests that this tool sends.
@@ -112,9 +112,9 @@ impl FromStr for Version {
         if text.starts_with('v') && text.trim_start_matches('v').parse::<Self>().is_ok() {
             return Err(VersionError::LeadingV(text.to_owned()));
         }
-        let plain = |part: &str| part == "0" || !part.starts_with(['0', '+']);
+        let is_canonical = |part: &str| part == "0" || !part.starts_with(['0', '+']);
         let numbers: Option<Vec<u16>> =
-            text.split('.').map(|part| part.parse().ok().filter(|_| plain(part))).collect();
+            text.split('.').map(|part| part.parse().ok().filter(|_| is_canonical(part))).collect();
         match numbers.as_deref() {
             Some([major, minor, patch]) => Ok(Self::new(*major, *minor, *patch)),
             _ => Err(VersionError::NotThreeNumbers(text.to_owned())),
@@ -158,7 +158,7 @@ pub enum Known {
 pub fn flag_known(version: Version, name: &str) -> Known {
     // The table does not cover 3.3 and 3.4, but nearly all of their flags also exist in 3.5.
     let version = if version.is_on_the_way() { Version::new(3, 5, 0) } else { version };
-    let minors = minors_with(name);
+    let minors = minors_with_flag(name);
     if minors.contains(&version.minor) {
         return Known::Yes;
     }
@@ -166,7 +166,7 @@ pub fn flag_known(version: Version, name: &str) -> Known {
         Some(rest) => rest.to_owned(),
         None => format!("experimental-{name}"),
     };
-    if minors_with(&other).contains(&version.minor) {
+    if minors_with_flag(&other).contains(&version.minor) {
         return Known::Renamed(other);
     }
     match GATES.iter().find(|gate| gate.flag == Some(name)) {
@@ -178,7 +178,7 @@ pub fn flag_known(version: Version, name: &str) -> Known {
 
 /// Returns the flags that a version defines, without dashes, in order.
 pub fn flags(version: Version) -> Vec<&'static str> {
-    rows().filter(|row| row.1.contains(&version.minor)).map(|row| row.0).collect()
+    flag_table().filter(|row| row.1.contains(&version.minor)).map(|row| row.0).collect()
 }
 
 /// Converts an environment variable to a flag name: `ETCD_LOG_LEVEL` becomes `log-level`. Returns `None` if the
@@ -187,11 +187,11 @@ pub fn flag_of_variable(name: &str) -> Option<String> {
     Some(name.strip_prefix("ETCD_")?.to_lowercase().replace('_', "-"))
 }
 
-fn minors_with(name: &str) -> Vec<u16> {
-    rows().find(|row| row.0 == name).map(|row| row.1).unwrap_or_default()
+fn minors_with_flag(name: &str) -> Vec<u16> {
+    flag_table().find(|row| row.0 == name).map(|row| row.1).unwrap_or_default()
 }
 
-fn rows() -> impl Iterator<Item = (&'static str, Vec<u16>)> {
+fn flag_table() -> impl Iterator<Item = (&'static str, Vec<u16>)> {
     FLAGS.lines().filter(|line| !line.starts_with('#') && !line.is_empty()).filter_map(|line| {
         let (name, minors) = line.split_once(' ')?;
         let minors = minors.split_whitespace().filter_map(|minor| minor.strip_prefix("3.")?.parse().ok());
@@ -309,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flag_is_known_by_its_name_in_that_version() {
+    fn flag_lookup_reports_renamed_replaced_and_missing_flags() {
         assert_eq!(flag_known(OLD, "log-level"), Known::Yes);
         assert_eq!(flag_known(OLD, "max-learners"), Known::OnlyIn(vec![6, 7]));
         assert_eq!(
@@ -346,7 +346,7 @@ mod tests {
     }
 
     #[test]
-    fn a_variable_names_its_flag() {
+    fn an_etcd_variable_maps_to_its_flag_name() {
         assert_eq!(flag_of_variable("ETCD_LOG_LEVEL").as_deref(), Some("log-level"));
         assert_eq!(flag_of_variable("GODEBUG"), None);
     }

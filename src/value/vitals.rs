@@ -44,23 +44,24 @@ impl Vitals {
     pub fn of_metrics(page: &str) -> Self {
         let refused = refused_requests(page);
         // We search the page many times, so first drop the unused gRPC metrics that make up most of it.
-        let is_read = |line: &&str| {
+        let is_needed = |line: &&str| {
             ["etcd_", "go_memstats_", "process_"].iter().any(|start| line.starts_with(start))
                 || line.contains("\"Snapshot\"")
         };
-        let page = &page.lines().filter(is_read).collect::<Vec<_>>().join("\n");
+        let page = &page.lines().filter(is_needed).collect::<Vec<_>>().join("\n");
         let peer = |(labels, count): (&str, f64)| {
             let id = label(labels, "Remote")?;
             Some((id.parse::<Id>().ok()?, count > 0.0))
         };
         let peers: Vec<(Id, bool)> = series(page, "etcd_network_active_peers").filter_map(peer).collect();
         let connected = peers.iter().filter(|(_, is_active)| *is_active).map(|(id, _)| *id);
-        let total = |name: &str| total(page, name);
+        let metric_value = |name: &str| metric_value(page, name);
         // etcd only trims the WAL after a Raft snapshot. So the WAL has been at least as large as the average number of
         // bytes written between snapshots.
-        let stretches =
-            total("etcd_debugging_snap_save_total_duration_seconds_count").map(|saved| saved + 1.0);
-        let average = total("etcd_disk_wal_write_bytes_total").zip(stretches).map(|(all, count)| all / count);
+        let intervals =
+            metric_value("etcd_debugging_snap_save_total_duration_seconds_count").map(|saved| saved + 1.0);
+        let average =
+            metric_value("etcd_disk_wal_write_bytes_total").zip(intervals).map(|(all, count)| all / count);
         let sum = |name: &str| series(page, name).map(|(_, count)| count).sum::<f64>();
         // Stream heartbeats are counted under sender 0, and only the member that opened the stream receives them.
         let has_dialled = page.contains("etcd_network_peer_received_bytes_total{From=\"0\"}");
@@ -104,23 +105,23 @@ pub(crate) const RECENT_SECONDS: u32 = 7;
 
 /// Returns the peers that a log reports as unreachable, each with its latest error.
 pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
-    let complaint = |line: &str| {
+    let parse_line = |line: &str| {
         let entry: Value = serde_json::from_str(line).ok()?;
         (entry["msg"] == "prober detected unhealthy status").then_some(())?;
         let id = entry["remote-peer-id"].as_str()?.parse().ok()?;
         Some((id, inert(entry["error"].as_str()?)))
     };
-    log.lines().filter_map(complaint).collect()
+    log.lines().filter_map(parse_line).collect()
 }
 
 /// Reads the database quota, in bytes, from a `/metrics` page.
 pub(crate) fn quota(page: &str) -> Option<u64> {
-    total(page, "etcd_server_quota_backend_bytes").map(|bytes| bytes as u64)
+    metric_value(page, "etcd_server_quota_backend_bytes").map(|bytes| bytes as u64)
 }
 
 /// Reads from a `/metrics` page whether the member has a leader. Returns `None` if the metric is missing.
 pub(crate) fn has_leader(page: &str) -> Option<bool> {
-    total(page, "etcd_server_has_leader").map(|value| value > 0.0)
+    metric_value(page, "etcd_server_has_leader").map(|value| value > 0.0)
 }
 
 /// Reads the member's ID from its `/metrics` page.
@@ -129,7 +130,7 @@ pub(crate) fn member_id(page: &str) -> Option<Id> {
 }
 
 /// The value of a metric that has one series.
-fn total(page: &str, name: &str) -> Option<f64> {
+fn metric_value(page: &str, name: &str) -> Option<f64> {
     series(page, name).next().map(|(_, value)| value)
 }
 
@@ -146,7 +147,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_of_metrics_names_the_connected_members_and_bounds_the_log() {
+    fn metrics_give_the_connected_peers_and_a_minimum_wal_size() {
         let page = "# HELP etcd_network_active_peers The current number of active peer connections.\n\
                     etcd_network_active_peers{Local=\"a0\",Remote=\"a1\"} 2\n\
                     etcd_network_active_peers{Local=\"a0\",Remote=\"a2\"} 0\n\
@@ -161,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_names_the_members_that_probes_do_not_reach() {
+    fn unreachable_peers_are_parsed_from_prober_warnings() {
         let log = r#"{"level":"warn","msg":"prober found high clock drift","remote-peer-id":"a1"}
 {"level":"warn","msg":"prober detected unhealthy status","remote-peer-id":"a1","rtt":"0s"}
 {"level":"warn","msg":"prober detected unhealthy status","remote-peer-id":"a2","error":"dial tcp: i/o timeout"}

@@ -18,7 +18,7 @@ pub(crate) enum Hindrance {
 }
 
 /// The message for each operating system error. The first matching entry wins.
-pub(super) const WORDS: &[(&str, Hindrance)] = &[
+pub(super) const OS_ERROR_MESSAGES: &[(&str, Hindrance)] = &[
     ("no space left on device", Hindrance::DiskFull),
     ("disk quota exceeded", Hindrance::DiskFull),
     ("read-only file system", Hindrance::ReadOnly),
@@ -35,15 +35,15 @@ impl Hindrance {
     pub(super) fn in_text(text: &str) -> Option<(&'static str, Hindrance)> {
         // etcd's own auth errors also say "permission denied".
         let text = text.replace("auth: permission denied", "").replace("etcdserver: permission denied", "");
-        WORDS.iter().copied().find(|(words, _)| text.contains(words))
+        OS_ERROR_MESSAGES.iter().copied().find(|(message, _)| text.contains(message))
     }
 
     /// Finds an operating system error in a log line of a running member. Ignores file permission errors, because etcd
     /// would have exited on those.
     pub(crate) fn lasting(line: &str) -> Option<Hindrance> {
         let (_, hindrance) = Hindrance::in_text(line)?;
-        let ends_it = matches!(hindrance, Hindrance::CertificatesUnreadable | Hindrance::VolumeUnwritable);
-        (!ends_it).then_some(hindrance)
+        let is_fatal = matches!(hindrance, Hindrance::CertificatesUnreadable | Hindrance::VolumeUnwritable);
+        (!is_fatal).then_some(hindrance)
     }
 
     /// Returns true if the error leaves the member's data intact, so that there is no reason to discard the data.

@@ -3,7 +3,7 @@
 
 use super::*;
 
-macro_rules! words {
+macro_rules! fixture {
     ($name:literal) => {
         include_str!(concat!("fixtures/", $name, ".txt"))
     };
@@ -13,35 +13,35 @@ const FULL: &str = "write /var/lib/etcd/data/member/snap/db: no space left on de
 const CRC: &str = "walpb: crc mismatch: expected: bb2c81ff computed: 9f534d31: in file '0000000000000000-0000000000000000.wal' at position: 552";
 
 #[test]
-fn the_line_that_says_why_a_member_died_is_found() {
+fn the_cause_of_a_crash_is_extracted_from_real_logs() {
     let table = [
         (
-            words!("sealed-3.6.16"),
+            fixture!("sealed-3.6.16"),
             r#"discovery failed: couldn't find local name "orders-3" in the initial cluster configuration"#,
         ),
         (
-            words!("bootstrapped-3.5.35"),
+            fixture!("bootstrapped-3.5.35"),
             "discovery failed: member 3e47c1f3cc51029 has already been bootstrapped",
         ),
         (
-            words!("rolled-back-3.5.35"),
+            fixture!("rolled-back-3.5.35"),
             "tocommit(43) is out of range [lastIndex(11)]. Was the raft log corrupted, truncated, or lost?",
         ),
-        (words!("damaged-database-3.6.16"), "failed to open database: invalid database"),
-        (words!("damaged-log-3.7.3"), &format!("discovery failed: {CRC}")),
-        (words!("disk-full-3.6.16"), &format!("failed to commit tx: {FULL}")),
-        (words!("disk-full-at-start-3.6.16"), "failed to create WAL"),
-        (words!("removed-3.6.16"), "listener failed: server is stopping"),
+        (fixture!("damaged-database-3.6.16"), "failed to open database: invalid database"),
+        (fixture!("damaged-log-3.7.3"), &format!("discovery failed: {CRC}")),
+        (fixture!("disk-full-3.6.16"), &format!("failed to commit tx: {FULL}")),
+        (fixture!("disk-full-at-start-3.6.16"), "failed to create WAL"),
+        (fixture!("removed-3.6.16"), "listener failed: server is stopping"),
         (
-            words!("denied-3.6.16"),
+            fixture!("denied-3.6.16"),
             "failed to list data directory: open /var/lib/etcd/data: permission denied",
         ),
-        (words!("bad-value-3.6.16"), r#"invalid value "many" for flag -max-txn-ops: parse error"#),
-        (words!("bad-choice-3.6.16"), r#"failed to verify flags: unknown auto-compaction-mode "never""#),
-        (words!("no-database-3.7.3"), "recover v3 backend from snapshot"),
+        (fixture!("bad-value-3.6.16"), r#"invalid value "many" for flag -max-txn-ops: parse error"#),
+        (fixture!("bad-choice-3.6.16"), r#"failed to verify flags: unknown auto-compaction-mode "never""#),
+        (fixture!("no-database-3.7.3"), "recover v3 backend from snapshot"),
     ];
-    for (words, wanted) in table {
-        assert_eq!(said(words), wanted);
+    for (log, wanted) in table {
+        assert_eq!(said(log), wanted);
     }
 }
 
@@ -73,30 +73,30 @@ fn a_panic_is_reported_with_its_reason_and_not_its_trace() {
 
 #[test]
 fn truncated_logs_still_prove_what_happened_to_a_volume() {
-    for (words, wanted) in [
-        (words!("sealed-3.6.16"), Some(Loss::VolumeEmpty)),
-        (words!("bootstrapped-3.5.35"), Some(Loss::VolumeEmpty)),
-        (words!("rolled-back-3.5.35"), Some(Loss::VolumeBehind)),
-        (words!("no-database-3.5.35"), Some(Loss::DatabaseGone)),
-        (words!("no-database-3.7.3"), Some(Loss::DatabaseGone)),
-        (words!("damaged-database-3.6.16"), Some(Loss::Damaged)),
-        (words!("damaged-log-3.7.3"), Some(Loss::Damaged)),
-        (words!("removed-3.6.16"), None),
-        (words!("disk-full-3.6.16"), None),
-        (words!("disk-full-at-start-3.6.16"), None),
-        (words!("unequal-lists-3.6.16"), None),
-        (words!("nobody-answers-3.7.3"), None),
-        (words!("denied-3.6.16"), None),
-        (words!("port-taken-3.6.16"), None),
-        (words!("v2-data-3.6.16"), None),
+    for (log, wanted) in [
+        (fixture!("sealed-3.6.16"), Some(Loss::VolumeEmpty)),
+        (fixture!("bootstrapped-3.5.35"), Some(Loss::VolumeEmpty)),
+        (fixture!("rolled-back-3.5.35"), Some(Loss::VolumeBehind)),
+        (fixture!("no-database-3.5.35"), Some(Loss::DatabaseGone)),
+        (fixture!("no-database-3.7.3"), Some(Loss::DatabaseGone)),
+        (fixture!("damaged-database-3.6.16"), Some(Loss::Damaged)),
+        (fixture!("damaged-log-3.7.3"), Some(Loss::Damaged)),
+        (fixture!("removed-3.6.16"), None),
+        (fixture!("disk-full-3.6.16"), None),
+        (fixture!("disk-full-at-start-3.6.16"), None),
+        (fixture!("unequal-lists-3.6.16"), None),
+        (fixture!("nobody-answers-3.7.3"), None),
+        (fixture!("denied-3.6.16"), None),
+        (fixture!("port-taken-3.6.16"), None),
+        (fixture!("v2-data-3.6.16"), None),
     ] {
-        assert_eq!(loss(words), wanted, "{}", said(words));
-        assert!(meaning(words).is_some(), "{}", said(words));
+        assert_eq!(loss(log), wanted, "{}", said(log));
+        assert!(meaning(log).is_some(), "{}", said(log));
     }
 }
 
 #[test]
-fn a_warning_does_not_outweigh_the_line_that_says_why() {
+fn a_fatal_error_takes_precedence_over_warnings() {
     let warning = r#"{"level":"warn","msg":"request cluster ID mismatch"}"#;
     let fatal =
         r#"{"level":"fatal","msg":"failed to commit tx","error":"write db: no space left on device"}"#;
@@ -118,28 +118,26 @@ fn a_common_warning_does_not_explain_an_unknown_fatal_error() {
 }
 
 #[test]
-fn an_argument_that_reads_like_a_loss_is_ignored() {
+fn error_text_in_an_info_line_is_not_data_loss() {
     let started = r#"{"level":"info","msg":"Running: ","args":["etcd","--name","crc mismatch"]}"#;
     let slow = r#"{"level":"warn","msg":"apply request took too long"}"#;
     assert_eq!(loss(&format!("{started}\n{slow}")), None);
 }
 
 #[test]
-fn a_stack_without_its_message_still_says_what_failed() {
-    let (_, stack) = words!("no-database-3.7.3").split_once("goroutine 1").expect("a stack");
+fn a_stack_trace_alone_identifies_a_missing_database() {
+    let (_, stack) = fixture!("no-database-3.7.3").split_once("goroutine 1").expect("a stack");
     assert_eq!(loss(stack), Some(Loss::DatabaseGone));
 }
 
 #[test]
-fn a_long_line_keeps_its_end_and_a_truncated_one_its_error() {
-    let words = words!("unequal-lists-3.6.16");
-    assert!(said(words).starts_with("discovery failed: error validating peerURLs {ClusterID:"));
-    assert!(
-        said(words).ends_with("RemovedMemberIDs:[]}: member count is unequal") && said(words).len() < 240
-    );
-    let (_, cut) = words.rsplit_once("IsLearner").expect("a list");
+fn the_error_survives_in_long_and_truncated_lines() {
+    let log = fixture!("unequal-lists-3.6.16");
+    assert!(said(log).starts_with("discovery failed: error validating peerURLs {ClusterID:"));
+    assert!(said(log).ends_with("RemovedMemberIDs:[]}: member count is unequal") && said(log).len() < 240);
+    let (_, cut) = log.rsplit_once("IsLearner").expect("a list");
     assert!(said(cut).ends_with("RemovedMemberIDs:[]}: member count is unequal"), "{}", said(cut));
-    assert_eq!(meaning(cut), meaning(words));
+    assert_eq!(meaning(cut), meaning(log));
 }
 
 #[test]
@@ -150,13 +148,13 @@ fn unknown_lines_are_shown_as_they_are() {
 }
 
 #[test]
-fn what_the_system_has_refused_never_proves_a_loss() {
+fn a_log_with_an_os_error_never_proves_data_loss() {
     let fatal =
         |message: &str, error: &str| format!(r#"{{"level":"fatal","msg":"{message}","error":"{error}"}}"#);
-    for (refusal, hindrance) in hindrance::WORDS {
-        for (words, ..) in ROWS.iter().filter(|row| row.2.is_some()) {
+    for (refusal, hindrance) in hindrance::OS_ERROR_MESSAGES {
+        for (message, ..) in CRASH_PATTERNS.iter().filter(|row| row.2.is_some()) {
             let earlier = format!(r#"{{"level":"warn","msg":"failed to repair","error":"{refusal}"}}"#);
-            for log in [fatal(words, refusal), format!("{earlier}\n{}", fatal(words, "unexpected EOF"))] {
+            for log in [fatal(message, refusal), format!("{earlier}\n{}", fatal(message, "unexpected EOF"))] {
                 assert_eq!((loss(&log), meaning(&log)), (None, Some(hindrance.meaning())), "{log}");
             }
         }
@@ -164,13 +162,13 @@ fn what_the_system_has_refused_never_proves_a_loss() {
 }
 
 #[test]
-fn a_client_that_etcd_has_refused_hides_no_loss() {
+fn an_etcd_auth_error_does_not_hide_data_loss() {
     let refused = r#"{"level":"warn","msg":"failed to apply request","error":"auth: permission denied"}"#;
     assert_eq!(loss(&format!("{refused}\npanic: tocommit(9) is out of range")), Some(Loss::VolumeBehind));
 }
 
 #[test]
-fn the_lines_of_etcdutl_are_not_taken_for_json() {
+fn etcdutl_lines_are_not_mistaken_for_truncated_json() {
     let warning = "2027-01-01T07:20:28Z\twarn\twal/wal.go:147\tfailed to preallocate\t{\"path\": \"/a\"}";
     assert_eq!(said(&format!("{warning}\nError: no space left on device")), "Error: no space left on device");
     assert!(!said(warning).contains('\t'));

@@ -25,7 +25,8 @@ pub struct Owned {
     pub manager: String,
 }
 
-const KEPT: [&str; 3] = ["spec.volumeClaimTemplates", "spec.podManagementPolicy", "spec.serviceName"];
+const IMMUTABLE_STATEFUL_SET_FIELDS: [&str; 3] =
+    ["spec.volumeClaimTemplates", "spec.podManagementPolicy", "spec.serviceName"];
 
 impl Owned {
     /// Builds an `Owned` from its parts. `object` is `KIND/NAME` or `KIND/NAMESPACE/NAME`.
@@ -52,7 +53,7 @@ impl Owned {
                 Some("volumes must be kept when members are removed")
             }
             Kind::StatefulSet if within("spec.selector") => Some("it selects the members' pods"),
-            Kind::StatefulSet if KEPT.into_iter().any(within) => {
+            Kind::StatefulSet if IMMUTABLE_STATEFUL_SET_FIELDS.into_iter().any(within) => {
                 Some("it can never change, so the StatefulSet would have to be recreated without it")
             }
             // The name of a stack's client Service never ends in `-peer`.
@@ -112,8 +113,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_field_and_its_manager_are_read_as_the_plan_shows_them() {
-        let read = |typed: &str| typed.parse::<Owned>().map(|one| one.to_string());
+    fn field_and_manager_are_parsed_from_the_plan_notation() {
+        let read = |typed: &str| typed.parse::<Owned>().map(|owned| owned.to_string());
         let shown = "StatefulSet/orders:spec.template.spec.containers[name=\"etcd\"].image@kubectl-edit";
         assert_eq!(read(shown), Ok(shown.to_owned()));
         let replicas = Ok("StatefulSet/orders:spec.replicas@kubectl".to_owned());
@@ -128,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_field_that_can_never_change_cannot_be_left_to_another_manager() {
+    fn an_immutable_field_cannot_be_left_to_another_manager() {
         let needed = |text: &str| text.parse::<Owned>().unwrap().needed().is_some();
         for text in [
             "StatefulSet/orders:spec.volumeClaimTemplates@x",

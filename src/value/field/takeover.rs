@@ -49,10 +49,10 @@ impl Predecessor {
 
     /// Returns true if this predecessor is `manager` and owns `field`. `NOBODY` owns every field.
     pub fn sets(&self, field: &str, manager: &str) -> bool {
-        self.manager == manager && (manager == NOBODY || self.fields.iter().any(|one| one == field))
+        self.manager == manager && (manager == NOBODY || self.fields.iter().any(|owned| owned == field))
     }
 
-    fn is(&self, owner: &Owner) -> bool {
+    fn matches_owner(&self, owner: &Owner) -> bool {
         owner.subresource.is_none() && self.manager == owner.manager && self.operation == owner.operation
     }
 }
@@ -71,18 +71,18 @@ pub fn predecessors(live: &Value, wanted: &Value) -> Vec<Predecessor> {
         let (manager, operation) = (NOBODY.to_owned(), "Update".to_owned());
         return vec![Predecessor { manager, operation, fields: Vec::new() }];
     }
-    let gives_way = |owner: &&Owner| {
-        let sets = owner.fields.iter().any(|path| is_set(path, wanted));
+    let is_predecessor = |owner: &&Owner| {
+        let sets = owner.fields.iter().any(|path| is_set_by_apply(path, wanted));
         !owner.is_us() && owner.subresource.is_none() && sets
     };
-    owners.iter().filter(gives_way).map(Predecessor::of).collect()
+    owners.iter().filter(is_predecessor).map(Predecessor::of).collect()
 }
 
 /// Returns true if applying `wanted` sets the field at `path`.
 ///
 /// The label and annotation maps are shared between managers, so only their entries count. A Secret's `data` always
 /// counts: it is missing from `wanted`, but is sent with every apply.
-fn is_set(path: &Path, wanted: &Value) -> bool {
+fn is_set_by_apply(path: &Path, wanted: &Value) -> bool {
     let shared = [Path::of(&["metadata", "labels"]), Path::of(&["metadata", "annotations"])];
     let is_value = wanted["kind"] == "Secret" && path.is_within(&Path::of(&["data"]));
     !shared.contains(path) && (is_value || path.get(wanted).is_some())
@@ -92,11 +92,13 @@ fn is_set(path: &Path, wanted: &Value) -> bool {
 pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
     let entries = body.pointer("/metadata/managedFields").and_then(Value::as_array);
     let owners = owners(body);
-    let is_ours = |owner: &Owner| owner.is_us() || predecessors.iter().any(|one| one.is(owner));
+    let is_ours = |owner: &Owner| {
+        owner.is_us() || predecessors.iter().any(|predecessor| predecessor.matches_owner(owner))
+    };
     let pairs = || entries.into_iter().flatten().zip(&owners);
-    let given = pairs().filter(|(_, owner)| is_ours(owner));
-    let fields = given.fold(Map::new(), |all, (entry, _)| {
-        union(all, entry["fieldsV1"].as_object().cloned().unwrap_or_default(), true)
+    let transferred = pairs().filter(|(_, owner)| is_ours(owner));
+    let fields = transferred.fold(Map::new(), |all, (entry, _)| {
+        merge_field_sets(all, entry["fieldsV1"].as_object().cloned().unwrap_or_default(), true)
     });
     let ours = json!({
         "manager": OURS,
@@ -111,20 +113,24 @@ pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
 
 /// Merges two `fieldsV1` trees. An empty node means that the field itself is owned, so a node that gains children needs
 /// a `.` entry to keep that meaning.
-fn union(mut one: Map<String, Value>, other: Map<String, Value>, whole: bool) -> Map<String, Value> {
-    if !whole && one.is_empty() != other.is_empty() {
-        one.insert(".".to_owned(), json!({}));
+fn merge_field_sets(
+    mut merged: Map<String, Value>,
+    other: Map<String, Value>,
+    is_root: bool,
+) -> Map<String, Value> {
+    if !is_root && merged.is_empty() != other.is_empty() {
+        merged.insert(".".to_owned(), json!({}));
     }
-    for (key, below) in other {
-        let has = one.remove(&key).and_then(|has| has.as_object().cloned());
-        let below = below.as_object().cloned().unwrap_or_default();
-        let both = match has {
-            Some(has) => union(has, below, false),
-            None => below,
+    for (key, child) in other {
+        let existing = merged.remove(&key).and_then(|existing| existing.as_object().cloned());
+        let child = child.as_object().cloned().unwrap_or_default();
+        let both = match existing {
+            Some(existing) => merge_field_sets(existing, child, false),
+            None => child,
         };
-        one.insert(key, Value::Object(both));
+        merged.insert(key, Value::Object(both));
     }
-    one
+    merged
 }
 
 /// Predicts the object after adoption, when our apply has removed the fields that only the predecessors set.
@@ -132,14 +138,16 @@ fn union(mut one: Map<String, Value>, other: Map<String, Value>, whole: bool) ->
 /// `forced` is the result of a forced apply, so it contains both our fields and theirs.
 pub fn succeeded(forced: &Value, predecessors: &[Predecessor]) -> Value {
     let owners = owners(forced);
-    let (theirs, kept): (Vec<&Owner>, Vec<&Owner>) =
-        owners.iter().partition(|owner| predecessors.iter().any(|one| one.is(owner)));
-    let is_kept = |path: &Path| kept.iter().any(|owner| owner.fields.iter().any(|one| one.is_within(path)));
-    let mut left: Vec<&Path> =
+    let (theirs, kept): (Vec<&Owner>, Vec<&Owner>) = owners
+        .iter()
+        .partition(|owner| predecessors.iter().any(|predecessor| predecessor.matches_owner(owner)));
+    let is_kept =
+        |path: &Path| kept.iter().any(|owner| owner.fields.iter().any(|field| field.is_within(path)));
+    let mut to_remove: Vec<&Path> =
         theirs.iter().flat_map(|owner| &owner.fields).filter(|path| !is_kept(path)).collect();
-    left.sort_by_key(|path| path.0.len());
+    to_remove.sort_by_key(|path| path.0.len());
     let mut body = forced.clone();
-    left.iter().for_each(|path| path.remove(&mut body));
+    to_remove.iter().for_each(|path| path.remove(&mut body));
     for name in release_annotations(forced) {
         Path::of(&["metadata", "annotations", &name]).remove(&mut body);
     }
@@ -219,7 +227,7 @@ mod tests {
     #[test]
     fn only_managers_that_set_our_fields_are_predecessors() {
         let named = |live: &Value| -> Vec<String> {
-            predecessors(live, &wanted()).into_iter().map(|one| one.manager).collect()
+            predecessors(live, &wanted()).into_iter().map(|predecessor| predecessor.manager).collect()
         };
         assert_eq!(named(&live()), ["helm"]);
         let mut scaled = live();
@@ -237,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn their_fields_are_merged_into_ours() {
+    fn fields_of_predecessors_are_merged_into_our_entry() {
         let mut body = live();
         let ours = entry(
             OURS,
@@ -247,7 +255,7 @@ mod tests {
         body["metadata"]["managedFields"].as_array_mut().unwrap().push(ours);
         let entries = handed_over(&body, &predecessors(&live(), &wanted()));
         let names: Vec<&str> =
-            entries.as_array().unwrap().iter().filter_map(|one| one["manager"].as_str()).collect();
+            entries.as_array().unwrap().iter().filter_map(|entry| entry["manager"].as_str()).collect();
         assert_eq!(names, [OURS, "kubectl"]);
         let fields = &entries[0]["fieldsV1"];
         assert_eq!(fields["f:metadata"]["f:labels"], json!({ ".": {}, "f:app": {}, "f:chart": {} }));

@@ -9,7 +9,7 @@ use std::{collections::BTreeMap, mem::discriminant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{LIMITS_ON_ACCESS, NEVER_SECRET, in_capitals, is_below, option_of_variable};
+use super::{LIMITS_ON_ACCESS, NEVER_SECRET, is_below, option_of_variable, variable_name};
 use crate::value::object::{NOT_SHOWN, Object, etcd_container, items};
 
 /// Each member's startup options, or the reason why they are unknown, by pod name.
@@ -33,10 +33,10 @@ pub struct Started {
 impl Started {
     /// Returns a copy of the container `declared` that runs etcd directly, with each option as an environment variable.
     pub fn container(&self, declared: &Value) -> Value {
-        let options = self.options.iter().map(|(name, value)| (in_capitals(name), value.clone()));
+        let options = self.options.iter().map(|(name, value)| (variable_name(name), value.clone()));
         let known: BTreeMap<String, String> = options.chain(self.variables.clone()).collect();
         let is_other = |name: &str| !known.contains_key(name) && option_of_variable(name).is_none();
-        let others = items(&declared["env"]).filter(|one| one["name"].as_str().is_some_and(is_other));
+        let others = items(&declared["env"]).filter(|entry| entry["name"].as_str().is_some_and(is_other));
         let known = known.iter().map(|(name, value)| json!({ "name": name, "value": value }));
         let mut container = declared.as_object().cloned().unwrap_or_default();
         container.retain(|field, _| field != "args" && field != "envFrom");
@@ -54,7 +54,9 @@ impl Started {
         let mut changed = spec.clone();
         let etcd = etcd_container(spec, "/containers");
         let containers = changed.get_mut("containers").and_then(Value::as_array_mut).into_iter().flatten();
-        containers.filter(|one| Some(&**one) == etcd).for_each(|one| *one = self.container(one));
+        containers
+            .filter(|container| Some(&**container) == etcd)
+            .for_each(|container| *container = self.container(container));
         changed
     }
 
@@ -123,10 +125,10 @@ pub fn unseen(namespace: &str, starts: &Starts) -> Vec<Refusal> {
             None => kinds.push((why, vec![pod])),
         }
     }
-    kinds.into_iter().filter_map(|(why, pods)| refusal(namespace, why, &pods)).collect()
+    kinds.into_iter().filter_map(|(why, pods)| refusal_for_pods(namespace, why, &pods)).collect()
 }
 
-fn refusal(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
+fn refusal_for_pods(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
     let unknown = format!("the options of {} are unknown", pods.join(", "));
     match why {
         Unseen::NotRunning => None,
@@ -145,7 +147,7 @@ fn refusal(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
             help: format!(
                 "check that the file still has the `data-dir` and `wal-dir` that the members use. Then restart \
                  one member at a time, and wait until it serves again: {}",
-                for_each(namespace, pods, |pod| format!("delete pod {pod}"))
+                kubectl_for_each_pod(namespace, pods, |pod| format!("delete pod {pod}"))
             ),
         }),
     }
@@ -156,10 +158,14 @@ pub(crate) fn with_a_shell(namespace: &str, container: &str, pods: &[impl AsRef<
     let debug = |pod: &str| {
         format!("debug {pod} --target={container} --profile=general --image=busybox -- sleep 86400")
     };
-    for_each(namespace, pods, debug)
+    kubectl_for_each_pod(namespace, pods, debug)
 }
 
-fn for_each(namespace: &str, pods: &[impl AsRef<str>], command: impl Fn(&str) -> String) -> String {
+fn kubectl_for_each_pod(
+    namespace: &str,
+    pods: &[impl AsRef<str>],
+    command: impl Fn(&str) -> String,
+) -> String {
     let all = pods.iter().map(|pod| format!("`kubectl --namespace {namespace} {}`", command(pod.as_ref())));
     all.collect::<Vec<_>>().join(", then ")
 }

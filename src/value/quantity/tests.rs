@@ -6,7 +6,7 @@ use super::{Quantity, QuantityError};
 
 /// Inputs with their canonical form and integer value according to apimachinery 0.36.3. Omits inputs that Go prints
 /// unchanged, such as `+5`, and inputs that overflow in Go.
-const GO: &[(&str, &str, i64)] = &[
+const GO_RESULTS: &[(&str, &str, i64)] = &[
     ("0", "0", 0),
     ("1", "1", 1),
     ("1000m", "1", 1),
@@ -75,21 +75,22 @@ fn quantity(text: &str) -> Quantity {
 }
 
 #[test]
-fn the_canonical_form_is_the_one_of_go() {
-    let ours: Vec<(&str, String)> = GO.iter().map(|row| (row.0, quantity(row.0).to_string())).collect();
-    let go: Vec<(&str, String)> = GO.iter().map(|row| (row.0, row.1.to_owned())).collect();
+fn the_canonical_form_matches_go() {
+    let ours: Vec<(&str, String)> =
+        GO_RESULTS.iter().map(|row| (row.0, quantity(row.0).to_string())).collect();
+    let go: Vec<(&str, String)> = GO_RESULTS.iter().map(|row| (row.0, row.1.to_owned())).collect();
     assert_eq!(ours, go);
 }
 
 #[test]
 fn bytes_are_rounded_up_and_never_negative() {
-    for (text, _, value) in GO {
+    for (text, _, value) in GO_RESULTS {
         assert_eq!(quantity(text).bytes(), u64::try_from(*value).unwrap_or(0), "{text}");
     }
 }
 
 #[test]
-fn what_go_refuses_is_refused_with_a_reason() {
+fn invalid_quantities_are_rejected_with_a_reason() {
     let reasons: Vec<String> = ["", ".", "-", "abc", "Gi", "1.2.3", "1e", "1ki", "1MB", "1 Gi", "1Gi5"]
         .iter()
         .map(|text| text.parse::<Quantity>().unwrap_err().to_string())
@@ -104,13 +105,13 @@ fn what_go_refuses_is_refused_with_a_reason() {
 }
 
 #[test]
-fn more_digits_than_fit_are_refused() {
+fn a_quantity_with_too_many_digits_is_rejected() {
     let text = "12345678901234567890123456789";
     assert_eq!(text.parse::<Quantity>(), Err(QuantityError::TooLong(text.to_owned())));
 }
 
 #[test]
-fn how_it_is_written_does_not_matter_to_a_comparison() {
+fn comparison_ignores_notation() {
     assert_eq!(quantity("1000m"), quantity("1"));
     assert_eq!(quantity("1Ki"), quantity("1024"));
     assert!(quantity("1G") < quantity("1Gi"));
@@ -123,7 +124,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(7), ..ProptestConfig::default() })]
 
     #[test]
-    fn printing_and_reading_again_changes_nothing(
+    fn quantities_round_trip_through_their_text_form(
         whole in -1_000_000_000_i64..1_000_000_000,
         fraction in "[0-9]{0,9}",
         suffix in "n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|e3|E-2|",
@@ -137,7 +138,7 @@ proptest! {
     }
 
     #[test]
-    fn order_is_the_order_of_the_values(a in 0..u32::MAX, b in 0..u32::MAX) {
+    fn quantities_are_ordered_by_value(a in 0..u32::MAX, b in 0..u32::MAX) {
         let milli = |n: u32| quantity(&format!("{n}m"));
         let kibi = |n: u32| quantity(&format!("{n}Ki"));
         prop_assert_eq!(milli(a).cmp(&milli(b)), a.cmp(&b));
@@ -145,7 +146,7 @@ proptest! {
     }
 
     #[test]
-    fn no_text_makes_it_panic(text in "[-+]?[0-9.]{0,24}[a-zA-Z]{0,3}[-+]?[0-9]{0,6}") {
+    fn parsing_and_printing_never_panic(text in "[-+]?[0-9.]{0,24}[a-zA-Z]{0,3}[-+]?[0-9]{0,6}") {
         let _ = text.parse::<Quantity>().map(|q| (q.to_string(), q.bytes()));
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::{series, total};
+use super::{metric_value, series};
 use crate::value::member::Id;
 
 /// How many seconds of log to search for recent elections and slow writes. etcd's own alert on leader changes uses the
@@ -68,24 +68,24 @@ pub struct Recent {
 impl Performance {
     /// Parses a member's `/metrics` page.
     pub(super) fn of_metrics(page: &str) -> Self {
-        let of_all = |name: &str| Latency::of(series(page, name));
+        let latency = |name: &str| Latency::of(series(page, name));
         let trips = || series(page, "etcd_network_peer_round_trip_time_seconds_bucket");
         let peers = trips()
             .filter(|(labels, _)| labels.contains("+Inf"))
             .filter_map(|(labels, _)| label(labels, "To"));
-        let to = |peer: &str| {
+        let round_trip_to = |peer: &str| {
             let buckets = trips().filter(|(labels, _)| label(labels, "To") == Some(peer));
             Some((peer.parse().ok()?, Latency::of(buckets)?))
         };
-        let count = |name: &str| total(page, name).map_or(0, |value| value as u64);
+        let count = |name: &str| metric_value(page, name).map_or(0, |value| value as u64);
         Performance {
-            wal_fsync: of_all("etcd_disk_wal_fsync_duration_seconds_bucket"),
-            backend_commit: of_all("etcd_disk_backend_commit_duration_seconds_bucket"),
-            round_trip: peers.filter_map(to).collect(),
+            wal_fsync: latency("etcd_disk_wal_fsync_duration_seconds_bucket"),
+            backend_commit: latency("etcd_disk_backend_commit_duration_seconds_bucket"),
+            round_trip: peers.filter_map(round_trip_to).collect(),
             leader_changes: count("etcd_server_leader_changes_seen_total"),
             memory_bytes: count("go_memstats_sys_bytes")
                 .saturating_sub(count("go_memstats_heap_released_bytes")),
-            watchers: total(page, "etcd_debugging_mvcc_watcher_total").map(|count| count as u64),
+            watchers: metric_value(page, "etcd_debugging_mvcc_watcher_total").map(|count| count as u64),
             recent: None,
         }
     }
@@ -100,7 +100,7 @@ impl Performance {
 impl Recent {
     pub(crate) fn of_log(log: &str) -> Self {
         let count = |words: &[&str]| {
-            log.lines().filter(|line| words.iter().any(|it| line.contains(it))).count() as u64
+            log.lines().filter(|line| words.iter().any(|word| line.contains(word))).count() as u64
         };
         Recent {
             elections: count(&[" elected leader ", " changed leader from "]),
@@ -123,9 +123,9 @@ impl Latency {
         Some(Latency {
             samples,
             p99_above_microseconds: microseconds(above),
-            p99_at_most_microseconds: Some(buckets[at].0).filter(|most| most.is_finite()).map(microseconds),
+            p99_at_most_microseconds: Some(buckets[at].0).filter(|bound| bound.is_finite()).map(microseconds),
             slow: samples.saturating_sub(faster),
-            has_stalled: buckets.iter().any(|(most, count)| *most >= 1.0 && *count < samples),
+            has_stalled: buckets.iter().any(|(bound, count)| *bound >= 1.0 && *count < samples),
         })
     }
 }
