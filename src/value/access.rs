@@ -107,7 +107,8 @@ fn end_of_prefix(prefix: &[u8]) -> Vec<u8> {
 
 impl fmt::Display for Keys {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (start, end) = (escape_key(&self.start), escape_key(&self.end));
+        let start = escape_key(&self.start);
+        let end = escape_key(&self.end);
         match (self.start.as_slice(), self.end.as_slice()) {
             (_, []) => write!(f, "key {start}"),
             (NO_END, NO_END) => f.write_str("all keys"),
@@ -146,9 +147,10 @@ fn escape_key(bytes: &[u8]) -> String {
     let mut text = String::new();
     for chunk in bytes.utf8_chunks() {
         for c in chunk.valid().chars() {
-            match is_plain(c) {
-                true => text.push(c),
-                false => text.push_str(&escaped(c.encode_utf8(&mut [0; 4]).as_bytes())),
+            if is_plain(c) {
+                text.push(c);
+            } else {
+                text.push_str(&escaped(c.encode_utf8(&mut [0; 4]).as_bytes()));
             }
         }
         text.push_str(&escaped(chunk.invalid()));

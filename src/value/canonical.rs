@@ -108,7 +108,7 @@ fn format_inline(value: &Value) -> String {
 /// Parses a file format version of the form `1.MINOR` and returns `MINOR`. Returns `None` for other major versions.
 pub fn minor(version: &str) -> Option<u32> {
     let (major, minor) = version.split_once('.')?;
-    (major == "1").then(|| minor.parse().ok()).flatten()
+    if major == "1" { minor.parse().ok() } else { None }
 }
 
 #[cfg(test)]

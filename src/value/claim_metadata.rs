@@ -56,8 +56,8 @@ impl ClaimMetadata {
             "labels": table(&before.labels, &self.labels),
             "annotations": table(&before.annotations, &self.annotations),
         });
-        let [labels, annotations] =
-            [&self.labels, &self.annotations].map(|table| Vec::from_iter(table.keys()));
+        let labels = Vec::from_iter(self.labels.keys());
+        let annotations = Vec::from_iter(self.annotations.keys());
         let names = json!({ "labels": labels, "annotations": annotations }).to_string();
         patch["annotations"][MANAGED_NAMES_ANNOTATION] = json!((!self.is_empty()).then_some(names));
         patch

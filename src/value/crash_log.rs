@@ -118,8 +118,8 @@ const COMMON_WARNINGS: &[Pattern] =
 
 /// Returns the data loss that a crash log proves. A log that contains an operating system error proves none.
 pub fn loss(log: &str) -> Option<Loss> {
-    let (_, _, loss) = find_pattern(log).filter(|_| hindrance(log).is_none())?;
-    *loss
+    let (_, _, loss) = find_pattern(log)?;
+    if hindrance(log).is_some() { None } else { *loss }
 }
 
 /// Returns an explanation of a crash log for the user, or `None` if the error is not recognized.
@@ -131,7 +131,7 @@ pub fn meaning(log: &str) -> Option<&'static str> {
 pub(crate) fn fault(log: &str) -> Option<&'static str> {
     let is_common = hindrance(log).is_none()
         && find_pattern(log).is_some_and(|pattern| COMMON_WARNINGS.contains(pattern));
-    meaning(log).filter(|_| !is_common)
+    if is_common { None } else { meaning(log) }
 }
 
 /// Returns true if a running member's log line reports a disk problem, a resource limit or a cluster ID mismatch. These
@@ -198,7 +198,8 @@ pub(super) fn is_informative(line: &str) -> bool {
 /// Formats a JSON log line as `message: error` if its level is in `levels`. An empty `levels` matches any level.
 fn format_json_line(line: &str, levels: &[&str]) -> Option<String> {
     let value: Value = serde_json::from_str(line).ok()?;
-    let (level, message) = (value["level"].as_str()?, value["msg"].as_str()?.trim());
+    let level = value["level"].as_str()?;
+    let message = value["msg"].as_str()?.trim();
     if !levels.is_empty() && !levels.contains(&level) {
         return None;
     }

@@ -104,7 +104,10 @@ pub fn owners(body: &Value) -> Vec<Owner> {
 /// fields is the slow part.
 pub(crate) fn owners_where(body: &Value, is_wanted: impl Fn(&Owner) -> bool) -> Vec<Owner> {
     let with_fields = |entry: &Value| {
-        let owner = Some(parse_owner_without_fields(entry)).filter(&is_wanted)?;
+        let owner = parse_owner_without_fields(entry);
+        if !is_wanted(&owner) {
+            return None;
+        }
         Some(Owner { fields: entry.get("fieldsV1").map(fields).unwrap_or_default(), ..owner })
     };
     managed_fields_entries(body).filter_map(with_fields).collect()

@@ -65,7 +65,8 @@ impl Mark {
     ///
     /// A HelmRelease is matched by name alone, because its objects are only listed in the Helm release's manifest.
     pub fn is_held_by(&self, resource: &Value, set: &ObjectKey) -> bool {
-        let (status, namespace) = (&resource["status"], set.namespace.as_deref().unwrap_or_default());
+        let status = &resource["status"];
+        let namespace = set.namespace.as_deref().unwrap_or_default();
         let own_name = resource["metadata"]["name"].as_str().unwrap_or_default();
         // An application outside of Argo CD's own namespace is tracked as `NAMESPACE_NAME`.
         let name_matches = self.name.as_ref().map(|name| name.rsplit('_').next() == Some(own_name));

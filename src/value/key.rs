@@ -17,7 +17,8 @@ impl Key {
             Some(last) => [&self.0[..last], &[self.0[last] + 1]].concat(),
             None => vec![0],
         };
-        (if self.0.is_empty() { vec![0] } else { self.0.clone() }, end)
+        let start = if self.0.is_empty() { vec![0] } else { self.0.clone() };
+        (start, end)
     }
 
     /// Returns " under `PREFIX`", to follow the word "keys" in a message. Returns an empty string for an empty prefix.
@@ -52,7 +53,8 @@ impl FromStr for Key {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let digit = |byte: &u8| u8::try_from(char::from(*byte).to_digit(16)?).ok();
-        let (mut key, mut rest) = (Vec::new(), text.as_bytes());
+        let mut key = Vec::new();
+        let mut rest = text.as_bytes();
         loop {
             let (byte, length) = match rest {
                 [] => return Ok(Key(key)),

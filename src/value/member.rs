@@ -100,7 +100,8 @@ pub fn same_address(one: &str, other: &str) -> bool {
         let (host, port) = address.rsplit_once(':').unwrap_or((address, ""));
         (host.to_owned(), port.to_owned())
     };
-    let ((host, port), (other_host, other_port)) = (parts(one), parts(other));
+    let (host, port) = parts(one);
+    let (other_host, other_port) = parts(other);
     let is_short = |short: &str, long: &str| {
         short.contains('.') && long.strip_prefix(short).is_some_and(|rest| rest.starts_with('.'))
     };

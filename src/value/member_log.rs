@@ -83,26 +83,30 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
     let mut lines: Vec<Line> =
         timed.iter().filter_map(|(at, rest)| parse_json_line(*at, rest, &shown)).collect();
     // A panic or a usage text takes many lines, and is not JSON.
-    let plain =
-        &timed[timed.iter().rposition(|(_, rest)| rest.starts_with('{')).map_or(0, |last| last + 1)..];
+    let last_json = timed.iter().rposition(|(_, rest)| rest.starts_with('{'));
+    let plain = &timed[last_json.map_or(0, |index| index + 1)..];
     let words = plain.iter().map(|(_, rest)| shown(rest)).collect::<Vec<_>>().join("\n");
     // Ignore all other plain-text lines. They can contain the user's keys, which we could not strip out.
     let is_fatal = words.contains("\ngoroutine ") || words.contains("\nUsage:");
-    if let Some((at, _)) = plain.last().filter(|_| is_fatal) {
+    if is_fatal && let Some((at, _)) = plain.last() {
         let text = crash_log::said(&words);
         lines.push(Line { at: *at, message: text.len(), text, weight: Weight::Fatal, peers: Vec::new() });
     }
     // Problems logged before etcd became ready have been resolved.
-    lines.drain(..lines.iter().rposition(|line| line.text == "ready to serve client requests").unwrap_or(0));
+    let became_ready = lines.iter().rposition(|line| line.text == "ready to serve client requests");
+    lines.drain(..became_ready.unwrap_or(0));
     let end = lines.last().map(|last| last.at).unwrap_or_default();
     lines.retain(|line| end.duration_since(line.at) <= MAX_LINE_AGE);
     lines
 }
 
 fn parse_json_line(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Line> {
-    let entry: Value = serde_json::from_str(json).ok().filter(|_| crash_log::is_informative(json))?;
-    let (message, error) =
-        (entry["msg"].as_str()?.trim(), entry["error"].as_str().or(entry["environment-variable"].as_str()));
+    let entry: Value = serde_json::from_str(json).ok()?;
+    if !crash_log::is_informative(json) {
+        return None;
+    }
+    let message = entry["msg"].as_str()?.trim();
+    let error = entry["error"].as_str().or(entry["environment-variable"].as_str());
     // This tool's own handshakes come through the loopback interface, and some are meant to be rejected.
     let from = entry["remote-addr"].as_str().unwrap_or_default();
     if from.starts_with("127.0.0.1:") || from.starts_with("[::1]:") || message == "Health check error" {

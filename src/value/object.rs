@@ -78,8 +78,11 @@ impl FromStr for Named {
         let (kind, name) = parts.ok_or("write it as `KIND/NAME`, such as `Service/orders`")?;
         let kind: Kind = kind.parse().map_err(|()| format!("stacks have no objects of kind `{kind}`"))?;
         // Strip the namespace, which plans print before the name. etcd user and role names may contain slashes.
-        let in_namespace = name.rsplit_once('/').filter(|_| kind.scope() != Scope::Etcd);
-        Ok(Named { kind, name: in_namespace.map_or(name, |(_, name)| name).to_owned() })
+        let name = match name.rsplit_once('/') {
+            Some((_, bare_name)) if kind.scope() != Scope::Etcd => bare_name,
+            _ => name,
+        };
+        Ok(Named { kind, name: name.to_owned() })
     }
 }
 

@@ -115,8 +115,8 @@ pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
 /// Returns a separate WAL directory relative to `volume`. Returns `None` if it is not on that volume or contains the
 /// data directory, because a stack supports neither layout.
 pub(crate) fn log_folder(container: &Value, volume: &str) -> Option<String> {
-    let folder =
-        path_on_volume(container, volume, &separate_log(container).filter(|path| is_literal(path))?)?;
+    let wal_path = separate_log(container).filter(|path| is_literal(path))?;
+    let folder = path_on_volume(container, volume, &wal_path)?;
     (!holds(&folder, &data_folder(container, volume)?)).then_some(folder)
 }
 
@@ -175,8 +175,11 @@ fn is_literal(path: &str) -> bool {
 
 /// Returns the value of `--data-dir`. A leading `$VARIABLE` is resolved from the script or the container's `env`.
 pub fn data_path(container: &Value) -> Option<String> {
+    let path = option(container, "data-dir")?;
     // With a configuration file, etcd ignores arguments and variables.
-    let path = option(container, "data-dir").filter(|_| option(container, "config-file").is_none())?;
+    if option(container, "config-file").is_some() {
+        return None;
+    }
     let Some(rest) = path.strip_prefix('$') else { return Some(path) };
     let (name, rest) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     let name = name.trim_matches(['{', '}', '"']);

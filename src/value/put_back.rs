@@ -101,14 +101,16 @@ pub struct KeyChanges {
 impl KeyChanges {
     /// Adds a key to the list and updates the totals.
     pub fn add(&mut self, fate: Fate, key: Key, old_size: u64) {
-        *match fate {
-            Fate::Create => &mut self.create,
-            Fate::Reset => &mut self.reset,
-            Fate::Delete => &mut self.delete,
-            Fate::Stays => &mut self.stay,
-            Fate::Leased => &mut self.leased,
-        } += 1;
-        self.bytes += if fate <= Fate::Delete { key.0.len() as u64 + old_size } else { 0 };
+        match fate {
+            Fate::Create => self.create += 1,
+            Fate::Reset => self.reset += 1,
+            Fate::Delete => self.delete += 1,
+            Fate::Stays => self.stay += 1,
+            Fate::Leased => self.leased += 1,
+        }
+        if matches!(fate, Fate::Create | Fate::Reset | Fate::Delete) {
+            self.bytes += key.0.len() as u64 + old_size;
+        }
         self.listed.push((fate, key, old_size));
     }
 

@@ -214,10 +214,8 @@ fn binary_form(mut bytes: i128) -> String {
 
 impl Quantity {
     fn decimal_form(&self) -> String {
-        let (mut number, mut exponent) = (self.billionths, -9);
-        if number == 0 {
-            exponent = 0;
-        }
+        let mut number = self.billionths;
+        let mut exponent = if number == 0 { 0 } else { -9 };
         while number != 0 && number % 1000 == 0 {
             number /= 1000;
             exponent += 3;

@@ -29,9 +29,12 @@ pub fn of_pod(spec: &Value) -> BTreeSet<String> {
 }
 
 fn collect_references(value: &Value, all: &mut BTreeSet<String>) {
-    for (field, kind, name) in REFERENCES {
-        let name = value[field][name].as_str().filter(|_| value[field]["optional"] != true);
-        all.extend(name.map(|name| format!("{kind}/{name}")));
+    for (field, kind, name_field) in REFERENCES {
+        if let Some(name) = value[field][name_field].as_str()
+            && value[field]["optional"] != true
+        {
+            all.insert(format!("{kind}/{name}"));
+        }
     }
     let fields = value.as_object().into_iter().flat_map(|fields| fields.values());
     fields.chain(items(value)).for_each(|child| collect_references(child, all));

@@ -15,6 +15,9 @@ pub fn other_ports(service: &Value, client: Option<u16>) -> Vec<String> {
         !is_named && !usual.iter().any(|number| port["port"] == *number || port["targetPort"] == *number)
     };
     // If the Service has only one port, that is the client port, whatever its name.
-    let all = items(&service["spec"]["ports"]).filter(|_| service["spec"]["ports"][1].is_object());
+    if !service["spec"]["ports"][1].is_object() {
+        return Vec::new();
+    }
+    let all = items(&service["spec"]["ports"]);
     all.filter(is_other).map(|port| format!("port {} ({})", words(&port["name"]), port["port"])).collect()
 }

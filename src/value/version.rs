@@ -87,7 +87,7 @@ impl Version {
 
     /// Returns the version to write into an imported stack file: this one, or the newest 3.5 if this one lacks probes.
     pub fn usable(self) -> Self {
-        Self::newest("3.5").filter(|_| self.lacks_probes()).unwrap_or(self)
+        if self.lacks_probes() { Self::newest("3.5").unwrap_or(self) } else { self }
     }
 
     /// Returns true for 3.3 and 3.4, which are only allowed as steps in an upgrade to a supported version.
@@ -113,8 +113,10 @@ impl FromStr for Version {
             return Err(VersionError::LeadingV(text.to_owned()));
         }
         let is_canonical = |part: &str| part == "0" || !part.starts_with(['0', '+']);
-        let numbers: Option<Vec<u16>> =
-            text.split('.').map(|part| part.parse().ok().filter(|_| is_canonical(part))).collect();
+        let numbers: Option<Vec<u16>> = text
+            .split('.')
+            .map(|part| if is_canonical(part) { part.parse::<u16>().ok() } else { None })
+            .collect();
         match numbers.as_deref() {
             Some([major, minor, patch]) => Ok(Self::new(*major, *minor, *patch)),
             _ => Err(VersionError::NotThreeNumbers(text.to_owned())),

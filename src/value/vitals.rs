@@ -107,7 +107,9 @@ pub(crate) const RECENT_SECONDS: u32 = 7;
 pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
     let parse_line = |line: &str| {
         let entry: Value = serde_json::from_str(line).ok()?;
-        (entry["msg"] == "prober detected unhealthy status").then_some(())?;
+        if entry["msg"] != "prober detected unhealthy status" {
+            return None;
+        }
         let id = entry["remote-peer-id"].as_str()?.parse().ok()?;
         Some((id, inert(entry["error"].as_str()?)))
     };

@@ -68,7 +68,8 @@ pub fn others(body: &Value) -> Vec<Predecessor> {
 pub fn predecessors(live: &Value, wanted: &Value) -> Vec<Predecessor> {
     let owners = owners(live);
     if owners.is_empty() {
-        let (manager, operation) = (NOBODY.to_owned(), "Update".to_owned());
+        let manager = NOBODY.to_owned();
+        let operation = "Update".to_owned();
         return vec![Predecessor { manager, operation, fields: Vec::new() }];
     }
     let is_predecessor = |owner: &&Owner| {
@@ -98,7 +99,7 @@ pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
     let pairs = || entries.into_iter().flatten().zip(&owners);
     let transferred = pairs().filter(|(_, owner)| is_ours(owner));
     let fields = transferred.fold(Map::new(), |all, (entry, _)| {
-        merge_field_sets(all, entry["fieldsV1"].as_object().cloned().unwrap_or_default(), true)
+        merge_field_sets(all, entry["fieldsV1"].as_object().cloned().unwrap_or_default())
     });
     let ours = json!({
         "manager": OURS,
@@ -113,19 +114,17 @@ pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
 
 /// Merges two `fieldsV1` trees. An empty node means that the field itself is owned, so a node that gains children needs
 /// a `.` entry to keep that meaning.
-fn merge_field_sets(
-    mut merged: Map<String, Value>,
-    other: Map<String, Value>,
-    is_root: bool,
-) -> Map<String, Value> {
-    if !is_root && merged.is_empty() != other.is_empty() {
-        merged.insert(".".to_owned(), json!({}));
-    }
+fn merge_field_sets(mut merged: Map<String, Value>, other: Map<String, Value>) -> Map<String, Value> {
     for (key, child) in other {
         let existing = merged.remove(&key).and_then(|existing| existing.as_object().cloned());
         let child = child.as_object().cloned().unwrap_or_default();
         let both = match existing {
-            Some(existing) => merge_field_sets(existing, child, false),
+            Some(mut existing) => {
+                if existing.is_empty() != child.is_empty() {
+                    existing.insert(".".to_owned(), json!({}));
+                }
+                merge_field_sets(existing, child)
+            }
             None => child,
         };
         merged.insert(key, Value::Object(both));

@@ -106,7 +106,7 @@ impl Kind {
         if self == Kind::RbacRole { Kind::Role } else { self }.to_string()
     }
 
-    /// Returns true for the kinds that only stacks with a guard contain.
+    /// Returns true for the kinds that make up a guard, other than ConfigMap. The streamer is also a Deployment.
     pub(crate) fn is_of_guards(self) -> bool {
         matches!(self, Kind::Deployment | Kind::ServiceAccount | Kind::RbacRole | Kind::RoleBinding)
     }
