@@ -39,15 +39,15 @@ pub struct User {
     pub password_secret: Option<String>,
 }
 
-/// What a role may do with keys.
+/// The access that a role has to a range of keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Access {
-    /// Read them.
+    /// Read keys.
     Read,
-    /// Write and delete them.
+    /// Write and delete keys.
     Write,
-    /// Both.
+    /// Read, write and delete keys.
     Readwrite,
 }
 
@@ -196,23 +196,23 @@ impl JsonSchema for Keys {
     }
 }
 
-/// One change. Each can be repeated: what is already done counts as done.
+/// A change to etcd's users, roles or auth setting. Every change is idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "AuthChange")]
 pub enum Change {
-    /// Adds a role that can do nothing yet.
+    /// Adds a role without any permissions.
     AddRole {
         /// The role.
         role: String,
     },
-    /// Gives a role exactly this access to keys.
+    /// Sets a role's access to a range of keys.
     Grant {
         /// The role.
         role: String,
         /// The keys.
         keys: Keys,
-        /// What it can do with them.
+        /// The access to grant.
         access: Access,
     },
     /// Revokes all access of a role to exactly this range of keys.
@@ -222,7 +222,7 @@ pub enum Change {
         /// The keys.
         keys: Keys,
     },
-    /// Deletes a role, also from the users that have it.
+    /// Deletes a role, and revokes it from all users.
     DeleteRole {
         /// The role.
         role: String,
@@ -231,17 +231,17 @@ pub enum Change {
     AddUser {
         /// The user.
         user: String,
-        /// The Secret with its password; `None` if it has none.
+        /// The Secret that stores the user's password, if the user has one.
         password_secret: Option<String>,
     },
-    /// Gives a user a role.
+    /// Grants a role to a user.
     GiveRole {
         /// The user.
         user: String,
         /// The role.
         role: String,
     },
-    /// Takes a role from a user.
+    /// Revokes a role from a user.
     TakeRole {
         /// The user.
         user: String,
@@ -260,9 +260,9 @@ pub enum Change {
         /// The user.
         user: String,
     },
-    /// Lets etcd check permissions from now on.
+    /// Enables auth, so that etcd checks permissions.
     Enable,
-    /// Lets everyone with a client certificate do everything from now on.
+    /// Disables auth, which gives full access to every client that can connect.
     Disable,
 }
 
@@ -296,13 +296,13 @@ impl fmt::Display for Change {
     }
 }
 
-/// The Secret that a password was read from, as it was then.
+/// The version of the Secret that a password was read from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SecretVersion {
-    /// Its UID.
+    /// The Secret's UID.
     pub uid: String,
-    /// Its `resourceVersion`.
+    /// The Secret's `resourceVersion`.
     pub version: String,
 }
 

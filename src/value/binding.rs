@@ -27,30 +27,30 @@ pub(crate) const OF_CERTIFICATE: [&str; 3] = ["ca.crt", "tls.crt", "tls.key"];
 pub(crate) const KEYS: [&str; 9] =
     ["type", "provider", "host", "port", "uri", FULL_HOST, FULL_URI, "username", "password"];
 
-/// What goes into such a Secret. It only names the Secrets that have the secret values.
+/// A Secret with everything that an application needs to connect. Credentials are only referenced here.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Binding {
-    /// The Secret without values.
+    /// The Secret to write, without its data.
     pub object: Object,
-    /// The Secret with the user's certificate. In the stack's own namespace, that is the same one.
+    /// The Secret with the user's certificate. It is the same as `object`, unless that is in another namespace.
     pub original: ObjectKey,
     /// The Secret with the user's password.
     pub password: Option<ObjectKey>,
-    /// The address and the user's name.
+    /// The values that are not secret: the cluster's address and the user name.
     pub values: BTreeMap<String, String>,
 }
 
-/// What is written for a binding.
+/// Which part of an application's connection Secret to write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Binds {
-    /// The Secret with the password, unless it exists: with the password of the copy, or else a new one.
+    /// Creates the password Secret if it is missing. Reuses the password in the copied Secret, or generates one.
     Password,
-    /// All values.
+    /// Writes all values.
     Values,
-    /// The same, but a password that is there stays: etcd may not have a newer one yet.
+    /// Writes all values but keeps an existing password, because etcd may not have the new password yet.
     Renewal,
-    /// Nothing of ours stays in the copy.
+    /// Removes everything that this stack wrote to the copied Secret.
     Nothing,
 }
 

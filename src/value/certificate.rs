@@ -18,16 +18,16 @@ pub const BACKDATED: SignedDuration = SignedDuration::from_hours(1);
 pub enum Usage {
     /// Signs other certificates, and nothing else.
     Authority,
-    /// For servers that are clients as well: etcd's gateway connects to its own
-    /// port, and peers connect to each other.
+    /// For both server and client authentication. Members need both, because they connect to each other and etcd's
+    /// gateway connects to its own port.
     ServerAndClient,
     /// For clients only.
     Client,
-    /// For servers only: another program issued it.
+    /// For servers only. This tool never issues such certificates.
     Server,
 }
 
-/// Which connections a certificate is for. Each side has an authority of its own.
+/// Which connections a certificate is for. Client and peer connections have separate CAs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Side {
@@ -56,13 +56,13 @@ impl fmt::Display for Side {
 pub struct Request {
     /// The common name of the subject.
     pub subject: String,
-    /// What it is for.
+    /// What the certificate is used for.
     pub usage: Usage,
-    /// DNS names that it is valid for, including wildcards.
+    /// The DNS names that the certificate is valid for, including wildcards.
     pub dns_names: BTreeSet<String>,
-    /// Addresses it is valid for.
+    /// The IP addresses that the certificate is valid for.
     pub ip_addresses: BTreeSet<IpAddr>,
-    /// Days that it is valid, counted from its issue.
+    /// The certificate's lifetime in days, counted from when it is issued.
     pub days: u32,
 }
 
@@ -86,20 +86,19 @@ impl fmt::Debug for Pair {
     }
 }
 
-/// What is written into the Secret of a certificate.
+/// What to write to a certificate's Secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Writes {
-    /// A certificate, unless there is one: that came from a call whose answer was lost, or
-    /// from another run.
+    /// Issues the first certificate. Keeps one that an earlier attempt or another run has already written.
     First,
-    /// Another certificate, with a new key. An authority keeps its key.
+    /// Reissues the certificate with a new key. A CA keeps its existing key.
     Another,
-    /// Beside an authority, the next one.
+    /// Stores a new CA next to the current CA, to start a rotation.
     Next,
-    /// A certificate that the next authority signs.
+    /// Issues a certificate signed by the new CA.
     ByNext,
-    /// The next authority, in place of the present one.
+    /// Replaces the current CA with the new CA.
     TakesOver,
 }
 

@@ -40,7 +40,8 @@ const BAD_DATABASE: &str = "the database on its volume is damaged";
 const BAD_WAL: &str = "the write-ahead log on its volume is damaged";
 const BOOTSTRAP_LIST_MISMATCH: &str = "the bootstrap list does not match the member list";
 const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see \"Before etcd 3.6\" in docs/migrating.md";
-const TOO_NEW: &str = "its data has the format of a newer version of etcd: set `cluster.version` to that one";
+const TOO_NEW: &str =
+    "its data was written by a newer version of etcd: set `cluster.version` to that version";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
 
 /// The error that a new member exits with if it cannot fetch the member list from any peer.
@@ -48,7 +49,7 @@ pub(crate) const CANNOT_JOIN: &str = "cannot fetch cluster info";
 
 /// The error that a member logs when a peer belongs to a different cluster.
 pub(crate) const ID_MISMATCH: &str = "cluster ID mismatch";
-pub(crate) const OTHER_CLUSTER: &str = "it and a peer belong to different clusters";
+pub(crate) const OTHER_CLUSTER: &str = "it belongs to a different cluster than one of its peers";
 
 const CRASH_PATTERNS: &[Pattern] = &[
     (
@@ -103,7 +104,7 @@ const CRASH_PATTERNS: &[Pattern] = &[
     ("too many learner member", "its volume still lists promoted members as learners", None),
     (
         "shadowed by corresponding command-line flag",
-        "an `ETCD_` variable and a flag set the same option. Unless `etcd.extra_env` has that variable, a webhook or an admission policy adds it to the pod",
+        "an `ETCD_` variable and a flag set the same option. If the variable is not in `etcd.extra_env`, a webhook or an admission policy is adding it to the pod",
         None,
     ),
     ("address already in use", "another process is using its port: check `[ports]`", None),

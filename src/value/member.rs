@@ -73,9 +73,9 @@ pub struct Member {
     pub id: Id,
     /// Empty until the member has started and published its name.
     pub name: String,
-    /// Where its peers reach it. The tool identifies members by these URLs.
+    /// The member's peer URLs, which the tool uses to identify it.
     pub peer_urls: Vec<String>,
-    /// Where clients reach it; empty until it has started.
+    /// The member's client URLs. Empty until the member has started.
     pub client_urls: Vec<String>,
     /// Voter or learner.
     pub role: Role,
@@ -235,7 +235,7 @@ pub fn complaint(status: &Status, membership: &Membership, id: Id, leader: Id, d
 /// An active alarm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Alarm {
-    /// The member that raised it.
+    /// The member that raised the alarm.
     pub member_id: Id,
     /// `NOSPACE`, `CORRUPT`, or the number of an alarm that the tool does not
     /// know.

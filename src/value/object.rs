@@ -22,11 +22,11 @@ pub fn selects(selector: &Value, labels: &BTreeMap<String, String>) -> bool {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(into = "String", try_from = "String")]
 pub struct ObjectKey {
-    /// Its kind.
+    /// The object's kind.
     pub kind: Kind,
-    /// Its namespace; `None` for a cluster-wide kind.
+    /// The object's namespace, or `None` for a cluster-wide kind.
     pub namespace: Option<String>,
-    /// Its name.
+    /// The object's name.
     pub name: String,
 }
 
@@ -46,9 +46,9 @@ impl ObjectKey {
 /// namespace before the name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Named {
-    /// Its kind.
+    /// The object's kind.
     pub kind: Kind,
-    /// Its name.
+    /// The object's name.
     pub name: String,
 }
 
@@ -117,7 +117,7 @@ impl TryFrom<String> for ObjectKey {
         match parts.as_slice() {
             [kind_name, name] => Ok(ObjectKey::cluster_wide(kind(kind_name)?, name)),
             [kind_name, namespace, name] => Ok(ObjectKey::new(kind(kind_name)?, namespace, name)),
-            _ => Err(format!("`{text}` does not name an object: KIND/NAMESPACE/NAME")),
+            _ => Err(format!("`{text}` does not name an object: expected KIND/NAMESPACE/NAME")),
         }
     }
 }
@@ -184,9 +184,9 @@ pub fn other_containers(spec: &Value) -> impl Iterator<Item = &str> {
 /// The body of a Secret never contains `data`, so its values are not shown.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Object {
-    /// Its kind, namespace and name.
+    /// The object's kind, namespace and name.
     pub key: ObjectKey,
-    /// Its JSON, with the same name and namespace as `key`.
+    /// The object's JSON, with the same name and namespace as `key`.
     pub body: Value,
 }
 

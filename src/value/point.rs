@@ -35,7 +35,7 @@ impl FromStr for Point {
                 "`{text}` has no time zone: write `{time}Z` for UTC, or add an offset such as +01:00"
             )),
             _ => Err(format!(
-                "`{}` is not a point: write a revision, a time such as 2026-12-29T14:03:10Z, or `end`",
+                "`{}` is not a restore point: write a revision, a time such as 2026-12-29T14:03:10Z, or `end`",
                 text.escape_debug()
             )),
         }
@@ -82,8 +82,8 @@ mod tests {
         for (text, advice) in [
             ("2026-12-29 14:03", "write `2026-12-29T14:03:00Z` for UTC"),
             ("0", "the first one is 1"),
-            ("yesterday", "is not a point"),
-            ("", "is not a point"),
+            ("yesterday", "is not a restore point"),
+            ("", "is not a restore point"),
         ] {
             assert!(text.parse::<Point>().unwrap_err().contains(advice), "{text}");
         }

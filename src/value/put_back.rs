@@ -5,33 +5,33 @@ use serde::{Deserialize, Serialize};
 
 use super::{key::Key, member::Id};
 
-/// The keys to put back. Their list follows from this alone, so it stays the same while clients write.
+/// The keys to restore into a running cluster. These fields fully determine the list, even while clients write.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PutBack {
-    /// What they begin with; empty for all keys.
+    /// The prefix of the keys to restore. Empty for all keys.
     pub prefix: Key,
     /// Whether changed keys are reset, and newer ones deleted. Otherwise only missing keys are created.
     pub overwrite: bool,
-    /// Where their old values come from.
+    /// Where the old values come from.
     pub origin: Origin,
-    /// The revision that those are compared with. A key that changes after it is left alone.
+    /// The revision that the old values are compared with. Keys that change after this revision are left alone.
     pub planned_at: i64,
-    /// The cluster that this revision is of; `None` if the same run creates it.
+    /// The cluster that `planned_at` refers to. Not set if the same run creates the cluster.
     pub cluster_id: Option<Id>,
 }
 
-/// Where old values come from.
+/// Where the values to restore come from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Origin {
-    /// A revision of the cluster: from etcd's history if that still has it, or else from the change log.
+    /// An earlier revision of the cluster. It is read from etcd or, if it has been compacted, from the change log.
     Revision(i64),
     /// A snapshot.
     Snapshot {
-        /// The SHA-256 of its database.
+        /// The SHA-256 of the snapshot's database.
         sha256: String,
-        /// The file, on the machine of the run; or its address in a bucket.
+        /// The snapshot's local path, or its URL in a bucket.
         path: String,
     },
 }
@@ -68,32 +68,32 @@ pub enum Fate {
     Leased,
 }
 
-/// How the keys differ from what they were.
+/// How the current keys differ from the keys at the restore point.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct KeyChanges {
-    /// What they begin with; empty for all keys.
+    /// The prefix of the compared keys. Empty for all keys.
     pub prefix: Key,
-    /// Where the old keys were read, in words.
+    /// A description of where the old keys were read from.
     pub source: String,
-    /// The revision that they were compared with.
+    /// The revision that the old keys were compared with.
     pub compared_with: i64,
-    /// How many are missing, and are created.
+    /// The number of missing keys to create.
     pub create: usize,
-    /// How many get their old values.
+    /// The number of keys to reset to their old values.
     pub reset: usize,
-    /// How many are newer, and are deleted.
+    /// The number of keys to delete because they were created after the restore point.
     pub delete: usize,
-    /// How many were written since, and stay.
+    /// The number of keys that were written after the restore point and are left unchanged.
     pub stay: usize,
-    /// How many differ, but are left alone because they had or have a lease.
+    /// The number of keys that differ, but are skipped because they had or have a lease.
     pub leased: usize,
     /// The size of the keys and values that are written.
     pub bytes: u64,
-    /// The size of all old keys with their values, which a run keeps in memory. It is not saved.
+    /// The total size of the old keys and values, which a run keeps in memory. Not serialized.
     #[serde(skip)]
     pub old_bytes: u64,
-    /// Each key that differs, with the size of its old value. It is only for a terminal, and never saved.
+    /// Each key that differs, with the size of its old value. Only used for terminal output, and not serialized.
     #[serde(skip)]
     pub listed: Vec<(Fate, Key, u64)>,
 }

@@ -5,26 +5,26 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Something that a guard may do without asking.
+/// A repair that a guard may make without approval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Repair {
-    /// A member that kept its data in its pod joins again in the new pod.
+    /// Lets a member without a PVC rejoin the cluster after its pod was recreated.
     LostPod,
-    /// A member whose volume is empty or damaged is replaced.
+    /// Replaces a member whose volume is empty or damaged.
     LostVolume,
-    /// A member whose volume was on a deleted node is replaced.
+    /// Replaces a member whose volume was on a deleted node.
     LostNode,
-    /// Certificates that are due are renewed, except authorities.
+    /// Renews certificates that are due for renewal, except CAs.
     Certificates,
-    /// A full database that is mostly free space is defragmented.
+    /// Defragments a database that has reached its quota but is mostly free space.
     Space,
-    /// Any other full database loses its history, and is defragmented.
+    /// Compacts and defragments a full database if defragmenting alone is not enough. This deletes old revisions.
     History,
-    /// Replicas that someone else has changed are set back.
+    /// Resets the StatefulSet's replica count after someone else has changed it.
     Replicas,
-    /// The cluster follows its replicas to a listed size. The key `sizes` allows it.
+    /// Resizes the cluster to match the StatefulSet's replica count, if that count is listed in `sizes`.
     #[schemars(skip)]
     Sizes,
 }

@@ -19,16 +19,15 @@ use super::{OURS, Owner, Path, owners};
 /// The manager name that the API server gives to fields that were set before it started tracking managers.
 pub const NOBODY: &str = "before-first-apply";
 
-/// A manager whose object is adopted, and the fields that it set.
+/// A previous field manager of an adopted object, and the fields that it owns.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Predecessor {
-    /// Its name.
+    /// The name of the field manager.
     pub manager: String,
     /// `Apply` or `Update`.
     pub operation: String,
-    /// Its fields, as shown in the plan; empty if the server did not record
-    /// managers.
+    /// The manager's fields, as shown in the plan. Empty if the API server did not record managers.
     pub fields: Vec<String>,
 }
 

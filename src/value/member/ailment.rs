@@ -88,7 +88,7 @@ impl fmt::Display for Ailment {
                 write!(f, "reports the ID {reported}, but is listed as {listed}")
             }
             Ailment::NoLeader => f.write_str("has no leader"),
-            Ailment::UnconfirmedLeader => f.write_str("names a leader that no quorum confirms"),
+            Ailment::UnconfirmedLeader => f.write_str("reports a leader that no quorum confirms"),
             Ailment::OtherLeader => f.write_str("reports a different leader than the others"),
             Ailment::Behind(behind) => {
                 let entries = if *behind == 1 { "entry" } else { "entries" };

@@ -82,13 +82,13 @@ kinds! {
     Deployment: "apps", "v1", "deployments", Stack;
     /// `v1` ServiceAccount.
     ServiceAccount: "", "v1", "serviceaccounts", Stack;
-    /// `rbac.authorization.k8s.io/v1` Role. It has another name here, because `Role` is etcd's.
+    /// `rbac.authorization.k8s.io/v1` Role. It is called `RbacRole` because `Role` means an etcd role.
     RbacRole: "rbac.authorization.k8s.io", "v1", "roles", Stack;
     /// `rbac.authorization.k8s.io/v1` RoleBinding.
     RoleBinding: "rbac.authorization.k8s.io", "v1", "rolebindings", Stack;
-    /// A user of etcd, which Kubernetes does not know.
+    /// An etcd user. This is not a Kubernetes object.
     User: "", "v1", "users", Etcd;
-    /// A role of etcd, which Kubernetes does not know.
+    /// An etcd role. This is not a Kubernetes object.
     Role: "", "v1", "roles", Etcd;
 }
 

@@ -133,10 +133,12 @@ fn refusal_for_pods(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refu
     match why {
         Unseen::NotRunning => None,
         Unseen::Unasked { container, source, reason } => Some(Refusal {
-            why: format!("{unknown}: {source} may set some, and etcd cannot be asked, because {reason}"),
+            why: format!(
+                "{unknown}: {source} may set some of them, and the etcd process cannot be inspected because {reason}"
+            ),
             help: format!(
                 "the tool needs the permissions in deploy/adopt.yaml, and a shell that can see etcd's process. \
-                 This adds such a shell without a restart: {}",
+                 To add a shell without a restart, run {}",
                 with_a_shell(namespace, container, pods)
             ),
         }),
