@@ -143,8 +143,8 @@ mod tests {
     fn what_can_mean_nothing_is_refused() {
         for (typed, why) in [
             ("", "it is empty"),
-            ("@", "is not a point"),
-            ("latest@yesterday", "is not a point"),
+            ("@", "is not a restore point"),
+            ("latest@yesterday", "is not a restore point"),
             ("a.db.age", "decrypted first"),
             ("a.db.age@7", "decrypted first"),
             ("s3://", "`s3://` "),

@@ -109,7 +109,8 @@ fn the_simulator_has_every_write_of_a_run() {
     let held = include_str!("../../src/engine/execute/held.rs");
     let (_, writes) = held.split_once("    under_the_lock! {").expect("the list of writes");
     let names = writes.split("fn ").skip(1).filter_map(|rest| Some(rest.split_once('(')?.0));
-    let names: Vec<&str> = names.collect();
+    // The default `save_and_send_source` calls `save_source`, so the simulator need not override it.
+    let names: Vec<&str> = names.filter(|name| *name != "save_and_send_source").collect();
     assert!(names.contains(&"bind") && names.contains(&"take_out"), "{names:?}");
     let is_missing = |name: &&str| !include_str!("world.rs").contains(&format!("async fn {name}("));
     assert_eq!(names.into_iter().filter(is_missing).collect::<Vec<_>>(), [""; 0]);

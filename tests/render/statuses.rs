@@ -444,7 +444,7 @@ MEMBER    ROLE   HEALTH  VERSION  DATABASE         NODE    ZONE  ID
 orders-0  voter  NOT OK  3.6.16   20 KiB of 4 GiB  node-0  -     a0
 orders-1  voter  NOT OK  -        -                -       -     a1
 orders-2  voter  NOT OK  -        -                -       -     a2
-✗ orders-0 names a leader that no quorum confirms
+✗ orders-0 reports a leader that no quorum confirms
 ✗ orders-1 has no pod; the StatefulSet has not created one yet
 ✗ orders-2 has no pod; the StatefulSet has not created one yet
 ✗ there is no quorum: 0 of 3 voters healthy, 2 needed

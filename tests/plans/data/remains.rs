@@ -187,7 +187,7 @@ fn the_end_of_the_change_log_is_advised_unless_a_volume_has_more() {
     has_read(&mut world, [Some(91), None, Some(50)]);
     assert!(!advice(&world).contains("@end"));
     has_read(&mut world, [Some(89), None, Some(50)]);
-    assert!(world.plan().blocked[0].reason.contains("the change log has more"));
+    assert!(world.plan().blocked[0].reason.contains("the change log is newer"));
     assert!(advice(&world).contains("--restore @end"), "{}", advice(&world));
 }
 

@@ -549,9 +549,9 @@ fn a_restore_names_its_room_and_stops_no_member_if_that_is_known_to_be_missing()
     let warning =
         |free| with(free).warnings.into_iter().find(|one| one.contains("restore needs 133Mi")).unwrap();
     let (plenty, unknown) = (Ok(1 << 30), Err("that needs a permission"));
-    assert!(warning([plenty; 3]).ends_with("The kubelets have measured that much"));
+    assert!(warning([plenty; 3]).ends_with("The kubelets report enough free space"));
     assert!(warning([plenty, unknown, plenty]).ends_with("it was not measured (that needs a permission)"));
-    assert!(warning([plenty, Ok(100 << 20), plenty]).contains("That of orders-1 has only 100Mi"));
+    assert!(warning([plenty, Ok(100 << 20), plenty]).contains("The volume of orders-1 has only 100Mi"));
     let blocked = with([plenty, unknown, Ok(40 << 20)]);
     assert_eq!(codes(&blocked), ["plan::no_room"]);
     assert!(

@@ -241,7 +241,7 @@ fn a_recovery_gives_up_no_pod_or_backup_that_may_have_more() {
             bytes: 9,
         });
     });
-    assert!(is_behind.contains("a snapshot has more"), "{is_behind}");
+    assert!(is_behind.contains("a snapshot is newer"), "{is_behind}");
     let is_large = survivor(&|world| world.status("orders-0").db_size_in_use = 300 << 20);
     assert!(is_large.contains("may not fit"), "{is_large}");
 }

@@ -88,7 +88,7 @@ fn a_cluster_hibernates_and_wakes() {
     world.claims().retain(|claim| claim.name != "data-orders-1");
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 0 -> 3: bring orders-0, orders-2 back with their data"]);
-    let lost = "orders-1 cannot go on with its data: once the other members are running, `etcdctl-stack apply FILE --replace orders-1` rebuilds it from them";
+    let lost = "orders-1 cannot restart with its data: once the other members are running, `etcdctl-stack apply FILE --replace orders-1` rebuilds it from them";
     assert!(plan.warnings.iter().any(|warning| warning == lost), "{:?}", plan.warnings);
     world.claims().retain(|claim| claim.name != "data-orders-0");
     assert!(format!("{:?}", world.plan().blocked).contains("keep the PVC of orders-2"));

@@ -72,7 +72,7 @@ fn a_certificate_that_would_not_work_blocks_the_plan_and_says_what_is_missing() 
         ("the private key does not match", &|facts| facts.key_matches = false),
         ("none of its CAs signed", &|facts| facts.signed_by = None),
         ("the certificate expired 3 days ago", &|facts| facts.not_after = days(-3)),
-        ("servers and as clients", &|facts| facts.usage = Usage::Server),
+        ("TLS servers and TLS clients", &|facts| facts.usage = Usage::Server),
         ("lacks 1 of the members' names", &|facts| drop(facts.dns_names.pop_last())),
         ("lacks 3 of the members' names", &|facts| {
             facts.dns_names = ["*.orders-peer.etcd-orders.svc".to_owned()].into();

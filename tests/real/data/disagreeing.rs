@@ -102,7 +102,7 @@ fn soak_a_cluster_without_volumes_is_not_opened_unasked_while_it_lacks_keys() {
     let file = saved(&source);
     let place = Place::new("empty", "[storage]\nkind = \"memory\"\n");
     interrupted_in(&place, &["--restore", &file], "record the cluster ID");
-    let warning = ["opens a new cluster that may lack keys", "--allow-rollback"];
+    let warning = ["lets clients into a new cluster that may lack keys", "--allow-rollback"];
     says(&runs(&place, "plan", &["--restore", &file, "--prefix", "/none/"]).expect(3), &warning);
     place.kubectl(&["delete", "configmap", "empty-journal"]).expect(0);
     says(&runs(&place, "apply", &[]).expect(3), &warning);

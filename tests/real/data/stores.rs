@@ -72,7 +72,7 @@ fn soak_a_lost_stack_comes_back_from_a_server_that_only_pods_reach() {
     begin(&place, &private);
     let restored = with_keys(&place, "apply", &["--auto-approve", "--restore", "@end"]).expect(0);
     println!("{}{}", restored.stdout, restored.stderr);
-    assert!(!restored.stderr.contains("this machine") && !restored.stderr.contains("not recorded"));
+    assert!(!restored.stderr.contains("this machine") && !restored.stderr.contains("could not record"));
     assert_eq!(has(&place, "late"), "only in the log");
     leaves_no_pod(&place);
 }
@@ -86,7 +86,7 @@ fn soak_a_claim_takes_scheduled_snapshots_and_brings_a_lost_stack_back() {
     says(&place.tool("plan", &[]).expect(3), &["PVC `backups` in `backup.claim` does not exist"]);
     says(&place.tool("backups", &[]).expect(1), &["persistentvolumeclaim \"backups\" not found"]);
     create_claim(&place);
-    says(&place.apply(&[]), &["are lost with namespace", "the backup has passed its test"]);
+    says(&place.apply(&[]), &["will be lost if namespace", "the backup has passed its test"]);
     for name in ["one", "two", "three"] {
         place.put(&["key", name]);
         let (has_worked, log) = job(&place, name);

@@ -192,9 +192,9 @@ fn soak_a_survivor_that_lags_is_kept_until_the_log_has_taken_its_place() {
     fault(&["kill", &place.namespace, "lag-1", "CONT"]);
 
     let status = place.sees(&["goes back to the end of the change log"]);
-    says(&place.tool("plan", &["--recover"]).expect(3), &["the change log has more"]);
+    says(&place.tool("plan", &["--recover"]).expect(3), &["the change log is newer"]);
     let blind = |verb, flags: &[&str]| run(place.command(verb, flags).env("AWS_SECRET_ACCESS_KEY", "wrong"));
-    says(&blind("plan", &["--recover"]), &["a backup may have more", "was not searched"]);
+    says(&blind("plan", &["--recover"]), &["a newer backup may exist", "was not searched"]);
     says(&blind("status", &[]), &["Next: choose", "backups that were not read"]);
     says(&place.follows(&status, "Next:").expect(0), &["save a snapshot of lag-1"]);
     assert_eq!(has(place, "key"), "new");
