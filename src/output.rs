@@ -1,4 +1,4 @@
-//! Plans and reports as files and as text.
+//! Saves plans to files, and renders plans and reports as text.
 
 pub mod plan_file;
 pub mod render;

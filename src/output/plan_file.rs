@@ -1,10 +1,8 @@
-//! A plan as a file: what `plan --out` writes, and what `apply`, `show` and
-//! `comment` read.
+//! The saved plan format, which `plan --out` writes and `apply`, `show` and `comment` read.
 //!
-//! Canonical JSON: the same plan is the same bytes. It contains the text of the stack
-//! file and the requested operations, so that `apply` needs nothing else, and its own
-//! SHA-256, so that a damaged file is recognised. It holds no secrets, because a plan
-//! holds none, and no allowances: those are given when it is applied.
+//! The file is canonical JSON, so equal contents give identical bytes. It includes the text of the stack file and
+//! the requested operations, so that `apply` needs no other input, and a SHA-256 checksum to detect damage. Plans
+//! contain no secrets. Allowances are not saved: the user passes them to `apply`.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -20,35 +18,35 @@ use crate::{
 
 mod earlier;
 
-/// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
-/// tools do not read; a new major is another format.
+/// The format version, as `MAJOR.MINOR`. A new minor version adds keys, which older releases ignore. A new major
+/// version is incompatible.
 pub const FORMAT_VERSION: &str = "1.8";
 
-/// The plan for one stack file, or why there is none.
+/// The contents of a plan file: the plan for one stack file, or the errors that prevented planning.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Saved {
-    /// The version of the tool that made it.
+    /// The version of etcdctl-stack that created the plan.
     pub tool_version: String,
-    /// When it was made.
+    /// When the plan was created.
     pub made_at: Timestamp,
-    /// The stack file, as it was named.
+    /// The path of the stack file, as the user gave it.
     pub file: String,
-    /// What came of it.
+    /// The result of planning.
     pub content: Content,
 }
 
-/// What came of planning a stack file.
+/// The result of planning a stack file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Content {
-    /// A plan.
+    /// Planning produced a plan, which may be blocked.
     Plan(Box<Made>),
-    /// None: the findings in the file, or why the cluster could not be asked, in the
-    /// shape of `diagnostics` in a plan's JSON.
+    /// Planning failed because the stack file is invalid or the cluster could not be queried. The errors have the
+    /// same format as `diagnostics` in the output of `plan --json`.
     NoPlan(Vec<Value>),
 }
 
-/// A plan with everything needed to make it again.
+/// A plan, together with the inputs needed to compute it again.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Made {
     /// The text of the stack file.
@@ -57,28 +55,28 @@ pub struct Made {
     pub intent: Intent,
     /// The plan.
     pub plan: Plan,
-    /// The run that it resumes.
+    /// The unfinished run that the plan resumes, if any.
     pub unfinished: Option<Unfinished>,
-    /// When the last run before it started, by the clock of that run.
+    /// The start time that the journal recorded for the last run before this plan was created.
     pub last_run: Option<Timestamp>,
 }
 
-/// Why a file is not a saved plan.
+/// The reason why a file cannot be read as a saved plan.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Unreadable {
-    /// Something else.
+    /// The file is not a saved plan.
     #[error("it is not a saved plan: {0}")]
     NotAPlan(String),
-    /// A later format.
+    /// The file has a newer format version than this release can read.
     #[error("it is a saved plan of format {0}, but this version only reads formats up to {FORMAT_VERSION}")]
     Newer(String),
-    /// It was cut off, or edited.
+    /// The file was truncated or edited.
     #[error("it is damaged: {0}")]
     Damaged(String),
 }
 
 impl Unreadable {
-    /// What to do about it.
+    /// Returns advice on how to fix the error.
     pub fn help(&self) -> &'static str {
         match self {
             Unreadable::NotAPlan(_) => "create one with `etcdctl-stack plan FILE --out PLAN`",
@@ -89,12 +87,12 @@ impl Unreadable {
 }
 
 impl Saved {
-    /// The stack's name, or its file's where there is no plan.
+    /// Returns the stack's name or, if planning failed, the path of the stack file.
     pub fn name(&self) -> &str {
         self.made().map_or(&self.file, |made| &made.plan.stack)
     }
 
-    /// The file, with the hash of everything else in it.
+    /// Serializes the plan file, adding the format version and a checksum.
     pub fn text(&self) -> String {
         let mut value = json!(self);
         value["format_version"] = json!(FORMAT_VERSION);
@@ -102,11 +100,11 @@ impl Saved {
         format!("{:#}\n", canonical(&value))
     }
 
-    /// Reads a file.
+    /// Parses a plan file, and verifies its checksum and the plan's digest.
     ///
     /// # Errors
     ///
-    /// When it is anything but a whole saved plan of a format that is known.
+    /// Fails if `text` is not a saved plan, is damaged, or has an unsupported format version.
     pub fn read(text: &str) -> Result<Saved, Unreadable> {
         let not = |reason: &str| Unreadable::NotAPlan(reason.to_owned());
         let mut value: Value = serde_json::from_str(text).map_err(|error| match text.trim_start() {
@@ -141,12 +139,12 @@ impl Saved {
         }
     }
 
-    /// Whether a file may be a saved plan: a stack file is TOML and never begins like this.
+    /// Returns true if `text` may be a saved plan. Stack files are TOML, so they never start with `{`.
     pub fn looks_like_one(text: &str) -> bool {
         text.trim_start().starts_with('{')
     }
 
-    /// The plan, if there is one.
+    /// Returns the plan and its inputs, or `None` if planning failed.
     pub fn made(&self) -> Option<&Made> {
         match &self.content {
             Content::Plan(made) => Some(made),
@@ -156,8 +154,9 @@ impl Saved {
 }
 
 impl Made {
-    /// When this plan was carried out and by whom, if it was: it can be used only once.
-    /// An interrupted run does not count, because it resumes.
+    /// If this plan has already been applied, returns who applied it and when that run started.
+    ///
+    /// A saved plan can be applied only once. An interrupted run does not count, because it can be resumed.
     pub fn used<'a>(&self, journal: &'a Journal) -> Option<(&'a str, Timestamp)> {
         crate::plan::carried_out(&self.plan.digest.as_ref()?.0, self.last_run, journal)
     }

@@ -1,28 +1,27 @@
-//! How things look: values in, text out. Nothing here prints, and nothing here
-//! reaches the network.
+//! Renders plans, runs and cluster status. This module only returns text or JSON, and performs no I/O.
 //!
 //! ```text
-//! plan      a plan for a person: diff (objects), new_object, field (of an object), steps
-//! summary   several plans, a line each
-//! json      a plan for a program
-//! access    etcd's own users and roles
-//! foreign   fields that other tools and users set, and keep
-//! mismatch  why a plan is not the one that was approved
-//! danger    how dangerous a plan is, for the order of several
-//! detail    how much of a plan is shown
-//! cost      what a plan costs, in words
+//! plan      a plan for the terminal, built from diff, new_object, field and steps
+//! summary   several plans, one per line
+//! json      a plan as JSON
+//! access    changes to etcd users and roles
+//! foreign   fields set by other tools and users
+//! mismatch  differences between the approved plan and the current plan
+//! danger    risk levels, used to sort plans
+//! detail    verbosity levels
+//! cost      restarts, downtime and data loss that a plan causes
 //! drift     what changed outside this tool since the last apply
 //! history   past runs, and who holds the lock
-//! event     a run, line by line, and its end
-//! live      what a terminal shows meanwhile
-//! stream    a run for a program
-//! status    a cluster as it is
-//! remedy    what to do next about it
-//! markdown  plans for a comment or a summary, within a limit
-//! html      clusters or plans as a page
+//! event     the progress and final report of a run
+//! live      the live progress display
+//! stream    a run as JSON lines
+//! status    the current state of a cluster
+//! remedy    the suggested fix for a problem
+//! markdown  plans for a pull request comment or CI summary
+//! html      clusters or plans as a web page
 //! flags     one-time operations, as flags
-//! style     colour, width, numbers
-//! text      two long texts, and what differs
+//! style     colours, line wrapping and number formats
+//! text      diffs of long strings
 //! ```
 
 mod access;

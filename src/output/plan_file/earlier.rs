@@ -1,13 +1,13 @@
-//! Saved plans in the layout of the first release, translated into today's.
+//! Converts plans saved by the first release to the current format.
 //!
-//! That release did not say what an `issue` action writes, because it knew only two cases: the
-//! first certificate of a Secret, and another one.
+//! In that release, `issue` actions had no `writes` field, because there were only two cases: issuing a Secret's
+//! first certificate, and replacing an existing certificate.
 
 use serde_json::{Value, json};
 
 use crate::value::certificate::Writes;
 
-/// Adds what the actions of a saved plan lack. Those in today's layout stay as they are.
+/// Adds the `writes` field to each `issue` action that lacks it.
 pub fn translate(saved: &mut Value) {
     let steps = saved.pointer_mut("/content/plan/plan/steps").and_then(Value::as_array_mut);
     let actions = steps.into_iter().flatten().filter_map(|step| step.get_mut("actions")?.as_array_mut());

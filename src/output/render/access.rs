@@ -1,4 +1,4 @@
-//! etcd's own users and roles in a plan: what happens to each.
+//! Renders a plan's changes to etcd users and roles.
 
 use super::style::{Style, padded};
 use crate::{
@@ -6,7 +6,7 @@ use crate::{
     value::shell::inert,
 };
 
-/// Every role and user that is not as wanted, and those of others.
+/// Renders the "Access" section: the users and roles that change, and those that the stack does not manage.
 pub fn access(plan: &Plan, style: Style) -> String {
     if plan.access.is_empty() {
         return String::new();
@@ -26,7 +26,7 @@ pub fn access(plan: &Plan, style: Style) -> String {
     text
 }
 
-/// What happens to a role or user, in one character.
+/// Returns the diff symbol for a user or role. `None` means that the plan leaves it unchanged.
 pub fn sign(verb: Option<Verb>) -> &'static str {
     match verb {
         Some(Verb::Create) => "+",

@@ -1,5 +1,4 @@
-//! What a plan costs: the badge of a restart, what is deleted, and the line
-//! that counts.
+//! Describes the restarts, downtime and data loss that a plan causes.
 
 use crate::{
     plan::{Action, Change, Cost, Ending, Plan, Step, Verb},
@@ -10,18 +9,17 @@ use crate::{
     },
 };
 
-/// Whether this change makes members restart: it changes the pod template of the
-/// StatefulSet.
+/// Returns true if `change` restarts members by modifying the StatefulSet's pod template.
 pub fn restarts(plan: &Plan, change: &Change) -> bool {
     let is_template = |path: &str| path.starts_with("spec.template");
-    // Of one that replaces another tool's, no fields are listed.
+    // An adoption that replaces another tool's StatefulSet lists no changed fields.
     let replaces = change.verb == Verb::Adopt && change.fields.is_empty();
     change.key.kind == Kind::StatefulSet
         && (replaces || change.fields.iter().any(|field| is_template(&field.path)))
         && !plan.restarts().is_empty()
 }
 
-/// The badge of a change that costs something.
+/// Returns the warning label for a change that recreates an object or restarts members, or else an empty string.
 pub fn badge(plan: &Plan, change: &Change) -> String {
     let recreated = match (change.verb, change.key.kind) {
         (Verb::Recreate, Kind::StatefulSet) => Some("RECREATE, pods keep running".to_owned()),
@@ -32,7 +30,7 @@ pub fn badge(plan: &Plan, change: &Change) -> String {
     recreated.into_iter().chain(restart).collect::<Vec<_>>().join(", ")
 }
 
-/// The badge of a restart: `ROLLING RESTART of 3 members`.
+/// Returns a label such as `ROLLING RESTART of 3 members`.
 fn restart_badge(plan: &Plan) -> String {
     let down = !plan.needs().downtime.is_empty();
     match plan.restarts().len() {
@@ -43,15 +41,15 @@ fn restart_badge(plan: &Plan) -> String {
     }
 }
 
-/// A claim whose data a plan deletes, or a pod with its member's data.
+/// An object whose member data the plan deletes: a PVC, or a pod that stores the data itself.
 pub struct Deleted {
-    /// Which one.
+    /// The PVC or pod.
     pub key: ObjectKey,
-    /// Whether it is recreated, for the same member.
+    /// Whether the object is recreated, empty, for the same member.
     pub recreated: bool,
 }
 
-/// The claims whose data is deleted, in the order of the steps.
+/// Returns the PVCs and pods whose data the plan deletes.
 pub fn deleted(plan: &Plan) -> Vec<Deleted> {
     let claims = needed(plan).data_loss.into_iter();
     claims
@@ -62,7 +60,7 @@ pub fn deleted(plan: &Plan) -> Vec<Deleted> {
         .collect()
 }
 
-/// A claim has a name before that of its pod.
+/// Tells pods from PVCs by name. A pod is named `STACK-ORDINAL`, and its PVC has an additional prefix.
 fn kind(plan: &Plan, name: &str) -> Kind {
     let ordinal = name.strip_prefix(&plan.stack).and_then(|rest| rest.strip_prefix('-'));
     let is_pod = ordinal.is_some_and(|rest| rest.parse::<usize>().is_ok());
@@ -74,7 +72,7 @@ fn empties_a_member(step: &Step, claim: &str) -> bool {
         && step.actions.iter().any(|action| matches!(action, Action::Empty { .. }))
 }
 
-/// What is shown beside the numbers of a step where they are not the whole story.
+/// Returns the note shown next to a step's voter counts if the step causes downtime or a restart.
 pub fn remark(step: &Step) -> Option<&'static str> {
     let is_down = |cost: &Cost| matches!(cost, Cost::Downtime { .. });
     let restarts = |cost: &Cost| matches!(cost, Cost::Restart { .. });
@@ -82,7 +80,7 @@ pub fn remark(step: &Step) -> Option<&'static str> {
     down.or_else(|| step.costs.iter().any(restarts).then_some("while one restarts"))
 }
 
-/// What it costs, in a line: `No restart. No data is deleted.`
+/// Summarizes the plan's impact in one line, such as `No restart. No data is deleted.`
 pub fn in_total(plan: &Plan) -> String {
     let while_down = |who: &str| match plan.needs().downtime.is_empty() {
         true => String::new(),

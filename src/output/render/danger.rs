@@ -1,33 +1,32 @@
-//! How dangerous a plan is: the order of several, and how many there are of
-//! each.
+//! Classifies plans by risk, so that a list of plans can be sorted and summarized.
 
 use crate::plan::{Cost, Ending, Plan, Verb};
 
-/// How bad it is; the worst first.
+/// The risk level of a plan. The most severe level sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Danger {
-    /// Its apply failed.
+    /// Applying the plan failed.
     Stopped,
-    /// There is no plan, or not everything could be read.
+    /// Planning failed, or part of the cluster's state could not be read.
     Error,
-    /// It is blocked.
+    /// The plan is blocked.
     Blocked,
-    /// It deletes data, or something that cannot be created again.
+    /// The plan deletes, endangers or rolls back data, or permanently deletes an object.
     Loss,
     /// The cluster is unavailable for a while.
     Downtime,
     /// Members restart.
     Restart,
-    /// Something changes.
+    /// The plan changes an existing stack without disrupting it.
     Update,
-    /// All of it is new.
+    /// The plan creates a new stack.
     Create,
     /// There is nothing to do.
     None,
 }
 
 impl Danger {
-    /// The danger of a plan that has not been applied yet.
+    /// Classifies a plan that has not been applied yet.
     pub fn of(plan: &Plan) -> Self {
         let costs = |wanted: fn(&Cost) -> bool| plan.steps.iter().flat_map(|step| &step.costs).any(wanted);
         match plan {
@@ -50,8 +49,7 @@ impl Danger {
     }
 }
 
-/// How many stacks there are of each danger, in words; a danger without stacks is
-/// left out.
+/// Counts the stacks at each risk level, as in `2 blocked`. Omits levels that have no stacks.
 pub fn counted(dangers: &[Danger]) -> Vec<(Danger, String)> {
     let named = [
         (Danger::Stopped, "failed"),

@@ -1,18 +1,18 @@
-//! How much of a plan is shown.
+//! Verbosity levels for plans.
 
 /// How much of a plan is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Detail {
-    /// What matters; the rest is counted.
+    /// The default: minor items, such as unchanged objects, are only counted.
     Counted,
-    /// What is otherwise only counted is listed.
+    /// With `-v`: minor items are listed too.
     Listed,
-    /// Objects are also shown in full, as they are sent.
+    /// With `-vv`: objects are also shown in full, as they are sent to the API server.
     Whole,
 }
 
 impl Detail {
-    /// The detail for this many `-v`.
+    /// Returns the level for a command line on which `-v` occurs `times` times.
     pub fn asked(times: u8) -> Self {
         match times {
             0 => Detail::Counted,

@@ -1,4 +1,4 @@
-//! The objects of a plan: what is created, and what changes, field by field.
+//! Renders the "Objects" section of a plan: new objects, deleted objects and changed fields.
 
 use super::{
     cost::{Deleted, badge, deleted},
@@ -12,7 +12,7 @@ use crate::{
     value::object::Kind,
 };
 
-/// Every object that differs from the stack file, and how many do not.
+/// Lists the objects that the plan changes, followed by the number of unchanged objects.
 pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     let deleted = deleted(plan);
     let nothing = plan.changes.is_empty() && deleted.is_empty();
@@ -22,7 +22,7 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     let mut text = format!("{}\n", style.bold("Objects"));
     let keys = plan.changes.iter().map(|change| &change.key).chain(deleted.iter().map(|claim| &claim.key));
     let longest = keys.map(|key| key.to_string().chars().count()).max().unwrap_or(0);
-    // Beside the names where all of them leave room, or else below each.
+    // Labels such as "verified" form a column next to the names if there is room. Otherwise they go below.
     let column = Some(longest).filter(|longest| longest + 15 <= style.width);
     let mut alike = 1;
     for (index, change) in plan.changes.iter().enumerate() {
@@ -55,7 +55,7 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     text
 }
 
-/// How many new objects are summarized.
+/// Returns the line that says how many new objects were summarized, and how to see them in full.
 fn summed_up(plan: &Plan, detail: Detail, style: Style) -> String {
     let made = plan.with(Verb::Create);
     if made == 0 || detail == Detail::Whole {
@@ -65,7 +65,7 @@ fn summed_up(plan: &Plan, detail: Detail, style: Style) -> String {
     style.line("    ", 6, &line)
 }
 
-/// A claim whose data is deleted.
+/// Renders the line for a PVC or pod whose data the plan deletes.
 fn gone(claim: &Deleted, column: Option<usize>, style: Style) -> String {
     let Deleted { key, recreated } = claim;
     let (symbol, after) = if *recreated { ("±", ", recreated empty") } else { ("-", "") };
@@ -103,11 +103,11 @@ fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, s
     text.push_str(&with_badge(&text, badge, style));
     text.push('\n');
     let described = match verb {
-        // With a note it is created again, around members that already exist.
+        // A new StatefulSet only has notes if it is being recreated for members that already exist.
         Verb::Create if key.kind == Kind::StatefulSet && !notes.is_empty() => {
             facts_for_existing_members(after, detail)
         }
-        // It replaces the one of another tool.
+        // This adoption replaces another tool's StatefulSet.
         Verb::Adopt if key.kind == Kind::StatefulSet && fields.is_empty() => {
             facts_for_existing_members(after, detail)
         }
@@ -125,14 +125,14 @@ fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, s
     text
 }
 
-/// Whether two objects change in the same way, as all do with a label of the stack. What
-/// changes is then shown once, below the last of them.
+/// Returns true if both objects have identical field changes, as happens when a stack-wide label changes. The
+/// fields are then shown only once, below the last such object.
 fn is_alike(one: &Change, next: &Change) -> bool {
     let is_plain = |change: &Change| change.verb == Verb::Update && change.notes.is_empty();
     is_plain(one) && is_plain(next) && !one.fields.is_empty() && one.fields == next.fields
 }
 
-/// A badge behind the last line, or below it where it does not fit.
+/// Formats `badge` for appending to `text`: on the same line if it fits, and otherwise on a new line.
 fn with_badge(text: &str, badge: &str, style: Style) -> String {
     let last = text.lines().last().map_or(0, visible);
     match visible(badge) {

@@ -1,4 +1,4 @@
-//! What changed outside this tool since the last apply, and who changed it.
+//! Renders drift: changes made outside this tool since the last apply, and who made them.
 
 use serde_json::{Value, json};
 
@@ -13,7 +13,7 @@ use crate::{
     value::object::ObjectKey,
 };
 
-/// The drift, for a person.
+/// Renders the drift report for the terminal.
 pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> String {
     let LastApply { digest, who, finished_at, destroyed, stack: _ } = since;
     let how = if *destroyed { "destroyed" } else { "applied" };
@@ -55,7 +55,7 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
     text + "\n" + &style.line("", 0, &line)
 }
 
-/// The objects with their fields, and those that were deleted.
+/// Lists the changed fields, grouped by object, and then the deleted objects.
 fn objects(drift: &Drift, style: Style) -> String {
     let mut text = String::new();
     let mut last: Option<&ObjectKey> = None;
@@ -103,7 +103,7 @@ fn in_numbers(drift: &Drift) -> String {
     parts.join(", ")
 }
 
-/// The same for a program.
+/// Renders the drift report as JSON.
 pub fn drift_json(file: &str, stack: &str, since: &LastApply, drift: &Drift) -> Value {
     let mut document = json!({
         "format_version": super::json::FORMAT_VERSION,
@@ -139,7 +139,7 @@ fn field_json(one: &Drifted) -> Value {
     })
 }
 
-/// The document for a file where nothing could be compared.
+/// Returns the JSON drift report for a stack file that could not be checked. `diagnostics` gives the reasons.
 pub fn json_without_drift(file: &str, diagnostics: &[Value]) -> Value {
     json!({
         "format_version": super::json::FORMAT_VERSION,

@@ -1,4 +1,4 @@
-//! A run, line by line, and its end.
+//! Renders the progress events and the final report of a run for the terminal.
 
 use std::fmt::Write as _;
 
@@ -8,11 +8,11 @@ use crate::{
     report::{Event, Outcome, Report, WayBack},
 };
 
-/// The next command to run, and what for.
+/// A subcommand to suggest, and its purpose, such as `("apply", "to resume")`.
 type Next = (&'static str, &'static str);
 
-/// The words of one kind of run: what it is called once all is done, and the
-/// commands that resume it and that show what is left.
+/// The wording that differs between `apply`, `destroy` and `release`: the success message, the command that resumes
+/// the run, and the command that shows the remaining steps.
 pub(super) struct Words {
     pub(super) done: &'static str,
     pub(super) resume: Next,
@@ -28,10 +28,11 @@ pub(super) fn words(end: Option<Ending>) -> Words {
     Words { done, resume: (resume, "to resume"), look: (look, "to see what is left and why") }
 }
 
-/// Columns of how long a step took.
+/// The width of the column that shows a step's duration.
 const TIME: usize = 8;
 
-/// One line for an event; `None` for one that only a live display shows, or that follows the report.
+/// Renders a progress event. Returns `None` for `StepStart`, which only the live display shows, and for
+/// `ClusterDown`, which is printed after the final report.
 pub fn event(event: &Event, style: Style) -> Option<String> {
     match event {
         Event::StepStart { .. } | Event::ClusterDown { .. } => None,
@@ -53,7 +54,7 @@ pub fn event(event: &Event, style: Style) -> Option<String> {
             let mark = style.good("✓");
             let title = Style { width: column, ..style }.wrap(&format!(" {mark} {number:>2} "), 6, title);
             let last = title.lines().last().map_or(0, visible);
-            // A name that is too long to break leaves no room beside it.
+            // A long name cannot be wrapped and may overflow. The duration then goes on the next line.
             let space = match column.checked_sub(last) {
                 Some(space) => " ".repeat(space),
                 None => format!("\n{}", " ".repeat(column)),
@@ -70,12 +71,12 @@ pub(super) fn seconds(milliseconds: u64) -> String {
     }
 }
 
-/// The end of a run, with what to do next.
+/// Renders the outcome of a run and, if the run is unfinished, the command to run next.
 pub fn report(report: &Report, end: Option<Ending>, target: &str, style: Style) -> String {
     report_with(report, end, target, "", style)
 }
 
-/// The same for a run that needs these flags to resume.
+/// Like `report`, but appends `flags` to the command that resumes the run.
 pub(crate) fn report_with(
     report: &Report,
     end: Option<Ending>,
@@ -124,12 +125,12 @@ pub(crate) fn report_with(
     text
 }
 
-/// The last lines of a run that leaves the cluster down. The commands are never wrapped.
+/// Renders the warning that a run has left the cluster down. The suggested commands are never wrapped.
 pub fn cluster_down(way_back: Option<WayBack>, target: &str, style: Style) -> String {
     cluster_down_with(way_back, None, target, "", style)
 }
 
-/// The same for a run that needs these flags to resume.
+/// Like `cluster_down`, but `end` selects the command that resumes the run, and `resume` holds its flags.
 pub(crate) fn cluster_down_with(
     way_back: Option<WayBack>,
     end: Option<Ending>,
@@ -145,7 +146,8 @@ pub(crate) fn cluster_down_with(
     text
 }
 
-/// What each way out of an outage is for, and its flags. `resume` are those of the run.
+/// Returns a description and the flags for each way to end the outage. `resume` holds the flags that resume the
+/// run.
 pub(super) fn ways_out(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static str, &str)> {
     let back = match way_back {
         None => None,
@@ -161,7 +163,7 @@ pub(super) fn ways_out(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static
     [("To resume", resume)].into_iter().chain(back).collect()
 }
 
-/// Which parts of an interrupted step were done, and which were not.
+/// Describes which actions of an interrupted step were completed, and what the step was waiting for.
 pub(super) fn half_done(acted: &[String], not_acted: &[String], waiting_for: Option<&str>) -> Vec<String> {
     let list = |name: &str, all: &[String]| (!all.is_empty()).then(|| format!("{name}: {}", all.join(", ")));
     let none =
@@ -170,7 +172,7 @@ pub(super) fn half_done(acted: &[String], not_acted: &[String], waiting_for: Opt
     [list("done", acted), list("not confirmed", not_acted), none, waited].into_iter().flatten().collect()
 }
 
-/// What is left, and how to continue.
+/// Lists the first few remaining steps, followed by the command to run next.
 fn next(left: &[String], (verb, does): Next, target: &str, style: Style) -> String {
     const SHOWN: usize = 3;
     let mut text: String = left.iter().take(SHOWN).map(|title| style.line("  left: ", 8, title)).collect();

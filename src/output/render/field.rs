@@ -1,5 +1,5 @@
-//! One field that differs, in a line, or where its value is too wide for one,
-//! part by part below its path.
+//! Renders changed fields. A change takes one line if it fits. Otherwise the values are shown below the field's
+//! path.
 
 use serde_json::Value;
 use similar::{Algorithm, capture_diff_slices};
@@ -11,14 +11,13 @@ use super::{
 };
 use crate::plan::{Change, FieldChange, Source};
 
-/// Fields of a Service that the API server fills in. A dry run picks other
-/// values than the real write will.
+/// Service fields that the API server allocates. Their values in a dry run differ from those of the real write.
 const CHOSEN: [&str; 4] = [".nodePort", ".clusterIP", ".clusterIPs", ".healthCheckNodePort"];
 
 const BY_SERVER: &str = "(chosen by the API server)";
 
-/// Every field that differs, on one or more lines: first what the stack requests,
-/// then what the cluster adds. Defaults of the API server are only counted.
+/// Renders an object's changed fields: first those that the stack sets, then those that Kubernetes adds. Without
+/// `-v`, API server defaults are only counted.
 pub fn fields(change: &Change, detail: Detail, style: Style) -> String {
     let (chosen, rest): (Vec<_>, Vec<_>) = change.fields.iter().partition(|one| chosen(change, one));
     let (defaults, rest): (Vec<_>, Vec<_>) = rest.into_iter().partition(|one| one.source == Source::Default);
@@ -41,14 +40,14 @@ pub fn fields(change: &Change, detail: Detail, style: Style) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
-/// What is shown before and after a difference that the stack did not request.
+/// The prefix and suffix that mark a change that the stack did not request.
 type Label = (&'static str, &'static str);
 
 const ADMISSION: Label = ("admission: ", "  (set by the cluster, not by this stack)");
 const DEFAULT: Label = ("default: ", "");
 
-/// Whether the server chose this value: `managedFields` lists what managers set, not
-/// what the server adds.
+/// Returns true if the API server allocated the field's value, such as a node port. No manager owns such a field in
+/// `managedFields`.
 pub fn chosen(change: &Change, field: &FieldChange) -> bool {
     let Some(name) = CHOSEN.iter().find(|name| field.path.ends_with(**name)) else { return false };
     let owned = format!("\"f:{}\"", name.trim_start_matches('.'));
@@ -92,7 +91,7 @@ fn labelled(change: &FieldChange, indent: usize, (label, remark): Label, style: 
     }
 }
 
-/// Whether a field is added, removed or changed.
+/// Returns `+`, `-` or `~` for a field that is added, removed or changed.
 pub fn symbol(before: &Option<Value>, after: &Option<Value>, style: Style) -> String {
     match (before, after) {
         (None, Some(_)) => style.good("+"),
@@ -101,7 +100,7 @@ pub fn symbol(before: &Option<Value>, after: &Option<Value>, style: Style) -> St
     }
 }
 
-/// A field and its values: `spec.replicas: 3 -> 5`.
+/// Formats a change on one line, such as `spec.replicas: 3 -> 5`.
 pub fn difference(path: &str, before: &Option<Value>, after: &Option<Value>) -> String {
     match (before, after) {
         (None, Some(value)) | (Some(value), None) => format!("{path}: {value}"),
@@ -110,7 +109,7 @@ pub fn difference(path: &str, before: &Option<Value>, after: &Option<Value>) -> 
     }
 }
 
-/// A value, on as many lines as it takes.
+/// Renders a complete value as indented, YAML-like lines.
 pub fn whole(value: &Value, indent: usize, style: Style) -> String {
     let lines = tree(value, style.width.saturating_sub(indent));
     let line =
@@ -118,7 +117,7 @@ pub fn whole(value: &Value, indent: usize, style: Style) -> String {
     lines.iter().map(line).collect()
 }
 
-/// Whether a value holds others.
+/// Returns true for a non-empty object or array.
 pub fn is_nested(value: &Value) -> bool {
     match value {
         Value::Object(fields) => !fields.is_empty(),
@@ -127,8 +126,8 @@ pub fn is_nested(value: &Value) -> bool {
     }
 }
 
-/// The differences inside two values, as deep as their structure is the same; where
-/// it is not, first the one and then the other.
+/// Compares two values recursively, and returns the nested fields that differ. An object or array that is replaced
+/// by another type is reported as a removal followed by an addition.
 pub fn parts(path: &str, before: &Value, after: &Value) -> Vec<FieldChange> {
     let pairs: Vec<(String, Option<&Value>, Option<&Value>)> = match (before, after) {
         (Value::Object(before), Value::Object(after)) => {
@@ -153,8 +152,8 @@ pub fn parts(path: &str, before: &Value, after: &Value) -> Vec<FieldChange> {
     differing.flat_map(part).collect()
 }
 
-/// The items of two lists in pairs, so that an inserted item does not make all later ones differ. The index
-/// is that in the new list, or in the old one for an item that is removed.
+/// Pairs up the items of two lists, so that an insertion does not make all later items look changed. Each index
+/// refers to the new list or, for a removed item, to the old list.
 fn aligned<'a>(
     before: &'a [Value],
     after: &'a [Value],
@@ -171,15 +170,15 @@ fn aligned<'a>(
     pairs
 }
 
-/// A line of a value, and how far it is indented.
+/// One line of a value that `tree` has formatted.
 pub struct Line {
-    /// By how many spaces.
+    /// The indentation, in spaces.
     pub indent: usize,
-    /// What it says.
+    /// The line without its indentation.
     pub text: String,
 }
 
-/// A value as lines, in the manner of YAML; what fits on one line is kept on one.
+/// Formats a value like YAML. A field that holds a list of scalars stays on one line if it fits in `room` columns.
 pub fn tree(value: &Value, room: usize) -> Vec<Line> {
     let deeper = |lines: Vec<Line>, by: usize| {
         lines.into_iter().map(move |Line { indent, text }| Line { indent: indent + by, text })
@@ -209,7 +208,7 @@ pub fn tree(value: &Value, room: usize) -> Vec<Line> {
     }
 }
 
-/// Whether a value is one line: a scalar always, a short list of them.
+/// Returns true if the value is shown on one line. Scalars always are, and so are short lists of scalars.
 fn fits(value: &Value, room: usize) -> bool {
     match value {
         Value::Array(items) => !items.iter().any(is_nested) && value.to_string().chars().count() <= room,

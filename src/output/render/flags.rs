@@ -1,9 +1,9 @@
-//! The one-time operations of a plan, as the flags that request them again.
+//! Converts a plan's one-time operations back into command-line flags.
 
 use crate::plan::Intent;
 
-/// The flags, ready to copy. Destroying and releasing the stack are not among
-/// them: each is a command of its own.
+/// Returns the flags that request the operations in `intent`. Destroy and release are omitted, because they are
+/// subcommands.
 pub fn asked(intent: &Intent) -> Vec<String> {
     intent.flags()
 }

@@ -1,5 +1,5 @@
-//! Foreign fields: what other tools and users set in the stack's objects. They
-//! are kept, or lost where an object is recreated.
+//! Renders foreign fields, which other tools or users have set on the stack's objects. A foreign field is kept
+//! unless its object is recreated.
 
 use super::style::{Style, count};
 use crate::{
@@ -7,8 +7,7 @@ use crate::{
     value::shell::inert,
 };
 
-/// Every foreign field, two lines each. Those that block the plan are among the
-/// reasons instead.
+/// Renders the "Not managed by this stack" section. Fields that block the plan are shown with its errors instead.
 pub fn kept(plan: &Plan, style: Style) -> String {
     let lines: String = not_blocking(plan).map(|one| lines(one, style)).collect();
     if lines.is_empty() { lines } else { format!("{}\n{lines}\n", style.bold("Not managed by this stack")) }
@@ -23,13 +22,13 @@ fn lines(one: &Foreign, style: Style) -> String {
     )
 }
 
-/// Who set a field, and what becomes of it.
+/// Describes who set a foreign field, and whether the plan keeps it.
 pub fn owner_and_outcome(one: &Foreign) -> String {
     let who = crate::value::field::who(&one.manager, None, one.time.as_deref());
     format!("set by {who}; {}", outcome(one, "lost"))
 }
 
-/// What becomes of a field. `lost` is that word, in the caller's markup.
+/// Describes whether the plan keeps a foreign field. `lost` is the word "lost", formatted by the caller.
 pub fn outcome(one: &Foreign, lost: &str) -> String {
     match (one.lost, one.tolerated) {
         (true, _) => format!("{lost}: the object is recreated without it"),
@@ -38,14 +37,14 @@ pub fn outcome(one: &Foreign, lost: &str) -> String {
     }
 }
 
-/// The same as a number; `None` where there are none.
+/// Returns a sentence that says how many foreign fields are kept, or `None` if there are none.
 pub fn counted(plan: &Plan) -> Option<String> {
     let number = not_blocking(plan).count();
     let (verb, pronoun) = if number == 1 { ("is", "it") } else { ("are", "them") };
     (number > 0).then(|| format!("{} {verb} kept (-v lists {pronoun}).", count(number, "foreign field")))
 }
 
-/// Those that do not block the plan.
+/// Returns the foreign fields that do not block the plan.
 pub fn not_blocking(plan: &Plan) -> impl Iterator<Item = &Foreign> {
     plan.foreign.iter().filter(|one| !one.blocks())
 }

@@ -1,4 +1,4 @@
-//! The runs recorded in the journal, the newest first.
+//! Renders the runs recorded in the journal, newest first.
 
 use super::style::{Style, count, plain, when};
 use crate::{
@@ -6,7 +6,7 @@ use crate::{
     report::{Ended, Entry, History, short_name},
 };
 
-/// The runs of a stack, a paragraph each.
+/// Renders a stack's history, with one paragraph per run.
 pub fn history(history: &History, style: Style) -> String {
     let History { stack, namespace, runs } = history;
     let parts = [style.bold(stack), format!("namespace {namespace}"), count_of(runs)];

@@ -1,10 +1,10 @@
-//! Clusters and plans as a page for a browser: one file that needs no server and no script, in
-//! light and dark, on paper and on a phone. `maud` is used only here: it escapes every value.
+//! Renders clusters and plans as a self-contained HTML page without scripts. The page supports light and dark
+//! themes, printing and small screens. The templates use `maud`, which escapes every value.
 //!
 //! ```text
-//! clusters   what `status` knows: the fleet, and then each cluster
-//! plans      what a plan would change, and its steps with the voters at each
-//! members    voters as a picture
+//! clusters   the status page: an overview, then each cluster
+//! plans      each plan's changes and steps, with the voter count at each step
+//! members    diagrams of the voters
 //! ```
 
 use jiff::Timestamp;
@@ -22,7 +22,7 @@ pub use plans::plans;
 
 const STYLE: &str = include_str!("html/style.css");
 
-/// A whole page.
+/// Wraps `content` in a complete HTML document.
 fn page(title: &str, made_at: Timestamp, content: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
@@ -31,7 +31,7 @@ fn page(title: &str, made_at: Timestamp, content: &Markup) -> String {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
-                // Nothing is loaded from anywhere, whatever a name contains.
+                // Forbid scripts and external resources, in case a name ever injects markup.
                 meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'";
                 title { (title) }
                 style { (PreEscaped(STYLE)) }
@@ -45,7 +45,7 @@ fn page(title: &str, made_at: Timestamp, content: &Markup) -> String {
     page.into_string()
 }
 
-/// How much something asks for attention.
+/// The severity that determines an element's colour. The most severe sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Tone {
     Bad,
@@ -55,7 +55,7 @@ enum Tone {
 }
 
 impl Tone {
-    /// Its class in the style sheet.
+    /// Returns the CSS class.
     fn class(self) -> &'static str {
         match self {
             Tone::Bad => "bad",
@@ -66,12 +66,12 @@ impl Tone {
     }
 }
 
-/// A word that stands out.
+/// Renders a short, coloured label.
 fn badge(tone: Tone, words: &str) -> Markup {
     html! { span.badge.(tone.class()) { (words) } }
 }
 
-/// A sentence, with what it has in backquotes as code. A backquote without a partner stays.
+/// Converts text in backquotes to `<code>` elements. An unmatched backquote is kept as text.
 fn prose(text: &str) -> Markup {
     let (mut parts, mut rest) = (Vec::new(), text);
     while let Some((words, after)) = rest.split_once('`')
@@ -83,7 +83,7 @@ fn prose(text: &str) -> Markup {
     html! { @for (words, quoted) in parts { (words) code { (quoted) } } (rest) }
 }
 
-/// Sentences, each on a line of its own.
+/// Renders `lines` as a list, or nothing if there are none.
 fn notes(tone: Tone, lines: &[String]) -> Markup {
     html! {
         @if !lines.is_empty() {

@@ -1,14 +1,15 @@
-//! A plan for programs. `format_version` is `MAJOR.MINOR`: a new minor adds
-//! keys, a new major is another format. The names are those of Terraform's
-//! JSON plan, so that policies written for it work here.
+//! Renders a plan as JSON.
+//!
+//! `format_version` is `MAJOR.MINOR`. A new minor version adds keys, and a new major version is incompatible. Key
+//! names follow Terraform's JSON plan, so that policies written for Terraform can be reused.
 //! <https://developer.hashicorp.com/terraform/internals/json-format>
 //!
 //! ```text
-//! document  the types, of which the published schema is made
-//! change    what happens to each object
-//! access    what happens to etcd's own users and roles
-//! foreign   fields that others set
-//! stepwise  objects that only change as members come and go
+//! document  the types from which the published schema is generated
+//! change    changes to Kubernetes objects
+//! access    changes to etcd users and roles
+//! foreign   fields set by other tools and users
+//! stepwise  objects that only change when members are added or removed
 //! schema    the schema, as `schema --of plan` prints it
 //! ```
 
@@ -36,11 +37,11 @@ use crate::{
     report::Consent,
 };
 
-/// The version of the format.
+/// The format version of JSON plans and drift reports.
 pub(super) const FORMAT_VERSION: &str = "1.0";
 
-/// The plan of a file as JSON. What only the reader of the file knows is null
-/// here: its hash, the positions of its keys, and the time.
+/// Renders a plan as JSON. The stack file's hash, the source positions of its keys and the timestamp are left null
+/// for the caller to fill in.
 pub fn json(plan: &Plan, about: About<'_>) -> Value {
     json!(document(plan, about))
 }
@@ -80,12 +81,12 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
     }
 }
 
-/// What happens to a role or user of etcd.
+/// Renders a change to an etcd user or role as JSON.
 pub(super) fn access(one: &crate::plan::AccessChange) -> Value {
     json!(access::change(one))
 }
 
-/// The document for a file that has no plan: the same keys.
+/// Returns the JSON document for a stack file that could not be planned. It has the same keys as a plan.
 pub fn json_without_plan(file: &str, diagnostics: &[Value]) -> Value {
     let mut document = json!(Document { errored: true, ..Document::of_file(file) });
     document["diagnostics"] = diagnostics.into();
@@ -115,7 +116,7 @@ fn summary(plan: &Plan, deleted: &[Deleted]) -> Summary {
     }
 }
 
-/// Voters before and after, and the step after which the fewest can fail.
+/// Returns the voter counts before and after the plan, and the step with the lowest fault tolerance.
 fn members(plan: &Plan) -> Members {
     let lowest = plan.lowest().map(|(step, Tally { voters, quorum, can_lose })| document::Lowest {
         step,
@@ -159,8 +160,8 @@ fn step((index, step): (usize, &crate::plan::Step)) -> Step {
     }
 }
 
-/// What a step mainly does: the first of its actions that does not merely
-/// accompany another one.
+/// Names a step after its main action, which is the first that is not bookkeeping. Falls back to the first action,
+/// or to "wait" if the step has no actions.
 fn kind(step: &crate::plan::Step) -> String {
     const GOES_ALONG: [&str; 4] = ["apply", "begin_founding", "record_member", "forget_member"];
     let named = |action| json!(action)["do"].as_str().map(str::to_owned);
@@ -178,7 +179,7 @@ fn check(check: &crate::plan::Check) -> Check {
     Check { name: check.name.clone(), status, detail: check.detail.clone() }
 }
 
-/// Why the plan is blocked.
+/// Returns an error for each failed read, each reason that blocks the plan, and each missing allowance.
 pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
     let unread = plan.unread.iter().map(|one| Diagnostic::error("plan::unread", one.to_string(), None));
     let blocked = plan.blocked.iter().map(|Blocked { code, reason, facts, help, key, contested: _ }| {

@@ -1,4 +1,4 @@
-//! The keys that a restore changes, for a terminal. Values are never shown.
+//! Lists the etcd keys that a restore changes. Their values are never shown.
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
@@ -14,10 +14,10 @@ use crate::{
     },
 };
 
-/// How many groups are shown of each kind of change, unless every key is listed.
+/// The maximum number of lines shown for each kind of change, unless `-v` is given.
 const GROUPS: usize = 10;
 
-/// A line for each folder below the prefix, or for each key.
+/// Renders the "Keys" section. Keys are grouped by the path segment after the prefix, or listed singly with `-v`.
 pub fn keys(plan: &Plan, detail: Detail, style: Style) -> String {
     let Some(found @ KeyChanges { prefix, source, compared_with, .. }) = &plan.keys else {
         return String::new();
@@ -52,11 +52,11 @@ pub fn keys(plan: &Plan, detail: Detail, style: Style) -> String {
     text + "\n"
 }
 
-/// How many keys each line stands for, and the size of their old values.
+/// Groups the keys into output lines. Returns each group's number of keys and the total size of their old values.
 fn groups(found: &KeyChanges, detail: Detail) -> BTreeMap<(Fate, String), (usize, u64)> {
     let mut all: BTreeMap<_, (usize, u64)> = BTreeMap::new();
     for (fate, Key(key), size) in &found.listed {
-        // A slash that follows the prefix at once ends no folder.
+        // Skip a slash directly after the prefix. Otherwise the prefix `/app` would give just one group, `/app/`.
         let from = found.prefix.0.len() + 1;
         let slash =
             key.iter().skip(from).position(|byte| *byte == b'/').filter(|_| detail == Detail::Counted);

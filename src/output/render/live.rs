@@ -1,7 +1,7 @@
-//! What a terminal shows below the transcript, and replaces several times a second.
+//! The live display, which appears below the regular output and is redrawn several times a second.
 //!
-//! The cursor rests at the start of the picture. Terminals rewrap their lines when they are
-//! resized, so counting lines back from its end would leave some behind, or erase the transcript.
+//! The cursor stays at the start of the display. Terminals rewrap lines when they are resized, so counting lines
+//! back from the end would leave stale lines behind, or erase regular output.
 
 use std::time::Duration;
 
@@ -12,13 +12,14 @@ use super::{
 };
 use crate::{report::status::MemberStatus, value::transfer::Transfer};
 
-/// Erases the picture, so that the transcript can continue in its place.
+/// Erases the live display, so that regular output can continue in its place.
 const ERASE: &str = "\r\u{1b}[K\u{1b}[J";
 
-/// After this time, what the members said is shown with its age.
+/// Member statuses older than this are shown with their age.
 const FRESH: Duration = Duration::from_secs(5);
 
-/// Replaces the picture, on a terminal of this size. What does not fit is cut, and an empty one erases it.
+/// Returns the terminal output that replaces the live display with `picture`, truncated to the terminal's size. An
+/// empty `picture` erases the display.
 pub fn redraw(picture: &str, columns: usize, rows: usize) -> String {
     let mut lines: Vec<&str> = picture.lines().collect();
     let room = rows.max(2) - 1;
@@ -34,7 +35,7 @@ pub fn redraw(picture: &str, columns: usize, rows: usize) -> String {
     format!("{drawn}\r\u{1b}[J\u{1b}[{}A", lines.len())
 }
 
-/// A line that is too long loses its end, and its colours.
+/// Shortens a line to `columns`. A shortened line loses its colours.
 fn cut(line: &str, columns: usize) -> String {
     if visible(line) <= columns {
         return line.to_owned();
@@ -44,7 +45,7 @@ fn cut(line: &str, columns: usize) -> String {
     format!("{}…", kept.trim_end())
 }
 
-/// The step that is running, and what it is waiting for.
+/// Renders the current step with a spinner, the elapsed time and what the step is waiting for.
 pub fn step(title: &str, waiting_for: Option<&str>, elapsed: Duration, style: Style) -> String {
     const SPINNER: [char; 8] = ['⠋', '⠙', '⠹', '⠸', '⠴', '⠦', '⠧', '⠏'];
     let spinner = SPINNER[elapsed.subsec_millis() as usize * SPINNER.len() / 1000];
@@ -54,7 +55,7 @@ pub fn step(title: &str, waiting_for: Option<&str>, elapsed: Duration, style: St
     format!("{title}\n{}\n", style.wrap("      ", 6, &format!("{time}{waiting}")))
 }
 
-/// A transfer, with a bar.
+/// Renders a transfer with a progress bar.
 pub fn transfer(transfer: &Transfer, style: Style) -> String {
     const BAR: usize = 20;
     let full = usize::try_from(transfer.percent()).unwrap_or(100) * BAR / 100;
@@ -62,7 +63,7 @@ pub fn transfer(transfer: &Transfer, style: Style) -> String {
     style.line(&bar, 6, &super::transfer(transfer))
 }
 
-/// A line for each member, as it was this long ago.
+/// Renders one status line per member. `age` is the time since the statuses were fetched.
 pub fn members(members: &[MemberStatus], age: Duration, style: Style) -> String {
     let widest = members.iter().map(|member| visible(&plain(&member.name))).max().unwrap_or(0);
     let line = |member: &MemberStatus| {

@@ -1,19 +1,19 @@
-//! Plans as Markdown: for a comment on a request, and for the summary of a
-//! step. Within a limit: what matters stays whole, details shrink.
+//! Renders plans as Markdown, for pull request comments and CI step summaries. If the text would exceed the size
+//! limit, the least important details are dropped first.
 //!
 //! ```text
 //! page     one plan, section by section
-//! many     several, a row each, and then each of them
-//! alike    plans that say the same about different stacks
-//! headline a plan in a line of numbers; how dangerous it is
-//! objects  a table of what changes, and what it costs
-//! alerts   what to watch out for: data that is deleted, reasons that block
-//! changes  what differs, as a coloured diff
-//! footer   what an approval covers, for which commit, and the command
-//! levels   how much of each is shown where not all of it fits
-//! limit    how long a text may be, and in what that is counted
-//! masked   values that not everyone may see
-//! escape   text from other people and programs
+//! many     several plans: an overview table, then the details
+//! alike    groups stacks that have equivalent plans
+//! headline a plan's one-line summary and risk level
+//! objects  a table of changed objects and their impact
+//! alerts   warnings about data loss and blocked plans
+//! changes  changed fields, as a coloured diff
+//! footer   the scope of an approval, the commit, and the apply command
+//! levels   levels of detail, used to fit the size limit
+//! limit    the size limit and its unit
+//! masked   hides values that may be sensitive
+//! escape   escapes untrusted text
 //! ```
 
 use crate::{output::plan_file::Saved, plan::Change};
@@ -33,64 +33,64 @@ mod page;
 
 pub use limit::{Limit, Unit};
 
-/// What differs in an object, line by line, after a line with its name.
+/// Returns the lines of an object's full diff. The first line names the object.
 pub fn changed_lines(change: &Change) -> Vec<String> {
     changes::lines(change, levels::Level::Whole)
 }
 
-/// A plan, and what happened to it.
+/// A saved plan and its current status.
 #[derive(Clone, Debug)]
 pub struct Told<'a> {
-    /// The plan, or why there is none.
+    /// The plan, or the errors that prevented planning.
     pub saved: &'a Saved,
-    /// What happened to it; `None` while it waits for approval.
+    /// The plan's status, or `None` while the plan awaits approval.
     pub news: Option<News>,
 }
 
-/// What happened to a plan.
+/// A status update about a plan, for example that it was applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct News {
-    /// Its symbol.
+    /// The emoji for the status.
     pub symbol: &'static str,
-    /// In a word or two: `applied`, `failed at step 3 of 8`.
+    /// A short status, such as `applied` or `failed at step 3 of 8`.
     pub words: String,
-    /// Whether those words already say how many steps there are.
+    /// Whether `words` already includes the number of steps.
     pub counts_steps: bool,
     /// A sentence with more detail.
     pub detail: Option<String>,
-    /// What was reported, as lines of output.
+    /// Lines of output to show with the status.
     pub lines: Vec<String>,
-    /// Whether it failed, so that someone has to look into it.
+    /// Whether applying the plan failed.
     pub stopped: bool,
     /// Whether the plan may still be approved.
     pub holds: bool,
 }
 
-/// What the text links to, besides the plans.
+/// The commits and web pages that the Markdown refers to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Links<'a> {
     /// The commit that was planned.
     pub head: Option<&'a str>,
-    /// The commit that it is to be merged into.
+    /// The base commit of the pull request.
     pub base: Option<&'a str>,
-    /// The page of the run.
+    /// The URL of the CI run.
     pub run: Option<&'a str>,
-    /// The page of the saved plans.
+    /// The URL of the saved plans.
     pub plans: Option<&'a str>,
 }
 
-/// A text that fits.
+/// Markdown that was rendered for a size limit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Markdown {
-    /// The text.
+    /// The Markdown source.
     pub text: String,
-    /// Whether something was left out; if so, the text says what.
+    /// Whether details were omitted to fit the limit. If so, `text` says which.
     pub truncated: bool,
 }
 
-/// The plans as Markdown: one as it is, several after a table.
+/// Renders plans as Markdown. If there are several, an overview table comes first.
 ///
-/// It is within the limit if that is 2,000 or more.
+/// The result is guaranteed to fit any `limit` of 2,000 or more.
 pub fn markdown(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     match told {
         [] => Markdown { text: "✅ No stack was planned.\n".to_owned(), truncated: false },
@@ -99,7 +99,7 @@ pub fn markdown(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown 
     }
 }
 
-/// The plans in the order of danger: the most dangerous first.
+/// Sorts plans by risk, most dangerous first, and then by stack name and file.
 pub fn by_danger<'a>(told: &[Told<'a>]) -> Vec<Told<'a>> {
     let mut all = told.to_vec();
     all.sort_by_cached_key(|one| {

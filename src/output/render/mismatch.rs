@@ -1,4 +1,4 @@
-//! Why a plan is not the one that was approved.
+//! Explains how the current plan differs from the approved plan.
 
 use super::{style::Style, text};
 use crate::{
@@ -6,8 +6,8 @@ use crate::{
     report::{Approved, Differing},
 };
 
-/// What differs, with the approved and the current value; if only the digest is
-/// known, just the parts that differ.
+/// Lists each difference with its approved and current value. If only the approved digest is known, names the parts
+/// of the plan that differ.
 pub fn mismatch(approved: Approved<'_>, now: &Plan, style: Style) -> String {
     let mut all = String::new();
     let differing = approved.differing(now);

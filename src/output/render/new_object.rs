@@ -1,5 +1,5 @@
-//! What a reviewer wants to know about an object: all of it if it is new, and otherwise what to
-//! compare.
+//! Summarizes a Kubernetes object for reviewers. Plans show this summary in place of a new object's manifest. For a
+//! changed object, the old and new summaries can be compared.
 
 use serde_json::{Value, json};
 
@@ -9,11 +9,11 @@ use crate::value::{
     repair::what_it_may,
 };
 
-/// One fact that a reviewer wants to know about a new object.
+/// One line of an object's summary.
 pub struct Fact {
-    /// What it is; empty where the value says that.
+    /// A label such as `image`. Empty if `value` needs no label.
     pub name: &'static str,
-    /// In words.
+    /// The text after the label.
     pub value: String,
 }
 
@@ -21,7 +21,7 @@ fn fact(name: &'static str, value: String) -> Fact {
     Fact { name, value }
 }
 
-/// The facts about a new object.
+/// Summarizes an object. The result is empty for kinds that have no summary.
 pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
     match kind {
         Kind::Service => vec![fact("", service(body))],
@@ -55,7 +55,7 @@ pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
     }
 }
 
-/// What a Role allows besides reading.
+/// Describes the write permissions that a Role grants.
 fn writes(role: &Value) -> String {
     let writes =
         items(&role["rules"]).filter(|rule| !["get", "list"].iter().any(|verb| rule["verbs"][0] == *verb));
@@ -72,7 +72,7 @@ fn cron_job(spec: &Value) -> Vec<Fact> {
         .collect()
 }
 
-/// Where a pod sends the data, if it does.
+/// Describes a backup pod's destination, credentials and retention. `what` names the data that the pod copies.
 fn copying(what: &str, pod: &Value) -> Vec<Fact> {
     let container = &pod["containers"][0];
     let secret = container["envFrom"][0]["secretRef"]["name"].as_str();
@@ -91,7 +91,7 @@ fn copying(what: &str, pod: &Value) -> Vec<Fact> {
     facts.into_iter().flatten().map(|text| fact("", text)).collect()
 }
 
-/// Whom one rule of a NetworkPolicy lets in.
+/// Describes the port and the sources that a NetworkPolicy ingress rule allows.
 fn opening(rule: &Value, detail: Detail) -> Fact {
     let who = |peer: &Value| match peer["ipBlock"]["cidr"].as_str() {
         _ if detail >= Detail::Listed => peer.to_string(),
@@ -146,7 +146,8 @@ fn stateful_set(body: &Value, detail: Detail) -> Vec<Fact> {
     facts
 }
 
-/// What a pod can reach, and where it may run. The values of variables may be tokens.
+/// Lists a pod template's environment, volumes, identity and scheduling settings. The values of environment
+/// variables are omitted, because they may be secret.
 fn reach(pod: &Value) -> Vec<Fact> {
     let spec = &pod["spec"];
     let names: Vec<String> = items(&spec["containers"][0]["env"]).map(|one| words(&one["name"])).collect();
@@ -169,7 +170,7 @@ fn reach(pod: &Value) -> Vec<Fact> {
     variables.into_iter().chain(volumes).chain(settings).collect()
 }
 
-/// The facts about a StatefulSet whose members exist already.
+/// Summarizes a StatefulSet whose members already exist. Omits the `replicas` line, which describes a bootstrap.
 pub fn facts_for_existing_members(body: &Value, detail: Detail) -> Vec<Fact> {
     stateful_set(body, detail).into_iter().filter(|fact| fact.name != "replicas").collect()
 }
@@ -179,7 +180,7 @@ fn replicas(spec: &Value) -> String {
     format!("{}{how}", words(&spec["replicas"]))
 }
 
-/// Where the data is, if it is in the pods.
+/// Describes the data volume if it is an `emptyDir`. Otherwise returns `None`.
 fn in_pods(spec: &Value, container: &Value) -> Option<String> {
     let mount = items(&container["volumeMounts"]).find(|mount| mount["mountPath"] == DATA_MOUNT)?;
     let volume =
@@ -207,7 +208,7 @@ fn storage(spec: &Value) -> String {
     format!("{} each, {class}{kept}", words(&claim["resources"]["requests"]["storage"]))
 }
 
-/// The arguments that a reviewer asks about, and how many more there are.
+/// Lists the most important etcd flags and counts the rest. With `-v`, lists them all.
 fn arguments(container: &Value, detail: Detail) -> String {
     const TELLING: [&str; 4] =
         ["--quota-backend-bytes", "--auto-compaction-retention", "--feature-gates", "--experimental"];

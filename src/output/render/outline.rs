@@ -1,4 +1,4 @@
-//! What Markdown, HTML and summaries need of a plan, so that hundreds of plans fit into memory.
+//! Strips a plan down to the data that Markdown, HTML and summaries use, so that hundreds of plans fit in memory.
 
 use serde_json::Value;
 
@@ -7,10 +7,11 @@ use crate::{
     value::object::Kind,
 };
 
-/// Drops the whole objects of changes that are shown by their fields alone. The result cannot be
-/// saved, applied, or printed as JSON or with `-vv`.
+/// Drops the full manifests from updates that are only shown as field diffs. Afterwards the plan cannot be saved,
+/// applied, or printed as JSON or with `-vv`.
 pub(crate) fn outline(plan: &mut Plan) {
-    // Pages say where the first two send data, and which fields of a Service the server chose.
+    // The renderers need these manifests to show where a CronJob sends backups, which traffic a NetworkPolicy
+    // allows, and which Service fields the API server allocated.
     let shown_whole = [Kind::CronJob, Kind::NetworkPolicy, Kind::Service];
     for change in &mut plan.changes {
         if change.verb == Verb::Update && !shown_whole.contains(&change.key.kind) {

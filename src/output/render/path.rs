@@ -1,4 +1,6 @@
-//! Links, and the three kinds of sentence about them.
+//! Renders the checks of each stage (`Link`) of the network path to etcd, such as DNS or TLS.
+//!
+//! A failure is followed by evidence (`seen:`), probable causes (`likely:`) and recent changes (`changed:`).
 
 use super::style::Style;
 use crate::{
@@ -6,7 +8,7 @@ use crate::{
     value::certificate::Side,
 };
 
-/// Something that is wrong, and the lines below it.
+/// A problem's headline, and the detail lines shown below it.
 pub(super) type Wrong = (String, Vec<String>);
 
 fn name(checked: &Checked) -> String {
@@ -16,7 +18,7 @@ fn name(checked: &Checked) -> String {
     }
 }
 
-/// A failure of this link, with what shows it.
+/// Describes a failure at one stage of the network path, with its evidence and probable cause.
 pub(super) fn failure(checked: &Checked, failure: &Failure) -> Wrong {
     (format!("{}: {}", name(checked), failure.problem), details(failure))
 }
@@ -36,7 +38,7 @@ pub(super) fn changed(Changed { at, text }: &Changed) -> String {
     format!("changed: {at}{text}")
 }
 
-/// As whole lines.
+/// Renders each problem with a `✗`, and indents its details below it.
 pub(super) fn wrong(all: &[Wrong], style: Style) -> String {
     let lines = |(problem, below): &Wrong| {
         let first =
@@ -46,7 +48,8 @@ pub(super) fn wrong(all: &[Wrong], style: Style) -> String {
     all.iter().map(lines).collect()
 }
 
-/// Which links have passed, which have failed, and which were not checked and why: a title and words for each.
+/// Returns `(label, text)` rows for the stages that passed, failed or were not checked. Unchecked stages are
+/// grouped by reason.
 pub(super) fn summary(path: &[Checked]) -> Vec<(&'static str, String)> {
     let names = |has: &dyn Fn(&Checked) -> bool| {
         let names: Vec<String> = path.iter().filter(|checked| has(checked)).map(name).collect();

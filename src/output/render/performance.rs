@@ -1,4 +1,4 @@
-//! The figures behind what `status` says about slowness.
+//! Renders the members' performance metrics for `status -v`.
 
 use super::style::{Style, bytes, count};
 use crate::{
@@ -6,7 +6,7 @@ use crate::{
     value::vitals::Latency,
 };
 
-/// A line for each member that has figures.
+/// Renders latencies, leader changes and memory use for each member that reported metrics.
 pub fn performance(status: &ClusterStatus, style: Style) -> String {
     let line = |member: &MemberStatus| {
         let figures = member.performance.as_ref()?;

@@ -1,5 +1,4 @@
-//! A plan for a person: objects, steps, checks, the reasons that block it, and one
-//! line that counts.
+//! Renders a plan for the terminal: its objects, steps, checks, errors and totals.
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
@@ -23,56 +22,56 @@ use crate::{
     },
 };
 
-/// Why another plan is needed after this one.
+/// Explains why an incomplete plan must be followed by another plan.
 const THEN: &str = "any remaining changes can only be planned once these steps are done.";
 
-/// What a plan is shown with.
+/// The context needed to render a plan, as text or as JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct About<'a> {
     /// The stack file, as it was named on the command line.
     pub file: &'a str,
-    /// What was allowed.
+    /// The allowances that the user gave with `--allow-*` flags.
     pub permissions: &'a Allowances,
     /// The run that the plan resumes.
     pub unfinished: Option<&'a Unfinished>,
 }
 
-/// How a plan is shown to a person.
+/// Options for rendering a plan as text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct View<'a> {
-    /// What it is shown with.
+    /// The stack file's name, the allowances and any unfinished run.
     pub about: About<'a>,
-    /// How much of it.
+    /// The verbosity level.
     pub detail: Detail,
-    /// Whether the namespace was created first: then something was changed.
+    /// Whether this run has already created the namespace. If so, a blocked plan must not say "Nothing was
+    /// changed".
     pub made_namespace: bool,
-    /// How the next command is shown; `None` if `apply` asks anyway, or if no
-    /// person reads the output.
+    /// The apply command to suggest. `None` omits it, for example when `apply` is about to prompt, or in
+    /// automation.
     pub hint: Option<Hint<'a>>,
 }
 
-/// What the next command needs, so that it can be copied. The targets come
-/// from [`target`](super::target).
+/// The arguments for the suggested command that applies a plan. Build each `target` with [`target`](super::target).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hint<'a> {
-    /// The stack file is applied, if it still results in this plan.
+    /// Apply the stack file, with `--expect` to ensure that the plan has not changed.
     File {
-        /// Whether the full digest is shown: without a terminal, `apply` rejects
-        /// the short one, which does not identify a plan reliably.
+        /// Whether to show the full digest. Without a terminal, `apply` rejects the short digest, which does not
+        /// identify a plan reliably.
         whole_digest: bool,
         /// The stack file.
         target: &'a str,
         /// The flags for the one-time operations.
         asked: &'a [String],
     },
-    /// The saved plan is applied, which contains all of that.
+    /// Apply the saved plan, which already contains the stack file, the operations and the digest.
     Saved {
         /// The saved plan.
         target: &'a str,
     },
 }
 
-/// What follows a plan that is not complete.
+/// Returns a label and a sentence that explain what happens after an incomplete plan is applied.
 fn afterwards(plan: &Plan) -> [&'static str; 2] {
     match plan.intended.restore.is_some() && plan.intended.rotate.is_empty() {
         true => [
@@ -83,12 +82,12 @@ fn afterwards(plan: &Plan) -> [&'static str; 2] {
     }
 }
 
-/// The warning that another plan is needed after this one, if one is.
+/// Returns a warning about the remaining work if the plan can be applied but is incomplete.
 pub fn plan_again(plan: &Plan) -> Option<String> {
     (!plan.complete && plan.is_applicable() && !plan.is_empty()).then(|| afterwards(plan).concat())
 }
 
-/// The plan as text.
+/// Renders a plan for the terminal.
 pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
     let sections = if plan.is_empty() && plan.unread.is_empty() {
         let of_others = (view.detail >= Detail::Listed).then(|| access(plan, style) + &kept(plan, style));
@@ -114,7 +113,7 @@ pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
     header(plan, view, style) + &sections.concat() + &offline(plan, style)
 }
 
-/// What a plan that was made without a cluster cannot be used for.
+/// For an offline plan, returns the notice that it has no digest to approve. Otherwise returns an empty string.
 fn offline(plan: &Plan, style: Style) -> String {
     let Some(Against { file, .. }) = &plan.against else { return String::new() };
     let line = format!(
@@ -147,13 +146,13 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
     text
 }
 
-/// What an offline plan is made from, instead of a context.
+/// Describes the recording that an offline plan uses. Headers show this in place of the Kubernetes context.
 pub fn recording(against: &Against) -> String {
     let applied = against.applied_at.map(|at| format!(", last applied {}", when(at)));
     format!("offline, against {}{}", plain(&against.file), applied.unwrap_or_default())
 }
 
-/// The run that the plan resumes, in a line.
+/// Returns a label and a one-line description of an unfinished run.
 pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
     let Unfinished { who, started_at, digest: _, steps, asked_for, holds_lock } = unfinished;
     let asked = report::requested(asked_for);
@@ -162,7 +161,7 @@ pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
     (first, format!("{from}, with {} of {} done{asked}", steps.done, count(steps.all, "step")))
 }
 
-/// Nothing is claimed about a namespace that could not be read.
+/// Returns the suffix for the namespace in the header. A namespace that could not be read is "(unknown)".
 fn new_marker(plan: &Plan) -> &'static str {
     let made = plan.changes.iter().any(|change| change.key.kind == Kind::Namespace);
     let missing = plan.blocked.iter().any(|blocked| blocked.is(Code::NamespaceMissing));
@@ -174,18 +173,17 @@ fn new_marker(plan: &Plan) -> &'static str {
     }
 }
 
-/// The etcd cluster in a line: what responds now, not what did earlier.
+/// Returns the parts of the header line on etcd's current state: health, leader, database size and alarms.
 pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
     let Etcd { cluster_id, members, healthy, has_quorum, leader, alarms, .. } = etcd;
     let (voters, learners): (Vec<&Member>, Vec<&Member>) =
         members.iter().partition(|member| member.role == Role::Voter);
     let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();
-    // The voters that this tool could not ask may be working. If a quorum has just answered, some of them must be.
+    // Voters that we could not reach may still be healthy. If a quorum has just responded, enough of them must be.
     let may_have_quorum = *has_quorum || plan.checks.iter().any(|check| check.name == plan::Check::QUORUM);
     let known = if up < quorum(voters.len()) && may_have_quorum { "known to be " } else { "" };
     let health = format!("{up} of {} {known}healthy", count(voters.len(), "voter"));
-    // A member that was deleted is still the leader of those that have not
-    // noticed.
+    // Members keep reporting a deleted member as their leader until they notice that it is gone.
     let leader = match leader {
         Some(name) if up < quorum(voters.len()) && *has_quorum => format!("leader {}", plain(name)),
         _ if up < quorum(voters.len()) && may_have_quorum => style.bad("quorum unknown"),
@@ -199,7 +197,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
         if up == voters.len() { health } else { style.bad(&health) },
         leader,
     ];
-    // A recording does not hold what changes all the time. A size of 0 means that no member has reported one.
+    // Recordings omit volatile values such as the database size. A size of 0 means that no member reported one.
     parts.extend((plan.against.is_none() && etcd.db_size > 0).then(|| database(etcd)));
     if !learners.is_empty() {
         parts.insert(2, count(learners.len(), "learner"));
@@ -209,7 +207,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
     parts
 }
 
-/// The size of the database, and the quota that the members run with.
+/// Formats the database size with the members' current quota or, if that is unknown, the stack file's quota.
 fn database(etcd: &Etcd) -> String {
     let size = bytes(u64::try_from(etcd.db_size).unwrap_or(0));
     match etcd.running_quota {
@@ -256,12 +254,12 @@ fn checked(plan: &Plan, style: Style) -> String {
     paragraph(text)
 }
 
-/// Lines with an empty one after them, if there are any.
+/// Appends a blank line, unless `lines` is empty.
 fn paragraph(lines: String) -> String {
     if lines.is_empty() { lines } else { lines + "\n" }
 }
 
-/// What could not be checked, grouped by reason.
+/// Returns the names of the checks that could not run, grouped by reason.
 pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
     for Check { name, outcome, detail } in checks {
@@ -299,7 +297,7 @@ pub(crate) fn blocked(plan: &Plan, style: Style) -> String {
             let first = format!("    {}", style.dim(&format!("{label:<9}")));
             text += &match label.as_str() {
                 plan::Fact::COMMAND => format!("{first}{}\n", plain(fact)),
-                // It is meant to be copied, and a line break within its quotes would change the value.
+                // Do not wrap the flag. Users copy it, and a line break inside its quotes would change the value.
                 _ if fact.starts_with("--take ") => {
                     format!("{first}{}\n", plain(fact))
                 }
@@ -338,7 +336,7 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
     text
 }
 
-/// On one line, however long: it is meant to be copied.
+/// Formats the suggested apply command. It is never wrapped, so that it can be copied.
 fn apply_it(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
     let needed = needed(plan).flags();
     let (first, command) = match hint {
@@ -354,7 +352,7 @@ fn apply_it(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
     format!("{first}  {command}")
 }
 
-/// The command that applies exactly this plan, and what introduces it.
+/// Returns a label such as `Apply it:`, and the command that applies exactly this plan.
 pub fn command(plan: &Plan, digest: &str, target: &str, flags: &[String]) -> (&'static str, String) {
     let flags: String = flags.iter().map(|flag| format!(" {flag}")).collect();
     let end = plan.intended.end;

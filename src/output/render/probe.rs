@@ -1,9 +1,10 @@
-//! What has come of `probe --from`.
+//! Renders the result of `probe --from`.
 
 use super::{path, remedy::remedy, style::Style};
 use crate::report::probe::Probed;
 
-/// As whole lines. `from` says where the pod ran, and `target` is how the stack was named.
+/// Renders a probe's findings. `from` says where the probe pod ran, and `target` names the stack in suggested
+/// commands.
 pub fn probe(probed: &Probed, from: &str, target: &str, style: Style) -> String {
     let failures =
         probed.path.iter().flat_map(|link| link.failures().iter().map(move |it| path::failure(link, it)));

@@ -1,10 +1,11 @@
-//! Metrics as text. <https://prometheus.io/docs/instrumenting/exposition_formats/>
+//! Renders metrics in the Prometheus text format. <https://prometheus.io/docs/instrumenting/exposition_formats/>
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
 use crate::report::metrics::{Metric, Sample};
 
-/// The samples of any number of stacks, grouped by metric. The format allows each series only once.
+/// Renders the samples of any number of stacks, grouped by metric. Drops duplicate series, which the format
+/// forbids.
 pub fn prometheus(samples: &[Sample]) -> String {
     let mut text = String::new();
     for metric @ Metric { name, help, .. } in Metric::ALL {
@@ -24,7 +25,7 @@ pub fn prometheus(samples: &[Sample]) -> String {
     text
 }
 
-/// Contexts and files can have any name.
+/// Escapes a label value. Context and file names can contain any character.
 fn escaped(value: &str) -> String {
     value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
 }

@@ -1,4 +1,4 @@
-//! What to do next about a cluster that is not well.
+//! Renders the suggested fix for an unhealthy cluster.
 
 use super::style::{Style, plain};
 use crate::{
@@ -6,12 +6,13 @@ use crate::{
     value::shell::{quoted, with_stack},
 };
 
-/// As whole lines. A command has one to itself, however long: it is meant to be copied.
+/// Renders a fix after the label `Next:`. Commands are never wrapped, so that they can be copied.
 pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
     labelled("Next: ", remedy, target, style)
 }
 
-/// Like [`remedy`], but a step that has a condition comes after the harmless one, and after its condition.
+/// Like [`remedy`], but also handles a last resort. That is shown after the safe step, together with the condition
+/// under which it may be used.
 pub(crate) fn advice(advice: &Advice, target: &str, style: Style) -> String {
     let Some(LastResort { try_first, condition, step }) = &advice.last_resort else {
         return remedy(&advice.remedy, target, style);
@@ -22,7 +23,7 @@ pub(crate) fn advice(advice: &Advice, target: &str, style: Style) -> String {
 }
 
 fn labelled(label: &str, remedy: &Remedy, target: &str, style: Style) -> String {
-    // kubectl connects with the same flags.
+    // Split the connection flags off `target`, because suggested kubectl commands need them too.
     let flags = [" --context ", " --kubeconfig "].iter().find_map(|flag| target.find(flag));
     let (file, connection) = target.split_at(flags.unwrap_or(target.len()));
     let command = |command: String, purpose: &str| {

@@ -1,5 +1,5 @@
-//! The state of a cluster: a table, or a few lines for each member where a table
-//! does not fit. Nothing is left out to save space.
+//! Renders the output of `status`. Members are shown in a table or, if the terminal is too narrow, on a few lines
+//! each. No information is dropped to save space.
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
@@ -18,12 +18,12 @@ use crate::{
     value::{link::Link, member::Role, repair::Repair},
 };
 
-/// The status as text; `target` is how the stack was named.
+/// Renders a cluster's status. `target` names the stack in suggested commands.
 pub fn status(status: &ClusterStatus, target: &str, style: Style) -> String {
     status_with(status, target, false, style)
 }
 
-/// The same, with the members' `figures` or without.
+/// Like `status`, but includes the members' performance metrics if `figures` is true.
 pub fn status_with(status: &ClusterStatus, target: &str, figures: bool, style: Style) -> String {
     let mut text = format!("{}\n\n", style.join(2, &header(status, style)));
     text.push_str(&members(&status.members, style));
@@ -41,7 +41,7 @@ pub fn status_with(status: &ClusterStatus, target: &str, figures: bool, style: S
     text + &next_step(status, target, style).unwrap_or_default()
 }
 
-/// What to do next, as whole lines.
+/// Renders the suggested next step: a specific fix if one is known, or else a `plan` or `apply` command.
 pub(super) fn next_step(status: &ClusterStatus, target: &str, style: Style) -> Option<String> {
     let exact = status
         .remedy
@@ -61,7 +61,7 @@ pub(super) fn health(status: &ClusterStatus, style: Style) -> String {
     }
 }
 
-/// Several clusters, a line each, and below it what is wrong or needs attention.
+/// Renders one line per cluster, each followed by that cluster's problems and warnings.
 pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) -> String {
     let widest = all.iter().map(|(file, _)| file.chars().count()).max().unwrap_or(0);
     let mut text = String::new();
@@ -102,7 +102,7 @@ fn header(status: &ClusterStatus, style: Style) -> Vec<String> {
     parts
 }
 
-/// How many more voters can fail, if etcd lists any.
+/// Describes the quorum and how many more voters can fail. Returns `None` if that is unknown.
 pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option<String> {
     let quorum = status.quorum.filter(|_| status.state != State::Unknown)?;
     Some(match status.can_lose? {
@@ -112,14 +112,14 @@ pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option
     })
 }
 
-/// A line for every problem and every note.
 fn wrong(status: &ClusterStatus, style: Style) -> String {
     let mind = format!("{} ", style.mind("!"));
     let notes = status.notes.iter().chain(&status.attention).map(|note| style.line(&mind, 2, note));
     path::wrong(&everything_wrong(status), style) + &notes.collect::<String>()
 }
 
-/// What is wrong with each member and with the cluster, each with the lines about it. Recent changes come last.
+/// Collects member problems, cluster problems and alarms, in that order. Recent changes are attached to the last
+/// problem before the alarms.
 pub(super) fn everything_wrong(status: &ClusterStatus) -> Vec<Wrong> {
     let mut shown = BTreeSet::new();
     let of_member = |member: &MemberStatus| {
@@ -144,7 +144,7 @@ pub(super) fn everything_wrong(status: &ClusterStatus) -> Vec<Wrong> {
     all
 }
 
-/// On one line, however long: it is meant to be copied.
+/// Formats the suggested command. It is never wrapped, so that it can be copied.
 fn next_command(next: Next, target: &str) -> String {
     let (command, purpose) = match next {
         Next::Apply => ("apply", "to create it"),
@@ -213,7 +213,7 @@ pub(super) fn cells(member: &MemberStatus) -> [String; 8] {
     ]
 }
 
-/// One member where the table is too wide.
+/// Renders one member on several lines, for terminals that are too narrow for the table.
 fn card(row: &[String; 8], style: Style) -> String {
     let [name, role, health, rest @ ..] = row;
     let named = TITLES[3..].iter().zip(rest).filter(|(_, cell)| *cell != "-");
@@ -225,17 +225,17 @@ fn card(row: &[String; 8], style: Style) -> String {
     format!("{head}\n{}\n", style.join(4, &rest))
 }
 
-/// Something to know about a cluster as a whole.
+/// A labelled row of cluster-wide information, shown below the member table.
 pub(super) struct Fact {
-    /// What it is about.
+    /// The label, such as `certificates`.
     pub name: &'static str,
-    /// How it stands, at a glance.
+    /// A coloured prefix such as `✗` or `pending:`. May be empty.
     pub mark: String,
-    /// What there is to say.
+    /// The text after the prefix.
     pub words: String,
 }
 
-/// What to know about a cluster as a whole, apart from what is wrong.
+/// Returns the cluster-wide rows of the status, such as the address, certificates, backups and drift.
 pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
     let plain = |name, words: String| Fact { name, mark: String::new(), words };
     let secrets = status.application_secrets.iter().map(|(key, state)| format!("{key} is {state}"));
@@ -265,7 +265,7 @@ fn certificates(all: &[CertificateStatus], style: Style) -> Option<Fact> {
     let first = all.iter().min_by_key(|certificate| certificate.days_left)?;
     let days = count(usize::try_from(first.days_left.unsigned_abs()).unwrap_or(usize::MAX), "day");
     let when = match first.days_left {
-        // A started day counts as a whole one.
+        // `days_left` is rounded down, so -1 means that the certificate expired at most 24 hours ago.
         -1 => format!("{} EXPIRED within the last day", first.secret),
         ..0 => format!("{} EXPIRED {days} ago", first.secret),
         _ => format!("the next to expire is {} in {days}", first.secret),

@@ -1,4 +1,4 @@
-//! The steps of a plan, with voters and quorum beside them.
+//! Renders a plan's steps, with the voter count, quorum and fault tolerance at each step.
 
 use super::{
     cost::remark,
@@ -6,16 +6,16 @@ use super::{
 };
 use crate::plan::{Plan, Step, Tally};
 
-/// Columns of the three numbers.
+/// The total width of the "voters", "quorum" and "can lose" columns.
 const NUMBERS: usize = 25;
-/// Columns that titles have at least, before remarks go below the numbers.
+/// The minimum width for step titles. If remarks would leave less room, they move to their own line.
 const TITLE: usize = 42;
 
-/// What is shown after the numbers of a step.
+/// A note shown after a step's voter counts.
 #[derive(Clone, Copy)]
 pub enum Remark {
     Cost(&'static str),
-    /// After this step, the fewest members can fail.
+    /// Marks the step after which fault tolerance is lowest.
     Lowest,
 }
 
@@ -28,12 +28,11 @@ impl Remark {
     }
 }
 
-/// The remarks as they stand beside the numbers.
 fn in_a_column(remarks: &[Remark]) -> String {
     remarks.iter().map(|remark| remark.words()).collect::<Vec<_>>().join(" ")
 }
 
-/// The steps, numbered, with the other numbers in columns where there is room.
+/// Renders the "Steps" section. The voter counts are shown in columns if the terminal is wide enough.
 pub fn steps(plan: &Plan, style: Style) -> String {
     if plan.steps.is_empty() {
         return String::new();
@@ -51,28 +50,28 @@ pub fn steps(plan: &Plan, style: Style) -> String {
     text
 }
 
-/// The first step after which the fewest members can fail, if that is fewer than
-/// now: during a bootstrap there is nothing to lose yet.
+/// Returns the index of the step after which fault tolerance is lowest. Returns `None` if fault tolerance never
+/// drops below its current value, as in a bootstrap.
 pub fn lowest(plan: &Plan) -> Option<usize> {
     let (number, tally) = plan.lowest()?;
     (tally.can_lose < plan.can_lose).then_some(number - 1)
 }
 
-/// The remarks of a step. `lowest` says whether it is the one that `lowest()` has found.
+/// Returns a step's remarks. Set `lowest` for the step with the lowest fault tolerance.
 pub fn remarks(step: &Step, lowest: bool) -> Vec<Remark> {
     remark(step).map(Remark::Cost).into_iter().chain(lowest.then_some(Remark::Lowest)).collect()
 }
 
 struct Table {
     style: Style,
-    /// Where the numbers begin; `None` when they go below the text.
+    /// The column at which the voter counts start, or `None` if they go below the title.
     column: Option<usize>,
-    /// Whether there is room for remarks behind the numbers.
+    /// Whether remarks fit on the same line as the voter counts.
     beside: bool,
 }
 
 impl Table {
-    /// `remark` is the width of the widest one.
+    /// Chooses a layout that fits the terminal and the widest remark.
     fn new(remark: usize, counted: bool, style: Style) -> Self {
         let room = style.width.min(110).saturating_sub(NUMBERS + 2);
         let beside = room >= remark + 1 + TITLE;

@@ -1,17 +1,17 @@
-//! A run for programs: one JSON object per line, with the names of Terraform's
-//! stream where it has them. Only `@message` is meant for people.
+//! Renders a run as one JSON object per line. Names follow Terraform's machine-readable UI where it has an
+//! equivalent. `@message` is for display, and should not be parsed.
 //! <https://developer.hashicorp.com/terraform/internals/machine-readable-ui>
 //!
 //! ```text
 //! version                                         first
-//! planned_change, foreign_field, conflict         one for each
+//! planned_change, foreign_field, conflict         one line per object or field
 //! diagnostic                                      reasons that block the plan, and warnings
-//! change_summary                                  the plan in numbers, and its digest
-//! the same again, after `lock`                    if --auto-approve takes a plan that has changed
+//! change_summary                                  the plan's totals and digest
+//! the plan's lines again, after `lock`            if --auto-approve accepts a plan that has changed
 //! lock, step_start, step_progress, step_transfer,
-//! step_saved, step_complete, step_errored         as they come
-//! diagnostic                                      if a step takes another way, or the cluster stays down
-//! change_summary                                  what was done, if everything was
+//! step_saved, step_complete, step_errored         as they happen
+//! diagnostic                                      if a step uses a fallback, or the cluster stays down
+//! change_summary                                  the final totals, if every step completed
 //! apply_summary                                   last
 //! ```
 
@@ -35,7 +35,7 @@ use crate::{
     value::object::{Kind, ObjectKey},
 };
 
-/// The version of the stream.
+/// The format version of the JSON stream, reported as `ui`.
 const UI: &str = "1.0";
 
 /// One line of the stream; `type` says which kind. A reader ignores types and
@@ -217,7 +217,7 @@ pub enum Lock {
     Lost,
 }
 
-/// The published schema of a line, in JSON Schema's draft 2020-12.
+/// Returns the published JSON Schema (draft 2020-12) for one line of the stream.
 pub fn events_schema() -> Value {
     let mut schema = json::of::<Line>();
     let common = json!({
@@ -237,13 +237,13 @@ pub fn events_schema() -> Value {
     crate::value::canonical::head_first(schema)
 }
 
-/// The first line of a stream.
+/// Returns the `version` line, which starts the stream.
 pub fn version_json(now: Timestamp) -> Value {
     let tool_version = env!("CARGO_PKG_VERSION");
     line("info", &format!("etcdctl-stack {tool_version}"), now, Line::Version { ui: UI, tool_version })
 }
 
-/// The lines of the plan that a run is about.
+/// Returns the lines that describe a plan before it is applied.
 pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value> {
     let missing = about.permissions.missing(plan);
     let changed = plan.changes.iter().map(|one| (&one.key, action(one.verb)));
@@ -263,7 +263,7 @@ pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value>
     changes.chain(foreign).chain(conflicts).chain(diagnostics).chain([summary]).collect()
 }
 
-/// What Terraform's stream calls it.
+/// Returns Terraform's name for `verb`.
 fn action(verb: Verb) -> &'static str {
     match verb {
         Verb::Create => "create",
@@ -295,7 +295,7 @@ fn diagnostic(diagnostic: Diagnostic, now: Timestamp) -> Value {
     line(level(diagnostic.severity), &message, now, Line::Diagnostic { diagnostic })
 }
 
-/// Why a run ends before its first step.
+/// Returns an error `diagnostic` line, for example to explain why a run could not start.
 pub fn stopped_json(code: &str, what: &str, help: Option<&str>, now: Timestamp) -> Value {
     diagnostic(Diagnostic::error(code, what.to_owned(), help.map(str::to_owned)), now)
 }
@@ -318,7 +318,7 @@ fn digest(plan: &Plan) -> Option<String> {
     plan.digest.as_ref().map(|digest| digest.0.clone())
 }
 
-/// A change of the lock.
+/// Returns the line that reports a change in the lock's state.
 pub fn lock_json(state: Lock, holder: &str, now: Timestamp) -> Value {
     let (level, message) = match state {
         Lock::Waiting => ("info", format!("waiting for the lock: {holder}")),
@@ -328,7 +328,7 @@ pub fn lock_json(state: Lock, holder: &str, now: Timestamp) -> Value {
     line(level, &message, now, Line::Lock { state, holder: holder.to_owned() })
 }
 
-/// An event as one line, with the time since its step began.
+/// Converts a progress event to a JSON line. `elapsed` is the time since the current step started.
 pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
     run_event_json(event, None, elapsed, now)
 }
@@ -378,8 +378,7 @@ pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Durati
     line("info", &message, now, rest)
 }
 
-/// The end of a run: what failed, or that the whole plan was done; and last, how
-/// far it got.
+/// Returns the final lines of a run: the error or the final totals, if there are any, and then `apply_summary`.
 pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     let Report { outcome, done, left } = report.clone();
     let end = plan.intended.end;
@@ -397,7 +396,7 @@ pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     before.into_iter().chain([last]).collect()
 }
 
-/// The operation of a run. Programs know a release by Terraform's name for it.
+/// Returns the value of the `operation` key. A release is reported as `forget`, which is Terraform's term.
 fn operation(end: Option<Ending>) -> &'static str {
     match end {
         Some(Ending::Release) => "forget",
@@ -427,7 +426,7 @@ fn failed(outcome: &Outcome, now: Timestamp) -> Option<Value> {
     Some(line("error", &message, now, Line::StepErrored { number, title, reason, details }))
 }
 
-/// The keys that every line has, followed by those of this kind.
+/// Builds a JSON line from the common `@` keys and the fields of `rest`.
 fn line(level: &str, message: &str, now: Timestamp, rest: Line) -> Value {
     let mut line = json!({ "@level": level, "@message": message, "@timestamp": now });
     if let (Some(line), Value::Object(rest)) = (line.as_object_mut(), json!(rest)) {

@@ -1,5 +1,5 @@
-//! Colour and width. A symbol or a word always says the same as the colour, so
-//! that text without colour loses nothing.
+//! Colours and line wrapping. Colour is always accompanied by a symbol or word, so plain output loses no
+//! information.
 
 use std::path::Path;
 
@@ -12,40 +12,40 @@ pub use crate::value::{
     shell::{plain, quoted},
 };
 
-/// How text may look on its output.
+/// The colour support and width of an output stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Style {
     /// Whether colours may be used.
     pub color: bool,
-    /// How many columns there are.
+    /// The line width, in columns.
     pub width: usize,
 }
 
-/// For text that goes into a page: no colour, and no width.
+/// Disables colours and wrapping, for text that is embedded in HTML or Markdown.
 pub const PLAIN: Style = Style { color: false, width: usize::MAX };
 
 impl Style {
-    /// What is created, and what is healthy.
+    /// Colours text green, for additions and healthy states.
     pub fn good(&self, text: &str) -> String {
         self.paint(text, AnsiColor::Green.on_default())
     }
 
-    /// What changes, and what to watch out for.
+    /// Colours text yellow, for changes and warnings.
     pub fn mind(&self, text: &str) -> String {
         self.paint(text, AnsiColor::Yellow.on_default())
     }
 
-    /// What blocks or deletes something.
+    /// Colours text bold red, for errors and deletions.
     pub fn bad(&self, text: &str) -> String {
         self.paint(text, AnsiColor::Red.on_default().bold())
     }
 
-    /// Headings.
+    /// Makes text bold, for headings.
     pub fn bold(&self, text: &str) -> String {
         self.paint(text, Ansi::new().bold())
     }
 
-    /// What matters less.
+    /// Dims text, for minor details.
     pub fn dim(&self, text: &str) -> String {
         self.paint(text, Ansi::new().dimmed())
     }
@@ -54,11 +54,11 @@ impl Style {
         if self.color { format!("{style}{text}{style:#}") } else { text.to_owned() }
     }
 
-    /// Breaks text at spaces to fit behind `first`, with later lines behind as
-    /// many spaces as `indent` says. A word or a command is never broken: both are copied.
+    /// Appends `words` to the prefix `first`, wrapping at spaces and indenting later lines by `indent`. Single
+    /// words and commands in backquotes are never split, so that they can be copied.
     ///
-    /// `words` may come from a server: its line breaks are kept, and control
-    /// sequences are shown instead of interpreted. `first` is ours.
+    /// `words` may come from a server, so its control characters are escaped, except for line breaks. `first` is
+    /// not escaped, and must be trusted.
     pub fn wrap(&self, first: &str, indent: usize, words: &str) -> String {
         let mut text = first.to_owned();
         let mut column = visible(first);
@@ -85,13 +85,13 @@ impl Style {
         text
     }
 
-    /// Like [`wrap`](Self::wrap), and ends the last line.
+    /// Like [`wrap`](Self::wrap), but adds a trailing newline.
     pub(super) fn line(&self, first: &str, indent: usize, words: &str) -> String {
         self.wrap(first, indent, words) + "\n"
     }
 
-    /// Puts parts side by side, and those that do not fit on the next line, behind
-    /// as many spaces as `indent` says. The parts are ours and may be coloured.
+    /// Joins `parts` with `·`. A part that does not fit starts a new line, indented by `indent`. The parts are not
+    /// escaped, so they may be coloured but must be trusted.
     pub fn join(&self, indent: usize, parts: &[String]) -> String {
         const BETWEEN: &str = "  ·  ";
         let mut text = String::new();
@@ -111,7 +111,7 @@ impl Style {
     }
 }
 
-/// The words of a line. A command in backquotes counts as one.
+/// Splits a line at spaces, keeping each command in backquotes together.
 fn words_of(line: &str) -> Vec<&str> {
     let (mut words, mut start, mut in_command) = (Vec::new(), 0, false);
     for (at, mark) in line.match_indices([' ', '`']) {
@@ -135,8 +135,8 @@ fn new_line(text: &mut String, indent: usize) -> usize {
     indent
 }
 
-/// A stack as the argument of a command to copy: its file and, if they were given,
-/// the context and the kubeconfig.
+/// Returns the shell-quoted arguments that identify a stack in a suggested command: its file, followed by
+/// `--context` and `--kubeconfig` if they were given.
 pub fn target(file: &str, context: Option<&str>, kubeconfig: Option<&Path>) -> String {
     let flag = |name: &str, value: Option<String>| {
         value.map(|value| format!(" --{name} {}", quoted(&value))).unwrap_or_default()
@@ -146,17 +146,17 @@ pub fn target(file: &str, context: Option<&str>, kubeconfig: Option<&Path>) -> S
     format!("{}{context}{kubeconfig}", quoted(file))
 }
 
-/// The columns that text takes up, ignoring colour codes.
+/// Counts the characters in `text`, ignoring colour codes.
 pub fn visible(text: &str) -> usize {
     anstream::adapter::strip_str(text).to_string().chars().count()
 }
 
-/// Text with spaces behind it, up to a number of columns.
+/// Pads `text` with trailing spaces to `width` columns.
 pub fn padded(text: &str, width: usize) -> String {
     format!("{text}{}", " ".repeat(width.saturating_sub(visible(text))))
 }
 
-/// Bytes for people: `20 KiB`, `1.2 GiB`.
+/// Formats a size, such as `20 KiB` or `1.2 GiB`.
 pub fn bytes(count: u64) -> String {
     let units = ["B", "KiB", "MiB", "GiB", "TiB"];
     let (mut value, mut unit) = (count as f64, 0);
@@ -171,7 +171,7 @@ pub fn bytes(count: u64) -> String {
     }
 }
 
-/// A time for people, to the minute.
+/// Formats a time in UTC, to the minute.
 pub fn when(time: Timestamp) -> String {
     time.strftime("%Y-%m-%d %H:%M UTC").to_string()
 }

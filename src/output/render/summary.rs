@@ -1,4 +1,4 @@
-//! Several plans, a line each: the most dangerous first.
+//! Summarizes several plans on one line each, most dangerous first.
 
 use super::{
     danger::{Danger, counted},
@@ -9,8 +9,7 @@ use crate::{
     report::{Allowances, in_numbers, reasons},
 };
 
-/// A line for each file, and one that counts. A file without a plan comes with
-/// the reason.
+/// Renders one line per stack file, followed by the totals. `Err` holds the reason why a file could not be planned.
 pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances, style: Style) -> String {
     if plans.is_empty() {
         return "No stack was planned.\n".to_owned();

@@ -1,5 +1,4 @@
-//! Two long texts, one after the other, with what differs between them
-//! emphasised and most of what they share left out.
+//! Renders a diff of two long strings. Differences are highlighted, and most of the unchanged text is omitted.
 //!
 //! ```text
 //! ~ metadata.annotations.members:
@@ -13,14 +12,14 @@ use similar::{Algorithm, DiffTag, capture_diff_slices};
 
 use super::style::{Style, plain, visible};
 
-/// Where one part of a long text ends and the next begins.
+/// The characters after which a string is split for comparison.
 const ENDS: [char; 4] = [',', ';', ' ', '&'];
 
-/// A part of a text, and whether the other text lacks it.
+/// A piece of a string, and whether it is highlighted as a difference.
 type Part = (String, bool);
 
-/// Both texts in parts, shortened if they do not fit: of what they share only what
-/// is beside a difference is kept.
+/// Splits both strings into parts and marks those that differ. If either string is longer than `room`, unchanged
+/// parts are only kept next to a difference.
 fn parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) {
     let split = |text| str::split_inclusive(text, ENDS).collect::<Vec<&str>>();
     let (old, new) = (split(before), split(after));
@@ -42,7 +41,7 @@ fn parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) {
     (minus, plus)
 }
 
-/// The first and the last of these parts, where a difference is beside them.
+/// Shortens the unchanged range `shared` to the parts that border on a difference, and replaces the rest with `…`.
 fn edges(all: &[&str], shared: Range<usize>, last: bool) -> Vec<Part> {
     let first = shared.start == 0;
     let beside = usize::from(!first) + usize::from(!last);
@@ -55,7 +54,7 @@ fn edges(all: &[&str], shared: Range<usize>, last: bool) -> Vec<Part> {
     begins.into_iter().chain([("…".to_owned(), false)]).chain(ends).collect()
 }
 
-/// Both texts, each behind a label, and on as many lines as it takes.
+/// Renders `before` above `after`, each with its label, and highlights their differences.
 pub fn pair(labels: [&str; 2], before: &str, after: &str, indent: usize, style: Style) -> String {
     let (old, new) = parts(before, after, style.width.saturating_sub(visible(labels[0])));
     let old = row(labels[0], &old, |part| style.bad(part), indent, style);
@@ -78,7 +77,7 @@ fn row(label: &str, parts: &[Part], paint: impl Fn(&str) -> String, indent: usiz
     text
 }
 
-/// The lines that differ, each below the other, with one line around them.
+/// Renders a line-by-line diff with one line of context.
 pub fn lines(before: &str, after: &str, indent: usize, style: Style) -> String {
     let (old, new): (Vec<&str>, Vec<&str>) = (before.lines().collect(), after.lines().collect());
     let mut text = Vec::new();

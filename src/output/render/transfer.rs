@@ -1,9 +1,9 @@
-//! A transfer in one line.
+//! Renders the progress of a data transfer.
 
 use super::style::bytes;
 use crate::value::transfer::Transfer;
 
-/// `sending the snapshot: 412 MiB of 969 MiB (42%), 35 MiB/s, 16 s left`
+/// Returns a line such as `sending the snapshot: 412 MiB of 969 MiB (42%), 35 MiB/s, 16 s left`.
 pub fn transfer(transfer: &Transfer) -> String {
     let Transfer { what, bytes: moved, total, bytes_per_second } = transfer;
     let rate = format!("{}/s", bytes(*bytes_per_second));
