@@ -1,7 +1,7 @@
-//! What the user asked for: the stack file, parsed and checked.
+//! Parses and validates stack files.
 //!
-//! [`Stack`] is what is true: every default filled in, every value in range,
-//! no two keys in contradiction. What was typed stays in `stack::file`.
+//! The result is a [`Stack`], in which defaults are filled in, every value is in range, and no two keys conflict.
+//! The types in `stack::file` hold the raw input.
 
 mod advertised;
 mod backup;
@@ -51,43 +51,45 @@ pub use places::{Place, Places, Position};
 pub use schema::schema;
 pub use shared::{Extended, Shared, Unusable, is_shared, may_have_wave, parse_extended};
 
-/// Where the image comes from unless the stack file says otherwise.
+/// The default repository of the etcd image.
 pub(crate) const DEFAULT_REPOSITORY: &str = "registry.k8s.io/etcd";
 
 /// A stack file without errors.
 #[derive(Clone, Debug)]
 pub struct Checked {
-    /// What it says.
+    /// The validated settings, with defaults filled in.
     pub stack: Stack,
-    /// What the user should know, in the order of the file.
+    /// Warnings about the file, sorted by position.
     pub warnings: Vec<Finding>,
     /// Where each key is in the file.
     pub places: Places,
 }
 
-/// Reads a stack file. `name` is what the file is called in findings and places.
+/// Parses and validates a stack file. `name` is the file name to show in diagnostics.
 ///
-/// All mistakes are reported at once: a wrong key is left out, and the rest is
-/// checked as if the key were not there. A file with `extends` needs [`parse_extended`].
+/// All errors are reported at once: an invalid key is dropped, and the rest of the file is checked without it. Use
+/// [`parse_extended`] for a file with `extends`.
 pub fn parse_and_check(name: &str, text: &str) -> Result<Checked, Findings> {
     let help = "use the merged text, which `etcdctl-stack check --print FILE` prints";
     let not_here = |_: &str| Err(Unusable::new("only a file on disk can extend others", help));
     parse_extended(name, text, not_here).map(|read| read.checked)
 }
 
-/// Reads the stack file in a journal or a saved plan. The release that stored it may have accepted
-/// values that can never work: those are only warnings here.
+/// Parses a stack file that is stored in a journal or a saved plan.
+///
+/// An earlier release may have stored values that are now rejected because they can never work. Those values only
+/// cause warnings here, so that the file can still be read.
 pub fn parse_stored(name: &str, text: &str) -> Result<Checked, Findings> {
     let (tree, mut finder) = walk::walk(name, text);
     finder.unworkable = Severity::Warning;
     checked(tree, finder, text)
 }
 
-/// Checks the valid part of a file that stands alone.
+/// Validates the tree that the schema check returned for a file without `extends`.
 fn checked(tree: Value, mut finder: finding::Finder, text: &str) -> Result<Checked, Findings> {
     let stack = check::check(walk::typed(tree), &mut finder);
     let (found, mut places) = finder.finish();
-    // Its lines are not those of the file that it is named after.
+    // A merged text has the name of the user's file but different line numbers, so its positions would mislead.
     if merged::is_merged(text) {
         places.keys.clear();
     }

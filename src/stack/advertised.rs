@@ -9,17 +9,17 @@ use serde::Serialize;
 
 use super::syntax;
 
-/// A host and a port. Printed as in a URL.
+/// An external host and port. Displayed as `HOST:PORT`, with brackets around an IPv6 address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Advertised {
     /// A DNS name or an IP address, without brackets.
     pub host: String,
-    /// The port.
+    /// The port that clients connect to.
     pub port: u16,
 }
 
 impl Advertised {
-    /// Reads `HOST` or `HOST:PORT`. Without a `default_port`, the text must have one.
+    /// Parses `HOST` or `HOST:PORT`. The port is required if `default_port` is `None`.
     pub(super) fn parse(text: &str, default_port: Option<u16>) -> Result<Self, String> {
         if text.contains('/') {
             return Err("write `HOST` or `HOST:PORT`; the scheme follows `tls.client.mode`".to_owned());
@@ -43,7 +43,7 @@ impl Advertised {
         Ok(Advertised { host, port })
     }
 
-    /// The host, if it is an IP address.
+    /// Returns the host as an IP address, or `None` if it is a DNS name.
     pub fn ip_address(&self) -> Option<IpAddr> {
         self.host.parse().ok()
     }

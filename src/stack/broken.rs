@@ -1,5 +1,4 @@
-//! Explains syntax errors to the author of a stack file: the parser says what it
-//! expected, but not what to do.
+//! Turns TOML syntax errors into diagnostics that suggest a fix. The parser itself only says what it expected.
 
 use std::{collections::BTreeSet, ops::Range};
 
@@ -10,20 +9,20 @@ use super::{
     places::{Lines, Places, join},
 };
 
-/// The text of a file that does not parse, and where its keys are.
+/// A file with syntax errors, and the positions of the keys that could still be parsed.
 pub(super) struct Broken<'t> {
     pub text: &'t str,
-    /// The same without secrets, which is safe to show.
+    /// `text` with its secrets masked, which is safe to print.
     pub masked: &'t str,
     pub lines: &'t Lines,
     pub places: &'t Places,
 }
 
-/// A mistake: where, and the parser's words.
+/// The byte range of a syntax error, and the parser's message.
 pub(super) type Mistake = (Range<usize>, String);
 
 impl Broken<'_> {
-    /// Reports the mistakes, except those that are caused by others.
+    /// Reports the syntax errors, except those that follow from another error.
     pub fn report(&self, mistakes: &[Mistake], f: &mut Finder) {
         let duplicate = |mistake: &&Mistake| mistake.1 == "duplicate key";
         let unclosed: BTreeSet<usize> = mistakes
@@ -31,14 +30,14 @@ impl Broken<'_> {
             .filter(|(_, message)| message.starts_with("unclosed table"))
             .map(|(span, _)| self.lines.line(span.start))
             .collect();
-        // Below a duplicate header, each key may be a duplicate as well.
+        // If a table is defined twice, we report its header and skip any duplicate keys below it.
         let twice: BTreeSet<usize> = mistakes
             .iter()
             .filter(duplicate)
             .map(|(span, _)| self.lines.line(span.start))
             .filter(|line| header(self.line(*line)).is_some())
             .collect();
-        // Without their header, these keys seem to belong to another table.
+        // The parser assigns the keys below an unclosed header to the wrong table.
         f.misread = unclosed.iter().map(|line| *line..self.next_header(*line)).collect();
         let broken: BTreeSet<usize> = mistakes.iter().map(|(span, _)| self.lines.line(span.start)).collect();
         let pasted: BTreeSet<usize> = broken.into_iter().filter(|line| self.pasted(*line, f)).collect();
@@ -53,7 +52,7 @@ impl Broken<'_> {
         }
     }
 
-    /// Reports what pasting has left in a broken line, and says whether there is any.
+    /// Reports a code fence or a lookalike character on this line. Returns true if it found either.
     fn pasted(&self, line: usize, f: &mut Finder) -> bool {
         // The parser skips a byte order mark at the start of the file.
         let mark = if line == 0 && self.text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
@@ -112,25 +111,25 @@ impl Broken<'_> {
         finding.first = first.filter(|first| first.start < span.start);
     }
 
-    /// The line of the header above a line.
+    /// Returns the line number of the nearest table header above `line`.
     fn section(&self, line: usize) -> Option<usize> {
         (0..line).rev().find(|line| header(self.line(*line)).is_some())
     }
 
-    /// The line of the header below a line, or the end.
+    /// Returns the line number of the next table header, or the number of lines if there is no further header.
     fn next_header(&self, line: usize) -> usize {
         let last = self.lines.line(self.text.len());
         (line + 1..=last).find(|line| header(self.line(*line)).is_some()).unwrap_or(last + 1)
     }
 
-    /// A line without its secrets.
+    /// Returns the text of a line, with secrets masked.
     fn line(&self, line: usize) -> &str {
         let start = self.lines.start(line).unwrap_or_default();
         self.masked.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default()
     }
 
-    /// The key and the value of a line whose value has no quotes or brackets, and
-    /// is not a secret.
+    /// Splits a line into key and value. Returns `None` if the value is empty or masked, or has quotes, brackets or
+    /// backslashes.
     fn bare_value(&self, line: usize) -> Option<(&str, &str)> {
         let (key, value) = self.line(line).split_once('=')?;
         let value = value.split('#').next().unwrap_or_default().trim();
@@ -151,7 +150,7 @@ fn is_about_values(message: &str) -> bool {
     .any(|start| message.starts_with(start))
 }
 
-/// Reports a value that has no quotes, but needs them.
+/// Reports either a string without quotes, or stray text after a number or boolean.
 fn bare(f: &mut Finder, span: &Range<usize>, key: &str, value: &str) {
     let (first, rest) = value.split_once(char::is_whitespace).unwrap_or((value, ""));
     if !rest.is_empty() && (first.parse::<f64>().is_ok() || first == "true" || first == "false") {

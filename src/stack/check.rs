@@ -1,9 +1,9 @@
-//! From what was typed to what it means: defaults, single values, contradictions.
+//! Converts a parsed file into a `Stack`: fills in defaults, validates values and finds conflicting keys.
 //!
-//! There is one function for each section. It returns its part of the checked
-//! stack even if it found errors: the caller then returns the findings instead.
-//! Rules for several keys only look at valid ones. A key that nothing reads is
-//! dead code, which the compiler reports.
+//! Each section has its own function, which returns its part of the stack even if it found errors. In that case the
+//! caller discards the stack. Rules that compare several keys are skipped if one of those keys is invalid.
+//!
+//! If we forget to handle a key, the compiler reports its field as dead code.
 
 mod annotations;
 mod auth;
@@ -45,7 +45,7 @@ pub(super) use pod::reserved_folder;
 
 type Texts = BTreeMap<String, String>;
 
-/// Checks the valid part of a file.
+/// Builds a `Stack` from the keys that passed the schema check, and adds any errors and warnings to `f`.
 pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let names = file.stack.unwrap_or_default();
     basics::stack(&names, file.inherited.is_some(), f);
@@ -111,7 +111,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     stack
 }
 
-/// Kubernetes never overcommits huge pages, GPUs and the like.
+/// Requires equal requests and limits for resources that Kubernetes never overcommits, such as huge pages and GPUs.
 fn extended_resources(f: &mut Finder, resources: &Resources) {
     for (name, request) in &resources.requests {
         let (key, limit_key) = (join("resources.requests", name), join("resources.limits", name));
@@ -137,32 +137,32 @@ fn probes_of(section: ProbesSection) -> Probes {
 }
 
 impl Finder {
-    /// Adds an error about a value that does not fit another one.
+    /// Adds an error about a value that conflicts with another setting.
     fn contradiction(&mut self, key: &str, message: impl Into<String>) -> &mut Finding {
         self.error("stack::contradiction", key, message)
     }
 
-    /// Adds an error about a key that does not fit another one, whatever its value is.
+    /// Adds an error about a key that is not allowed together with another setting, regardless of its value.
     fn misplaced(&mut self, key: &str, message: impl Into<String>) -> &mut Finding {
         self.key_error("stack::contradiction", key, message)
     }
 }
 
-/// Reports a value that breaks a syntax rule. `what` is what it should be.
+/// Reports a value that breaks a syntax rule. `what` describes a good value, such as "a valid label value".
 fn text(f: &mut Finder, key: &str, value: &str, what: &str, rule: impl Fn(&str) -> Result<(), String>) {
     if let Err(reason) = rule(value) {
         f.error("stack::bad_text", key, format!("`{key}` is not {what}")).label(reason);
     }
 }
 
-/// Like [`text`], for a key that may be left out.
+/// Checks the syntax of an optional value, if it is set. See [`text`].
 fn optional(f: &mut Finder, key: &str, value: &Option<String>, what: &str, rule: Rule) {
     if let Some(value) = value {
         text(f, key, value, what, rule);
     }
 }
 
-/// Like [`text`], for each item of a list.
+/// Checks the syntax of each item in a list. See [`text`].
 fn each(f: &mut Finder, list: &str, values: &[String], what: &str, rule: Rule) {
     for (index, value) in values.iter().enumerate() {
         text(f, &format!("{list}[{index}]"), value, what, rule);
@@ -173,15 +173,16 @@ fn each(f: &mut Finder, list: &str, values: &[String], what: &str, rule: Rule) {
 fn schedule(f: &mut Finder, key: &str, value: &str) {
     let Err(reason) = cron::schedule(value) else { return };
     match reason.starts_with(cron::NEVER_RUNS) {
-        // Some people pause a CronJob that way.
+        // Only a warning, because some users pause a CronJob by giving it an impossible date.
         true => f.warning("stack::never_runs", key, format!("`{key}` never starts a job")),
         false => f.unworkable("stack::bad_text", key, format!("`{key}` is not a valid cron expression")),
     }
     .label(reason);
 }
 
-/// Reports labels or annotations that Kubernetes would refuse, or that the tool
-/// sets itself. Members' pods get no label that names a manager.
+/// Reports labels or annotations that Kubernetes would reject, or that the tool sets itself.
+///
+/// `pod.labels` may set `app.kubernetes.io/managed-by`, because the tool does not set that label on member pods.
 fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: Rule) {
     for (name, value) in texts {
         let key = join(table, name);
@@ -207,10 +208,10 @@ fn ours(label: &str) -> bool {
         || label.strip_prefix("app.kubernetes.io/").is_some_and(|name| usual.contains(&name))
 }
 
-/// Returns a quantity; `None` if it is missing or wrong.
+/// Parses a quantity. Returns `None` if it is missing, or after reporting that it is invalid.
 fn quantity(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
     match value?.parse() {
-        // The API server would silently lower it to its maximum.
+        // The API server would silently cap such a quantity at its maximum.
         Ok(quantity) if quantity >= Quantity::from_bytes(i64::MAX.unsigned_abs()) => {
             f.error("stack::out_of_range", key, format!("`{key}` is larger than Kubernetes can store"))
                 .label("must be less than 8Ei");
@@ -226,7 +227,7 @@ fn quantity(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> 
     }
 }
 
-/// Returns an amount of bytes. Less than a kibibyte is a mistake, such as `512m`.
+/// Parses a size in bytes. Anything below 1Ki is reported as an error, to catch typos such as `512m` for `512Mi`.
 fn bytes(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
     let amount = quantity(f, key, value)?;
     if amount >= Quantity::from_bytes(1024) {
@@ -250,7 +251,7 @@ fn bytes(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
     None
 }
 
-/// Returns a duration in milliseconds; `None` if it is missing or wrong.
+/// Parses a duration into milliseconds. Returns `None` if it is missing, or after reporting that it is invalid.
 fn duration(f: &mut Finder, key: &str, value: Option<&str>) -> Option<u64> {
     match syntax::milliseconds(value?) {
         Ok(milliseconds) => Some(milliseconds),

@@ -1,20 +1,22 @@
-//! Schedules, read as Kubernetes reads those of a CronJob: with `ParseStandard` of
-//! <https://github.com/robfig/cron>. Other cron parsers differ in details, such as 7 for Sunday.
-//! <https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/#schedule-syntax>
+//! Validates CronJob schedules.
+//!
+//! We follow `ParseStandard` in <https://github.com/robfig/cron>, which Kubernetes uses. Other cron parsers differ
+//! in details, such as accepting 7 for Sunday. See
+//! <https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/#schedule-syntax>.
 
 use std::collections::BTreeSet;
 
 const NAMED: [&str; 7] = ["@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
 
-/// The most days that each month can have.
+/// The number of days in each month of a leap year.
 const DAYS: [u64; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
-/// One of the five fields.
+/// The name and valid range of one of the five cron fields.
 struct Field {
     what: &'static str,
     first: u64,
     last: u64,
-    /// Words for its values, from the first one on.
+    /// Aliases for the values, such as `jan`, in ascending order starting at `first`.
     names: &'static [&'static str],
 }
 
@@ -38,14 +40,14 @@ const WEEKDAY: Field = Field {
 #[derive(Default)]
 struct Selected {
     values: BTreeSet<u64>,
-    /// Whether it has a `*` or `?` that skips nothing.
+    /// Whether the field contains `*` or `?` with no step, or with a step of 1.
     is_any: bool,
 }
 
-/// How the reason starts if Kubernetes accepts the schedule.
+/// The prefix of the error for a schedule that Kubernetes accepts but never runs.
 pub(super) const NEVER_RUNS: &str = "it never runs";
 
-/// Returns the reason why Kubernetes would refuse a schedule, or would never start a job for it.
+/// Fails with the reason if Kubernetes would reject the schedule, or would never start a Job for it.
 pub(super) fn schedule(text: &str) -> Result<(), String> {
     if text.contains("TZ=") {
         return Err("it cannot have a time zone; write the time in UTC".to_owned());
@@ -67,7 +69,7 @@ pub(super) fn schedule(text: &str) -> Result<(), String> {
     let mut lengths = (1..).zip(DAYS).filter(|(month, _)| months.values.contains(month));
     let has_day = lengths.any(|(_, length)| days.values.first().is_some_and(|first| *first <= length));
     let has_weekday = !weekdays.values.is_empty();
-    // If both kinds of day are restricted, either one is enough.
+    // If the day of the month and the day of the week are both restricted, cron runs when either matches.
     let has_date =
         if days.is_any || weekdays.is_any { has_day && has_weekday } else { has_day || has_weekday };
     if [minutes, hours, months].iter().any(|field| field.values.is_empty()) || !has_date && !has_weekday {
@@ -80,7 +82,7 @@ pub(super) fn schedule(text: &str) -> Result<(), String> {
 }
 
 impl Field {
-    /// Reads a list such as `1,10-20/5,*/15`.
+    /// Parses a list such as `1,10-20/5,*/15`.
     fn select(&self, list: &str) -> Result<Selected, String> {
         let mut selected = Selected::default();
         for item in list.split(',').filter(|item| !item.is_empty()) {
@@ -125,7 +127,8 @@ fn step(text: &str) -> Result<usize, String> {
     step.ok_or_else(|| format!("the step after `/` must be 1 or more, not `{text}`"))
 }
 
-/// Whether Go's `time.ParseDuration` accepts a text. Less than a second counts as one.
+/// Returns true if Go's `time.ParseDuration` accepts the text. There is no minimum, because cron rounds short
+/// intervals up to one second.
 fn is_duration(text: &str) -> bool {
     const SECONDS: [(&str, f64); 8] = [
         ("ns", 1e-9),

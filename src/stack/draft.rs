@@ -1,5 +1,5 @@
-//! A stack file that the tool writes: its values, where each one comes from, and at the end what
-//! could not be carried over.
+//! Builds the text of a generated stack file. Comments give the source of each value, and a list at the end names
+//! the settings that could not be imported.
 
 use std::fmt::Write as _;
 
@@ -16,36 +16,36 @@ use super::{
 
 pub use settings::{Options, etcd_rows, other_options};
 
-/// A key and its value in TOML.
+/// One `key = value` line of a generated file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// Its name in its table.
+    /// The name of the key within its table.
     pub key: String,
-    /// The value in TOML.
+    /// The value, already formatted as TOML.
     pub value: String,
-    /// What it is called where it comes from, if it has a name there.
+    /// The name of the setting that the value was imported from. Empty if there is none.
     pub from: String,
-    /// What else there is to know.
+    /// An extra remark for the comment at the end of the line. May be empty.
     pub note: String,
 }
 
-/// Returns a row without a name of its own in the source.
+/// Creates a row that does not name a source setting.
 pub fn row(key: impl Into<String>, value: impl Into<String>, note: impl Into<String>) -> Row {
     Row { key: key.into(), value: value.into(), from: String::new(), note: note.into() }
 }
 
-/// A stack file in the making.
+/// A builder for a generated stack file.
 #[derive(Clone, Debug)]
 pub struct Draft {
-    /// The comment at its top, without `#`.
+    /// The lines of the file's opening comment, without `#`.
     pub head: Vec<String>,
-    /// What could not be carried over, and why.
+    /// The settings that could not be imported, each with the reason.
     pub left: Vec<String>,
     tables: Vec<(String, Vec<Row>)>,
 }
 
 impl Draft {
-    /// Returns an empty file.
+    /// Creates a draft with an opening comment and no keys.
     pub fn new(head: Vec<String>) -> Self {
         Self { head, left: Vec::new(), tables: Vec::new() }
     }
@@ -58,14 +58,16 @@ impl Draft {
         }
     }
 
-    /// Returns a key that was added.
+    /// Looks up a row by table and key.
     pub fn get(&self, table: &str, key: &str) -> Option<&Row> {
         let (_, rows) = self.tables.iter().find(|(name, _)| name == table)?;
         rows.iter().find(|row| row.key == key)
     }
 
-    /// Returns the text, which is valid. A value that the checker refuses is left out and listed,
-    /// if `origin` has a name for it. Otherwise there is no file, and this says why.
+    /// Renders and validates the stack file.
+    ///
+    /// If a row is invalid and `origin` returns a name for it, the row is dropped and listed as not carried over.
+    /// Fails if errors remain that cannot be removed this way.
     pub fn finish(mut self, origin: impl Fn(&str, &Row) -> Option<String>) -> Result<String, String> {
         loop {
             let text = self.text();
@@ -84,14 +86,14 @@ impl Draft {
         }
     }
 
-    /// What is wrong, and where the value comes from.
+    /// Describes an error, prefixed with the source setting of its row if that is known.
     fn error_with_source(&self, error: &Finding) -> String {
         let row = self.place(&error.key).map(|(table, place)| &self.tables[table].1[place]);
         let from = row.map(|row| row.from.as_str()).filter(|from| !from.is_empty());
         from.map(|from| format!("{from}: ")).unwrap_or_default() + &reason(error)
     }
 
-    /// Which table and which of its rows an error is about.
+    /// Returns the table index and row index of the first row whose path equals, contains or lies inside `key`.
     fn place(&self, key: &str) -> Option<(usize, usize)> {
         self.tables.iter().enumerate().find_map(|(index, (table, rows))| {
             let is_it = |row: &Row| {
@@ -120,12 +122,12 @@ impl Draft {
     }
 }
 
-/// What is wrong, and what to do.
+/// Joins an error's message with its help text, or with its label if it has no help.
 fn reason(error: &Finding) -> String {
     format!("{error}; {}", error.help.as_ref().unwrap_or(&error.label))
 }
 
-/// Where a table or a key is in the reference.
+/// Returns a sort key that puts tables and keys in schema order, as on the reference page.
 fn order(path: &str) -> Vec<Option<usize>> {
     let mut table = &*SCHEMA;
     let mut place = |name: &str| {
@@ -136,7 +138,7 @@ fn order(path: &str) -> Vec<Option<usize>> {
     path.split('.').map(&mut place).collect()
 }
 
-/// A table, with its comments in one column. Nothing if it has no rows.
+/// Renders a table with its trailing comments aligned. Returns an empty string if there are no rows.
 fn section(name: &str, rows: &[&Row]) -> String {
     if rows.is_empty() {
         return String::new();
@@ -156,23 +158,23 @@ fn section(name: &str, rows: &[&Row]) -> String {
     text
 }
 
-/// A comment ends with its line: what comes from elsewhere must not go on in the next one.
+/// Replaces control characters with spaces, so that imported text cannot break out of a TOML comment.
 fn one_line(comment: &str) -> String {
     comment.replace(char::is_control, " ")
 }
 
-/// A string in TOML. Its escapes are those of JSON, which has one less.
+/// Quotes a string for TOML. JSON's escaping works, except that TOML also requires DEL to be escaped.
 pub fn quoted(text: &str) -> String {
     Value::from(text).to_string().replace('\u{7f}', "\\u007f")
 }
 
-/// A key in TOML.
+/// Formats a TOML key, quoting it if necessary.
 pub fn key(name: &str) -> String {
     let is_bare = join("", name) == name;
     if is_bare { name.to_owned() } else { quoted(name) }
 }
 
-/// Any value on one line. TOML has no null.
+/// Formats a value as single-line TOML. Null items and fields are dropped, because TOML has no null.
 pub fn inline(value: &Value) -> String {
     match value {
         Value::Array(items) => {

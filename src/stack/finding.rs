@@ -1,6 +1,6 @@
-//! Mistakes in a stack file: what is wrong, where, and what to do.
+//! Errors and warnings about a stack file, each with its position and a suggested fix.
 //!
-//! A finding is a miette diagnostic, which `cli` renders, and a JSON object.
+//! `cli` renders a finding either as a miette diagnostic or as a JSON object.
 
 use std::{collections::BTreeSet, fmt::Display, ops::Range, sync::Arc};
 
@@ -16,13 +16,13 @@ use super::{
 };
 use crate::value::{quantity::count, recipient::without_private_keys};
 
-/// Whether the file can still be used.
+/// Whether a finding prevents the file from being used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Severity {
     /// The file cannot be used.
     Error,
-    /// The file can be used, but the user should know.
+    /// The file can be used, but something in it deserves attention.
     Warning,
 }
 
@@ -30,49 +30,49 @@ pub enum Severity {
 #[derive(Clone, Debug, Error)]
 #[error("{message}")]
 pub struct Finding {
-    /// Which kind, such as `stack::unknown_key`; stable.
+    /// A stable identifier for the kind of problem, such as `stack::unknown_key`.
     pub code: &'static str,
-    /// Whether the file can still be used.
+    /// Whether this is an error or a warning.
     pub severity: Severity,
-    /// What is wrong.
+    /// A description of the problem.
     pub message: String,
-    /// What to do.
+    /// A suggested fix.
     pub help: Option<String>,
-    /// What to say next to the marked text.
+    /// The note shown next to the underlined source text.
     pub label: String,
     /// The path of the key, such as `cluster.members`; empty for a syntax error.
     pub key: String,
-    /// The bytes of the file that it is about.
+    /// The byte range to underline in the file.
     pub span: Range<usize>,
-    /// For a duplicate, the bytes of the first definition.
+    /// For a duplicate key or table, the byte range of the first definition.
     pub(super) first: Option<Range<usize>>,
     file: Arc<NamedText>,
 }
 
 impl Finding {
-    /// Sets what is said next to the marked text.
+    /// Sets the note shown next to the underlined source text.
     pub(super) fn label(&mut self, label: impl Into<String>) -> &mut Self {
         self.label = label.into();
         self
     }
 
-    /// Sets what to do.
+    /// Sets the suggested fix.
     pub(super) fn help(&mut self, help: impl Into<String>) -> &mut Self {
         self.help = Some(help.into());
         self
     }
 
-    /// The name of the file that it is in, which may be a shared one.
+    /// Returns the name of the file with the problem. This may be a shared file listed in `extends`.
     pub fn file(&self) -> &str {
         &self.file.name
     }
 
-    /// Whether it is shown with the lines that it is about.
+    /// Returns true if the finding has a position and the lines around it are short enough to print.
     fn is_quoted(&self) -> bool {
         self.is_placed() && self.first.iter().chain([&self.span]).all(|span| self.file.can_show(span))
     }
 
-    /// Whether it is about a place, rather than the size of the whole file.
+    /// Every finding has a position, except the error that the whole file is too large.
     fn is_placed(&self) -> bool {
         !(self.code == "stack::too_large" && self.key.is_empty())
     }
@@ -113,7 +113,7 @@ impl Diagnostic for Finding {
     }
 }
 
-/// As an object `{code, severity, summary, detail, file, range, snippet}`.
+/// Serializes a finding as `{code, severity, summary, detail, file, range, snippet}`.
 impl Serialize for Finding {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let detail: Vec<&str> =
@@ -137,7 +137,7 @@ impl Serialize for Finding {
     }
 }
 
-/// Everything found in a file with at least one error, in the file's order.
+/// All findings for an invalid file, sorted by position. At least one of them is an error.
 #[derive(Clone, Debug, Error, Serialize)]
 #[error("{}", self.count())]
 #[serde(transparent)]
@@ -147,7 +147,7 @@ pub struct Findings {
 }
 
 impl Findings {
-    /// Returns `2 errors, 1 warning`.
+    /// Returns a summary such as `2 errors, 1 warning`.
     pub fn count(&self) -> String {
         let number = |severity| self.all.iter().filter(|finding| finding.severity == severity).count();
         let errors = count(number(Severity::Error), "error");
@@ -158,22 +158,20 @@ impl Findings {
     }
 }
 
-/// Collects findings, and says where each one is.
+/// Collects findings, and looks up their positions in the file.
 pub(super) struct Finder {
-    /// Where the keys are.
+    /// The position of each key.
     pub places: Places,
-    /// Lines that were misread because of another error: their keys are not
-    /// reported.
+    /// Zero-based ranges of lines that were misparsed after a syntax error. Findings about their keys are dropped.
     pub misread: Vec<Range<usize>>,
-    /// How a value that can never work is reported.
+    /// The severity that the `unworkable` method uses: a warning for stored files, and otherwise an error.
     pub unworkable: Severity,
-    /// What was found so far.
+    /// The findings collected so far.
     pub found: Vec<Finding>,
     file: Arc<NamedText>,
 }
 
 impl Finder {
-    /// Starts with nothing found.
     pub fn new(places: Places, file: NamedText) -> Self {
         Self {
             places,
@@ -184,12 +182,13 @@ impl Finder {
         }
     }
 
-    /// Starts on the keys of several files, knowing what is wrong in each of them.
+    /// Creates a collector for the merged tree of several files. `found` holds the findings of the individual
+    /// files.
     pub fn merged(places: Places, last: &Finder, found: Vec<Finding>) -> Self {
         Self { places, misread: Vec::new(), unworkable: last.unworkable, found, file: last.file.clone() }
     }
 
-    /// Adds what was found among several files, and is about this one.
+    /// Adds a finding from the check of the merged tree, and attributes it to this file.
     pub fn adopt(&mut self, finding: Finding) {
         self.found.push(Finding { file: self.file.clone(), ..finding });
     }
@@ -200,8 +199,8 @@ impl Finder {
         self.add(Severity::Error, code, key, span, message.into())
     }
 
-    /// Adds an error about a value that can never work, but that earlier releases accepted and may
-    /// have stored. Every new rule uses this: see [`parse_stored`](super::parse_stored).
+    /// Reports a value that can never work, but that earlier releases accepted and may have stored. Use this for
+    /// every new rule, because [`parse_stored`](super::parse_stored) downgrades these errors to warnings.
     pub fn unworkable(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
         let severity = self.unworkable;
         let finding = self.error(code, key, message);
@@ -209,7 +208,7 @@ impl Finder {
         finding
     }
 
-    /// Adds an error about a key itself.
+    /// Adds an error that underlines the key instead of its value.
     pub fn key_error(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
         let span = self.places.nearest(key).map_or(0..0, |place| place.key.clone());
         self.add(Severity::Error, code, key, span, message.into())
@@ -221,7 +220,7 @@ impl Finder {
         self.add(Severity::Warning, code, key, span, message.into())
     }
 
-    /// Adds an error of syntax, which belongs to no key.
+    /// Adds a syntax error, which has an empty `key`.
     pub fn syntax(&mut self, span: Range<usize>, message: &str) -> &mut Finding {
         self.add(Severity::Error, "stack::syntax", "", span, message.to_owned())
     }
@@ -239,21 +238,20 @@ impl Finder {
         self.found.last_mut().expect("one was pushed")
     }
 
-    /// Says whether these keys, the tables around them and everything inside them
-    /// are free of errors: a rule for several keys is skipped if one of them is
-    /// wrong already.
+    /// Returns true if no error has been reported for these keys, their parent tables or their children. Callers
+    /// use this to skip a rule that compares keys when one of them is already invalid.
     pub fn right(&self, keys: &[&str]) -> bool {
         let errors = || self.found.iter().filter(|finding| finding.severity == Severity::Error);
         !keys.iter().any(|key| errors().any(|error| holds(&error.key, key) || holds(key, &error.key)))
     }
 
-    /// Says whether a key is in the file.
+    /// Returns true if the file sets this key.
     pub fn given(&self, key: &str) -> bool {
         self.places.keys.contains_key(key)
     }
 
-    /// Returns everything found, in the order of the file. Other mistakes on a
-    /// line with a syntax error are left out: the error may have caused them.
+    /// Returns the findings, sorted by position. If a line has a syntax error, findings about its keys are dropped,
+    /// because the syntax error may have caused them.
     pub fn finish(mut self) -> (Vec<Finding>, Places) {
         self.explain_odd_characters();
         self.warn_of_blanks();
@@ -276,7 +274,7 @@ impl Finder {
         (found, self.places)
     }
 
-    /// A key or string that is refused may look right: says which character in it is not.
+    /// Names any invisible or lookalike character in a rejected key or string, which may look correct to the user.
     fn explain_odd_characters(&mut self) {
         let errors =
             self.found.iter_mut().filter(|one| one.severity == Severity::Error && !one.key.is_empty());
@@ -290,7 +288,8 @@ impl Finder {
         }
     }
 
-    /// Other strings are passed on with what nobody can see in them. Annotations may be prose.
+    /// Warns about invisible characters and unusual spaces in otherwise valid strings, since they become part of
+    /// the value. Annotations are exempt because they may contain prose.
     fn warn_of_blanks(&mut self) {
         let reported: BTreeSet<&str> = self.found.iter().map(|finding| finding.key.as_str()).collect();
         let places = self.places.keys.iter();
@@ -309,7 +308,7 @@ impl Finder {
     }
 }
 
-/// Says whether a key is another one or inside it.
+/// Returns true if the key path `inner` equals `outer` or is nested inside it. An empty `outer` matches nothing.
 pub(super) fn holds(outer: &str, inner: &str) -> bool {
     let rest = inner.strip_prefix(outer).filter(|_| !outer.is_empty());
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))

@@ -8,30 +8,31 @@ use serde::{Deserialize, Serialize};
 use super::{Stack, StorageKind};
 use crate::value::repair::Repair;
 
-/// The program that runs next to the members, and repairs them.
+/// The settings of the guard, a controller that runs alongside the members and repairs them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Guard {
-    /// The image with this tool, as the file names it.
+    /// The container image of etcdctl-stack, as written in the stack file.
     pub image: String,
-    /// Whether it repairs at all.
+    /// Whether the guard makes repairs or only reports them.
     pub mode: GuardMode,
-    /// What it may do, including what follows from `sizes`.
+    /// The repairs that are enabled, including those implied by `sizes`.
     pub repairs: BTreeSet<Repair>,
-    /// The sizes that the cluster can be scaled to; empty if the file fixes the size.
+    /// The member counts that the cluster can be scaled to. Empty if the stack file sets a fixed count.
     pub sizes: BTreeSet<u8>,
-    /// How many members it may replace in a day.
+    /// The maximum number of members that the guard may replace in a day.
     pub max_replacements: u32,
-    /// For how many seconds a proof must hold before data is deleted.
+    /// The number of seconds that the evidence of a failure must persist before the guard deletes data.
     pub wait: u32,
-    /// Whether data is deleted without a snapshot.
+    /// Whether the guard may delete data without saving a snapshot first.
     pub skip_snapshot: bool,
-    /// The Secret with the keys to the bucket.
+    /// The name of the Secret with the credentials for the backup bucket.
     pub bucket_secret: Option<String>,
-    /// The annotations of its ServiceAccount. Without any, the hash of the stack is that of earlier releases.
+    /// Annotations for the guard's ServiceAccount. Not serialized if empty, so that the stack's hash stays the same
+    /// as in earlier releases.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub service_account_annotations: BTreeMap<String, String>,
-    /// The hash of the whole stack as the file has it, before anything is adjusted to a live cluster.
+    /// The hash of the whole stack as the file defines it, before any adjustment to a running cluster.
     #[serde(skip)]
     pub stack_sha256: String,
 }
@@ -47,34 +48,34 @@ pub enum GuardMode {
 }
 
 impl Guard {
-    /// Whether it makes this repair.
+    /// Returns true if the guard is allowed to make this repair. Always false in report mode.
     pub fn may(&self, repair: Repair) -> bool {
         self.mode == GuardMode::Repair && self.repairs.contains(&repair)
     }
 
-    /// The repairs that it makes.
+    /// Returns the repairs that the guard is allowed to make. There are none in report mode.
     pub fn allowed(&self) -> impl Iterator<Item = Repair> {
         self.repairs.iter().copied().filter(|repair| self.may(*repair))
     }
 
-    /// The mode, as in a stack file.
+    /// Returns the mode as it is spelled in a stack file.
     pub fn mode_name(&self) -> &'static str {
         if self.mode == GuardMode::Report { "report" } else { "repair" }
     }
 }
 
 impl Stack {
-    /// The sizes that `kubectl scale` can choose from, if it can.
+    /// Returns the member counts that `kubectl scale` may set, or `None` if the count is fixed.
     pub fn sizes(&self) -> Option<&BTreeSet<u8>> {
         self.guard.as_ref().map(|guard| &guard.sizes).filter(|sizes| !sizes.is_empty())
     }
 
-    /// Whether its guard saves snapshots.
+    /// Returns true if any of the guard's allowed repairs requires a snapshot.
     pub(crate) fn guard_saves_snapshots(&self) -> bool {
         self.repairs_with_a_snapshot().next().is_some()
     }
 
-    /// The repairs that its guard only makes after it has stored a snapshot.
+    /// Returns the allowed repairs for which the guard must save a snapshot first.
     pub(crate) fn repairs_with_a_snapshot(&self) -> impl Iterator<Item = Repair> {
         let in_pods = self.storage.kind != StorageKind::Volume;
         let allowed = self.guard.iter().filter(|guard| !guard.skip_snapshot).flat_map(Guard::allowed);

@@ -1,5 +1,7 @@
-//! What the Helm chart writes above a stack file. These are comments, so that an older tool in the chart's Jobs
-//! still applies the file, and the journal keeps them with it.
+//! Reads and writes the header that our Helm chart adds to a stack file.
+//!
+//! The header consists of TOML comments, so an older version of the tool in the chart's Jobs can still apply the
+//! file, and the journal stores the header along with it.
 //!
 //! ```text
 //! # Applied by the Helm release shop.
@@ -16,47 +18,48 @@ use crate::value::{
     shell::{backquoted, in_quotes, inert},
 };
 
-/// Where the chart's Jobs have their file.
+/// The path of the stack file inside the chart's Jobs.
 pub const IN_JOBS: &str = "/values/stack.toml";
-/// How the name of a file begins that was read from the output of `helm template`.
+/// The file name prefix that marks a stack file as read from the output of `helm template`.
 pub const RENDERED: &str = "helm:";
 
 const CREATED: &str = "# Applied by the Helm release ";
-/// The uninstall hook of an earlier chart does not know this line, and so leaves such a stack alone too.
+/// The header for a stack that existed before its release. The uninstall hook of an earlier chart does not
+/// recognize this line, so that hook also leaves the stack running.
 const FOUND: &str = "# Taken over by the Helm release ";
 
-/// The stack file of a release.
+/// A Helm release's stack file, split into its header and body.
 #[derive(Clone, Debug)]
 pub struct Release {
     pub name: String,
-    /// Whether the stack was running before the release came.
+    /// Whether the stack was already running when the release was installed.
     pub has_found: bool,
-    /// `None` with the first chart.
+    /// The header's second line. `None` for the first version of the chart, which did not write it.
     pub settings: Option<Settings>,
     body: String,
 }
 
-/// The values that are not keys of the stack file.
+/// The chart values that have no key in the stack file.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Settings {
-    /// What comes before the chart's values in `--set`, such as `etcd.`.
+    /// The prefix of the chart's values in `--set`, such as `etcd.` for a subchart.
     pub values: String,
-    /// `tool.image`, which can read the chart's own snapshots.
+    /// The value of `tool.image`. This image can read the snapshots that the chart's Jobs save.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub image: Option<String>,
     pub allow: Allow,
-    /// What `allow.once` has allowed, so that an interrupted run can resume.
+    /// The allowances that the `allow.once` token granted, stored so that an interrupted run can resume.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub granted: Option<Allow>,
-    /// What `global` says about keys that the values leave out; null if it says nothing.
+    /// For each unset key that Helm's `global` values can supply, the global value, or null if there is none.
     defaults: BTreeMap<String, Value>,
-    /// What those keys were when they were first left out, so that a rollback finds the same again.
+    /// The value that each key in `defaults` received when it was first unset. A rollback reuses these values.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     kept: BTreeMap<String, Value>,
 }
 
-/// `tool.allow`.
+/// The allowances in the chart's `tool.allow` values.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Allow {
@@ -67,7 +70,7 @@ pub struct Allow {
 }
 
 impl Release {
-    /// `None` if the chart has not written this file.
+    /// Parses the header of a stack file. Returns `None` if the file has no header from the chart.
     pub fn of(text: &str) -> Option<Self> {
         let (first, rest) = text.split_once('\n')?;
         let name = first.strip_prefix(CREATED).or(first.strip_prefix(FOUND))?.strip_suffix('.')?;
@@ -89,7 +92,10 @@ impl Release {
         format!("{mark}{}.\n{}{}", self.name, settings.unwrap_or_default(), self.body)
     }
 
-    /// The file to apply after the `last` one, if the stack has had any. Only a new stack follows `global`.
+    /// Completes this file from `last`, the stack's previously applied file, if there is one.
+    ///
+    /// This records whether the stack existed before the release, and fills in the keys that Helm's `global` values
+    /// can supply. Only a new stack uses the global values. An existing stack keeps what it had.
     pub fn after(mut self, last: Option<&str>, is_running: bool) -> Self {
         let before = last.and_then(Release::of);
         self.has_found |= is_running && before.as_ref().is_none_or(|it| it.has_found || it.name != self.name);
@@ -112,12 +118,12 @@ impl Release {
         self
     }
 
-    /// A file without what the chart has written above it. Whoever applies that is not the release.
+    /// Removes the chart's header, so that applying the file is not attributed to the Helm release.
     pub fn without_header(text: String) -> String {
         Release::of(&text).map_or(text, |release| release.body)
     }
 
-    /// Tells one set of values from another, whatever they allow.
+    /// Hashes the stack's settings. The header is excluded, so changing `tool.allow` does not change the hash.
     pub fn hash(&self) -> String {
         crate::value::canonical::sha256(&toml::from_str(&self.body).unwrap_or_default())
     }
@@ -126,7 +132,7 @@ impl Release {
         self.settings.as_ref().map(|settings| settings.defaults.clone()).unwrap_or_default()
     }
 
-    /// What whoever runs the release should know about its values.
+    /// Returns warnings about allowances that also approve later upgrades, and about ignored `global` values.
     pub fn warnings(&self) -> Vec<String> {
         let Some(Settings { values, allow, defaults, .. }) = &self.settings else { return Vec::new() };
         let standing = [
@@ -152,9 +158,9 @@ impl Release {
         standing.chain(ignored).collect()
     }
 
-    /// The stack files in the output of `helm template`, each once.
+    /// Extracts the distinct stack files from the output of `helm template`.
     pub fn all_in(manifests: &str) -> Vec<String> {
-        // The documents of other charts need not be valid.
+        // Only parse our own Jobs, because documents from other charts may be invalid.
         let jobs = manifests.split("\n---").filter(|document| document.contains("etcdctl-stack/file"));
         let file = |document: &str| {
             let job = super::import::from_values::yaml::table(document).ok()?;
@@ -168,7 +174,7 @@ impl Release {
         all
     }
 
-    /// The stack as `NAMESPACE` and `NAME`, even if the file has mistakes.
+    /// Returns the stack's namespace and name, even if other keys are invalid.
     pub fn stack(&self) -> Option<(String, String)> {
         let text = |key| {
             value_of(&self.body, key)
@@ -180,7 +186,8 @@ impl Release {
     }
 }
 
-/// The keys that `global` can set, as a StatefulSet has them. A recording has no stack file to take them from.
+/// Reads the settings that Helm's `global` values can supply from a StatefulSet, and returns them as TOML. This
+/// stands in for the last applied stack file, which a recording does not contain.
 pub fn as_running(set: &Object) -> String {
     let spec = &set.body["spec"];
     let image =

@@ -1,4 +1,4 @@
-//! Stack files that the tool writes: for a running cluster, for the values of a chart, or to start from.
+//! Generates stack files from a running cluster, from a Helm chart's values, or from a template.
 
 pub mod from_cluster;
 pub mod from_values;

@@ -1,22 +1,21 @@
-//! What web pages, chats and word processors leave in a text: characters that cannot be seen or
-//! that look like others, and code fences. A parser's own message makes no sense to someone who
-//! cannot see them.
+//! Detects the leftovers of copying from a web page, chat or word processor: invisible characters, lookalike
+//! characters and Markdown code fences. A parser's error makes no sense to a user who cannot see its cause.
 
 use std::{fmt, ops::Range};
 
-/// A character that is not what it seems.
+/// A character that is invisible or easily mistaken for an ASCII character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct OddCharacter {
-    /// Its first byte in the text.
+    /// The character's byte offset in the text.
     pub at: usize,
     pub character: char,
     name: &'static str,
-    /// What it looks like; `None` if it looks like nothing.
+    /// The ASCII character that this one resembles, or `None` if it is invisible.
     plain: Option<char>,
 }
 
 impl OddCharacter {
-    /// Recognizes a character at this byte.
+    /// Classifies an item of `char_indices`. Returns `None` for an ordinary character.
     pub fn of((at, character): (usize, char)) -> Option<Self> {
         let (name, plain) = match character {
             '\u{a0}' | '\u{2007}' | '\u{202f}' => ("a no-break space", Some(' ')),
@@ -42,17 +41,17 @@ impl OddCharacter {
         Some(OddCharacter { at, character, name, plain })
     }
 
-    /// Its bytes, in a text that has `before` bytes more at its start.
+    /// Returns the character's byte range, shifted forward by the given number of bytes.
     pub fn span(self, before: usize) -> Range<usize> {
         before + self.at..before + self.at + self.character.len_utf8()
     }
 
-    /// Whether it looks like a space, or like nothing.
+    /// Returns true if the character is invisible or looks like a space.
     pub fn is_blank(self) -> bool {
         matches!(self.plain, None | Some(' '))
     }
 
-    /// What to do about it.
+    /// Tells the user how to remove or replace the character.
     pub fn help(self) -> String {
         match self.plain {
             None => "delete it, or type the line again".to_owned(),
@@ -62,20 +61,22 @@ impl OddCharacter {
     }
 }
 
-/// `a no-break space (U+00A0)`.
+/// Displays the name and code point, such as `a no-break space (U+00A0)`.
 impl fmt::Display for OddCharacter {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} (U+{:04X})", self.name, u32::from(self.character))
     }
 }
 
-/// Returns all of them in a text.
+/// Returns all invisible and lookalike characters in the text.
 pub(super) fn all(text: &str) -> impl Iterator<Item = OddCharacter> {
     text.char_indices().filter_map(OddCharacter::of)
 }
 
-/// Returns the first one that breaks a line of TOML or YAML. Comments and strings can have any,
-/// except for control characters and a quote that was meant to end the string.
+/// Finds an invisible or lookalike character that breaks the syntax of a TOML or YAML line.
+///
+/// Such characters are harmless in comments and strings, with two exceptions: ASCII control characters, and a
+/// typographic quote that was meant to close the string.
 pub(super) fn in_syntax(line: &str) -> Option<OddCharacter> {
     let (mut quote, mut is_escaped, mut closing) = (None, false, None);
     for (at, character) in line.char_indices() {
@@ -93,17 +94,17 @@ pub(super) fn in_syntax(line: &str) -> Option<OddCharacter> {
     closing.or_else(|| all(line).find(|odd| odd.character.is_ascii_control()))
 }
 
-/// Returns a text as it looks.
+/// Replaces lookalike characters with their ASCII equivalents, and removes invisible characters.
 pub(super) fn plain(text: &str) -> String {
     text.char_indices().filter_map(|one| OddCharacter::of(one).map_or(Some(one.1), |odd| odd.plain)).collect()
 }
 
-/// Whether a line begins or ends a block of code in Markdown.
+/// Returns true if the line opens or closes a Markdown code block.
 pub(super) fn is_fence(line: &str) -> bool {
     ["```", "~~~"].iter().any(|fence| line.trim_start_matches(['\u{feff}', ' ', '\t']).starts_with(fence))
 }
 
-/// Returns the bytes that are a carriage return without a line feed after it.
+/// Returns the byte offset of each carriage return that is not followed by a line feed.
 pub(super) fn lone_returns(text: &str) -> impl Iterator<Item = usize> {
     text.match_indices('\r').map(|(at, _)| at).filter(|at| !text[at + 1..].starts_with('\n'))
 }

@@ -1,7 +1,7 @@
-//! Settings that are written as in Kubernetes, in its own `camelCase`.
+//! The parts of a stack file that use Kubernetes' own structures and `camelCase` keys.
 //!
-//! They are typed so that a misspelt key is reported here, and not by the API
-//! server or not at all. Keys that Kubernetes requires are required.
+//! They have types so that we can report a misspelt key, which the API server would reject later or silently
+//! ignore. The schema requires the same keys as Kubernetes does.
 
 use std::collections::BTreeMap;
 
@@ -9,8 +9,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// Declares a Kubernetes shape. Every field is optional here, because the walk
-/// over the schema has already reported missing ones.
+/// Declares a struct that mirrors a Kubernetes type. Every field is an `Option`, because the schema check has
+/// already reported missing keys.
 macro_rules! shape {
     ($(#[$meta:meta])* $name:ident { $($(#[$field_meta:meta])* $field:ident: $type:ty,)* }) => {
         $(#[$meta])*
@@ -447,7 +447,7 @@ shape! {
     }
 }
 
-/// Returns the canonical JSON of a shape.
+/// Converts one of these structs to JSON, omitting unset fields.
 pub(super) fn canonical<T: Serialize>(shape: &T) -> Value {
     serde_json::to_value(shape).expect("a shape holds only strings, numbers, lists and maps")
 }

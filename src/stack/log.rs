@@ -1,4 +1,4 @@
-//! How much disk etcd's write-ahead log may take beside the database.
+//! Limits the disk space that etcd's write-ahead log (WAL) uses alongside the database.
 //!
 //! ```text
 //! storage.size  ->  etcd.quota  ->  room for the log  ->  etcd.snapshot_count   --max-wals
@@ -6,71 +6,74 @@
 //! 1Gi               460Mi           230Mi                 153                   3
 //! ```
 //!
-//! The quota does not count the log, and etcd keeps every entry since its last snapshot, which it takes
-//! after a number of entries of any size. So that number is chosen for entries of the largest size.
-//! It follows the quota and not the size, so that a volume can grow without a restart.
+//! The quota does not include the WAL. etcd keeps every entry since its last Raft snapshot, and takes a snapshot
+//! after a fixed number of entries, however large they are. We therefore choose that number as if every entry had
+//! the maximum size. It is derived from the quota rather than the volume size, so that a volume can grow without a
+//! restart.
 //!
-//! No option bounds the rest: etcd only looks for files to delete every 30 s (`purgeFileInterval` in
-//! `server/etcdserver/server.go`). `.github/internals/figures.md` has the figures.
+//! Obsolete WAL files can still pile up, because etcd only purges them every 30 s and no option changes that
+//! (`purgeFileInterval` in `server/etcdserver/server.go`). See `.github/internals/figures.md` for measurements.
 
 use super::{Etcd, Stack, Storage, StorageKind, memory::in_gibibytes};
 use crate::value::quantity::Quantity;
 
-/// etcd's own default since 3.6.
+/// etcd's default for `--snapshot-count` since 3.6.
 pub(crate) const USUAL_SNAPSHOT_COUNT: u64 = 10_000;
 
-/// How many files etcd keeps by default, even if it no longer needs them.
+/// The number of WAL files that etcd keeps by default, even if it no longer needs them.
 const USUAL_FILES: u64 = 5;
 
-/// The size of each.
+/// The size of one WAL file.
 const FILE: u64 = 64_000_000;
 
-/// What is allowed for the writes between two deletions: more than 250 MiB a second.
+/// Disk space for the WAL that is written between two purges. This covers more than 250 MiB per second.
 const BURST: u64 = 8 << 30;
 
-/// An adopted cluster may have a quota that its volume cannot hold.
+/// Returns the bytes available for the WAL: half the quota, and at least one file. We also cap it at a quarter of
+/// the volume, because an adopted cluster may have a quota that its volume cannot hold.
 fn room(quota: u64, size: Quantity) -> u64 {
     (quota / 2).min(size.bytes() / 4).max(FILE)
 }
 
-/// The default number of entries between two snapshots.
+/// Returns the default number of entries between two Raft snapshots.
 pub(super) fn snapshot_count(quota: u64, size: Quantity, max_request: u64) -> u64 {
     (room(quota, size) / max_request.max(1)).clamp(1, USUAL_SNAPSHOT_COUNT)
 }
 
-/// How many files to keep, if there is no room for the usual number.
+/// Returns the value for `--max-wals`, or `None` if there is room for etcd's default.
 pub(super) fn files(quota: u64, size: Quantity) -> Option<u64> {
     Some(room(quota, size) / FILE).filter(|files| *files < USUAL_FILES)
 }
 
 impl Storage {
-    /// Whether the data is in the pod, on the disk of its node.
+    /// Returns true if the data is in an `emptyDir` on the node's disk.
     pub(crate) fn is_on_node(&self) -> bool {
         self.kind == StorageKind::Node
     }
 }
 
 impl Etcd {
-    /// The size of the entries between two snapshots, if each is as large as a request can be.
+    /// Returns the bytes of WAL between two Raft snapshots if every entry has the maximum request size.
     pub(crate) fn largest_log(&self) -> u64 {
         self.snapshot_count.saturating_mul(self.max_request)
     }
 }
 
 impl Stack {
-    /// Whether those entries leave no room for a full database.
+    /// Returns true if a full database and the largest WAL together exceed `storage.size`.
     pub(crate) fn log_can_fill_the_disk(&self) -> bool {
         self.etcd.largest_log().saturating_add(self.etcd.quota) > self.storage.size.bytes()
     }
 
-    /// The file's limit for a pod's disk, if members can reach it with their data.
+    /// Returns the configured `ephemeral-storage` limit if it is so low that a member's data could get its pod
+    /// evicted.
     pub(crate) fn evicting_disk_limit(&self) -> Option<Quantity> {
         let limit = *self.resources.limits.get("ephemeral-storage")?;
         (self.storage.is_on_node() && limit < self.lowest_disk_limit()).then_some(limit)
     }
 
-    /// The lowest limit for a pod's disk that its member stays below, in whole gibibytes: the database,
-    /// its copy during a defragmentation, and the log.
+    /// Returns the lowest safe `ephemeral-storage` limit, in whole GiB. It covers the database, the copy made
+    /// during defragmentation, and the WAL.
     pub(crate) fn lowest_disk_limit(&self) -> Quantity {
         let Etcd { quota, .. } = self.etcd;
         let parts = [quota, quota, self.etcd.largest_log(), USUAL_FILES * FILE, BURST];

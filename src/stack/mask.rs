@@ -1,7 +1,6 @@
-//! Hides values that may be secret: a report also shows the lines around a
-//! mistake.
+//! Masks values that may be secret, because diagnostics also print the lines around an error.
 //!
-//! Each byte is replaced by one byte, so that places stay right.
+//! Masking preserves the length in bytes, so spans stay valid.
 
 use std::ops::Range;
 
@@ -11,17 +10,17 @@ use crate::value::recipient::without_private_keys;
 /// Keys whose values, and everything inside them, are secret.
 const SECRET: [&str; 2] = ["cluster.token", "etcd.extra_env"];
 
-/// Says whether a key's value is secret.
+/// Returns true if the value at this key path must never be printed.
 pub(super) fn secret(path: &str) -> bool {
     SECRET.iter().any(|outer| holds(outer, path))
 }
 
-/// Hides secret values. After a syntax error some have no known place, so the
-/// text itself is searched as well.
+/// Returns the text with secret values replaced by asterisks. After a syntax error the parser may have missed some
+/// keys, so we also search the text line by line.
 pub(super) fn masked(text: &str, places: &Places, whole: bool) -> String {
     let mut bytes = text.as_bytes().to_vec();
     for (path, place) in &places.keys {
-        // The keys of a table are shown; its place is its header.
+        // Skip tables: their span is the header, and only the values inside them are secret.
         let inside = format!("{path}.");
         let next = places.keys.range(inside.clone()..).next();
         let table = next.is_some_and(|(key, _)| key.starts_with(&inside));
@@ -44,11 +43,10 @@ fn hide(bytes: &mut [u8], value: Range<usize>) {
     hidden.iter_mut().filter(|byte| **byte != b'\n').for_each(|byte| *byte = b'*');
 }
 
-/// Where the values of secret keys are, judged line by line. If in doubt, more is
-/// hidden rather than less.
+/// Finds the byte ranges of secret values without the TOML parser. If in doubt, it treats text as secret.
 fn lines_with_secrets(text: &str) -> Vec<Range<usize>> {
     let (mut found, mut section, mut hiding, mut start) = (Vec::new(), String::new(), false, 0);
-    // What will end the current multi-line string.
+    // The closing quotes of the multi-line string that we are inside, if any.
     let mut open: Option<&str> = None;
     for line in text.split_inclusive('\n') {
         let (at, content) = (start, line.trim_end());
@@ -78,7 +76,7 @@ fn lines_with_secrets(text: &str) -> Vec<Range<usize>> {
     found
 }
 
-/// The name of a table, if the line is its header.
+/// Returns the table's name if the line is a table header.
 pub(super) fn header(line: &str) -> Option<String> {
     let line = plain(line);
     let name = line.trim_start().strip_prefix('[')?.trim_start_matches('[');
@@ -94,7 +92,7 @@ fn bare(key: &str) -> String {
     plain(key).chars().filter(|c| !"\"' \t".contains(*c)).collect()
 }
 
-/// Where the value of a secret key begins that is inside another value.
+/// Looks for a secret key anywhere in the line, such as in an inline table, and returns the offset after its `=`.
 fn inline(line: &str) -> Option<usize> {
     let names = SECRET.iter().filter_map(|path| path.rsplit('.').next());
     // A URL may have a password in it.
@@ -107,7 +105,7 @@ fn inline(line: &str) -> Option<usize> {
 mod tests {
     use super::*;
 
-    /// The text with secrets hidden line by line.
+    /// Masks the text as if the parser had found no keys.
     fn shown(text: &str) -> String {
         masked(text, &Places::default(), false)
     }

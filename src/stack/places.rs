@@ -4,39 +4,38 @@ use std::{collections::BTreeMap, ops::Range};
 
 use serde::Serialize;
 
-/// A spot in a text. Columns count characters, and both numbers start at 1.
+/// A position in a text file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Position {
-    /// The line.
+    /// The line number, starting at 1.
     pub line: usize,
-    /// The character in the line.
+    /// The column in characters, starting at 1.
     pub column: usize,
-    /// Bytes before it in the file.
+    /// The byte offset from the start of the file.
     pub byte: usize,
 }
 
-/// Where the lines of a text begin, looked up once for all positions.
+/// The byte offset of the start of each line, computed once so that positions are cheap to look up.
 #[derive(Clone, Debug)]
 pub(super) struct Lines(Vec<usize>);
 
 impl Lines {
-    /// Returns the lines of a text.
     pub fn of(text: &str) -> Self {
         let next = text.match_indices('\n').map(|(end, _)| end + 1);
         Self(std::iter::once(0).chain(next).collect())
     }
 
-    /// Returns which line a byte is in, counted from 0.
+    /// Returns the zero-based number of the line that contains a byte offset.
     pub fn line(&self, byte: usize) -> usize {
         self.0.partition_point(|start| *start <= byte).saturating_sub(1)
     }
 
-    /// Returns where a line begins; `None` after the last one.
+    /// Returns the byte offset of a zero-based line, or `None` if there is no such line.
     pub fn start(&self, line: usize) -> Option<usize> {
         self.0.get(line).copied()
     }
 
-    /// Returns the position of a byte of the text.
+    /// Converts a byte offset to a line and column.
     pub fn position(&self, text: &str, byte: usize) -> Position {
         let before = text.get(..byte).unwrap_or(text);
         let line = self.line(before.len());
@@ -45,33 +44,32 @@ impl Lines {
     }
 }
 
-/// Where a key and its value are.
+/// The location of a key and its value in a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Place {
-    /// The bytes of the key.
+    /// The byte range of the key.
     pub key: Range<usize>,
-    /// The bytes of the value; of a table, those of its header.
+    /// The byte range of the value or, for a table, of its header.
     pub value: Range<usize>,
     /// Where the value starts.
     pub position: Position,
 }
 
-/// Every key of a stack file by its path, such as `cluster.members`,
-/// `tls.users[0].name` or `pod.labels."example.com/team"`.
+/// The location of every key in a stack file, indexed by a path such as `cluster.members`, `tls.users[0].name` or
+/// `pod.labels."example.com/team"`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Places {
-    /// The file's name, as it was given.
+    /// The name of the stack file, as passed to the parser.
     pub file: String,
-    /// Keys and where they are.
+    /// Maps each key path to its location.
     pub keys: BTreeMap<String, Place>,
-    /// The keys that a shared file sets, and the name of that file.
+    /// Maps each key that comes from a shared file to the name of that file.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub shared: BTreeMap<String, String>,
 }
 
 impl Places {
-    /// Returns where a key's value is, as `orders.toml:10:12`; `None` for a
-    /// key that is not in the file.
+    /// Formats the location of a key's value, such as `orders.toml:10:12`. Returns `None` if the key is not set.
     pub fn of(&self, key: &str) -> Option<String> {
         let Position { line, column, .. } = self.keys.get(key)?.position;
         Some(format!("{}:{line}:{column}", self.file_of(key)))
@@ -82,12 +80,12 @@ impl Places {
         self.shared.get(key).unwrap_or(&self.file)
     }
 
-    /// Returns the place of a key or of the nearest table around it.
+    /// Returns the location of a key or, if the key is not set, of its nearest parent.
     pub(super) fn nearest(&self, key: &str) -> Option<&Place> {
         self.keys.get(self.nearest_key(key)?)
     }
 
-    /// Returns a key if it is in the file, or else the nearest table around it.
+    /// Returns `key` if it is set, and otherwise the path of its nearest parent that is set.
     pub(super) fn nearest_key<'k>(&self, key: &'k str) -> Option<&'k str> {
         let mut path = key;
         while !self.keys.contains_key(path) {
@@ -96,7 +94,7 @@ impl Places {
         Some(path)
     }
 
-    /// Adds the keys of a file that overrides these. Its lists replace earlier ones whole.
+    /// Merges in the locations from a file that takes precedence. A list in `later` replaces all earlier items.
     pub(super) fn override_with(&mut self, later: &Places) {
         let is_replaced =
             |key: &str| key.match_indices('[').any(|(at, _)| later.keys.contains_key(&key[..at]));
@@ -109,7 +107,7 @@ impl Places {
     }
 }
 
-/// Returns the path of a key in a table.
+/// Appends a key to a table's path, quoting the key if necessary.
 pub(super) fn join(table: &str, key: &str) -> String {
     let bare = !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
     match (table.is_empty(), bare) {

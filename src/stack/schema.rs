@@ -1,8 +1,7 @@
-//! The JSON Schema of stack files, for editors, the reference page and the walk.
+//! Generates the JSON Schema of stack files, which editors, the reference page and our own validation use.
 //!
-//! Draft 7, which every TOML editor supports. TOML has no null: an optional key
-//! is simply left out. So "or null" is removed from the schema, because editors
-//! would complain that no choice of an `anyOf` fits.
+//! We use draft 7, which every TOML editor supports. TOML has no null, so we remove the null alternative from
+//! optional keys. Otherwise editors would only report that an invalid value matches no branch of an `anyOf`.
 
 use std::sync::LazyLock;
 
@@ -11,10 +10,10 @@ use serde_json::{Map, Value};
 
 use super::file::StackFile;
 
-/// Generated once: it is the same for every file.
+/// The stack file schema, generated on first use.
 pub(super) static SCHEMA: LazyLock<Value> = LazyLock::new(schema);
 
-/// Follows `$ref` and an `allOf` of one.
+/// Follows `$ref` and single-item `allOf` wrappers to the actual definition.
 pub(super) fn resolve(mut schema: &Value) -> &Value {
     loop {
         let target = match (&schema["$ref"], &schema["allOf"]) {
@@ -53,7 +52,7 @@ fn without_null(schema: &mut Schema) {
     }
     without_null_choice(object);
     one_list_of_choices(object);
-    // A Rust type that no editor knows: a range says the same.
+    // Editors do not know the formats that are generated for Rust's integers, so express `int32` as a range.
     if object.remove("format").is_some_and(|format| format == "int32") {
         object.entry("minimum").or_insert(i32::MIN.into());
         object.entry("maximum").or_insert(i32::MAX.into());
@@ -63,14 +62,12 @@ fn without_null(schema: &mut Schema) {
 fn without_null_choice(object: &mut Map<String, Value>) {
     let Some(Value::Array(mut choices)) = object.remove("anyOf") else { return };
     choices.retain(|choice| choice["type"] != "null");
-    // In draft 7, keys next to a `$ref` are ignored; next to an `allOf` they
-    // count.
+    // Draft 7 ignores the siblings of a `$ref`, so a single remaining choice stays wrapped in an `allOf`.
     let kind = if choices.len() == 1 { "allOf" } else { "anyOf" };
     object.insert(kind.to_owned(), Value::Array(choices));
 }
 
-/// Turns choices with a description each into an `enum`: editors would report a
-/// wrong value once for each choice.
+/// Converts a `oneOf` of constants to an `enum`. Otherwise editors report an invalid value once per constant.
 fn one_list_of_choices(object: &mut Map<String, Value>) {
     let Some(choices) = object.get("oneOf").and_then(Value::as_array) else { return };
     let names: Option<Vec<Value>> = choices.iter().map(|choice| choice.get("const").cloned()).collect();

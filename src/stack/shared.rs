@@ -1,7 +1,7 @@
-//! Shared defaults: a stack file and the files that it `extends`, checked as one.
+//! Merges a stack file with the shared files that it `extends`, and validates the result.
 //!
-//! Each file is walked by itself, so that its mistakes have their own lines. The rules for several keys
-//! then see the merged tree, and each of their findings goes to the file that set its key.
+//! Each file is first checked against the schema separately, so that errors point to its own lines. The remaining
+//! rules run on the merged tree, and each of their findings is attributed to the file that set the key.
 
 use serde_json::{Value, json};
 
@@ -11,24 +11,25 @@ use super::{
     merged, walk,
 };
 
-/// What only a stack file can set.
+/// The keys that a shared file cannot set, each with the help text for its error.
 const OF_ONE_STACK: [(&str, &str); 3] = [
     ("extends", "list all shared files in `extends` of the stack file"),
     ("stack.name", "set it in each stack file"),
     ("inherited", "set it in the stack file of the adopted cluster"),
 ];
 
-/// A shared file that was read.
+/// A file of shared defaults that a stack file lists in `extends`.
 #[derive(Clone, Debug)]
 pub struct Shared {
-    /// What it is called in findings and places.
+    /// The file name to show in diagnostics.
     pub name: String,
-    /// Its text.
+    /// The contents of the file.
     pub text: String,
 }
 
 impl Shared {
-    /// Whether it has no key and no table, and no mistake that could hide one. A bare `[stack]` says nothing.
+    /// Returns true if the file sets nothing and has no errors that could hide a key. An empty `[stack]` is
+    /// ignored.
     pub(crate) fn is_empty(&self) -> bool {
         let (_, finder) = walk::walk(&self.name, &self.text);
         finder.places.keys.keys().all(|key| key == "stack") && finder.found.iter().all(is_missing_key)
@@ -40,7 +41,7 @@ impl Shared {
 pub struct Unusable {
     /// The reason, as a clause: `it does not exist`.
     pub why: String,
-    /// What to do.
+    /// A suggested fix.
     pub help: String,
 }
 
@@ -53,32 +54,33 @@ impl Unusable {
 /// A stack file without errors, together with its shared files.
 #[derive(Clone, Debug)]
 pub struct Extended {
-    /// A text that means the same without any other file. Without `extends`, the file's own.
+    /// The merged, self-contained stack file. This is the original text if the file has no `extends`.
     pub text: String,
-    /// What it says.
+    /// The validated stack, with its warnings and key locations.
     pub checked: Checked,
     tree: Value,
 }
 
 impl Extended {
-    /// The merged file for people: with the origin of each key, and without secrets.
+    /// Renders the merged file for display, with the origin of each key and with secrets masked.
     pub fn annotated(&self) -> String {
         merged::annotated(&self.tree, &self.checked.places)
     }
 }
 
-/// Whether a file with this name and text holds defaults, rather than a stack.
+/// Returns true if a file holds shared defaults: it is named `_*.toml` and does not set `stack.name`.
 pub fn is_shared(file_name: &str, text: impl FnOnce() -> Option<String>) -> bool {
     let has_name = |text: String| walk::walk(file_name, &text).1.given("stack.name");
     has_shared_name(file_name) && !text().is_some_and(has_name)
 }
 
-/// Whether a file that has mistakes may be meant to have a wave, of its own or from a shared file.
+/// Guesses whether an invalid stack file was meant to set `stack.wave`, directly or through a shared file. Returns
+/// true if in doubt.
 pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>) -> bool {
     let says_so = |text: &str| {
         let (_, finder) = walk::walk("", text);
         let mut keys = finder.places.keys.keys().filter_map(|key| key.strip_prefix("stack."));
-        // A syntax error can hide keys.
+        // Search the raw lines too, because a syntax error can hide keys from the parser.
         let is_key = |line: &str| ["wave", "stack.wave"].iter().any(|key| line.trim_start().starts_with(key));
         keys.any(|key| walk::nearest(key, &["wave"]).is_some()) || text.lines().any(is_key)
     };
@@ -86,7 +88,7 @@ pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>
     let mut paths = tree["extends"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let may_give =
         |path: &str| is_well_named(path).and_then(|()| read(path)).map_or(true, |one| says_so(&one.text));
-    // Nothing is known of a file that has lost all of its keys.
+    // If no key could be parsed at all, we cannot rule out a wave.
     finder.places.keys.is_empty()
         || says_so(text)
         || finder.given("extends") && !tree["extends"].is_array()
@@ -97,10 +99,10 @@ fn has_shared_name(file_name: &str) -> bool {
     file_name.starts_with('_') && file_name.ends_with(".toml")
 }
 
-/// One file: its valid part, and what is wrong with the rest.
+/// The keys of one file that passed the schema check, and the findings for that file.
 type Layer = (Value, Finder);
 
-/// Reads a stack file like [`parse_and_check`](super::parse_and_check). `read` gets each path in its `extends`.
+/// Like [`parse_and_check`](super::parse_and_check), but supports `extends`. Calls `read` to load each shared file.
 pub fn parse_extended(
     name: &str,
     text: &str,
@@ -124,7 +126,8 @@ pub fn parse_extended(
     }
     let has_all = finder.right(&["extends"]);
     layers.push((tree, finder));
-    // What the rest lacks or contradicts may be set in what could not be read.
+    // If a file is unreadable or has syntax errors, skip the checks for missing and conflicting keys. That file may
+    // set or override them.
     if !has_all || layers.iter().any(|(_, finder)| finder.found.iter().any(|one| one.key.is_empty())) {
         layers.iter_mut().for_each(|(_, finder)| finder.found.retain(|one| !is_missing_key(one)));
         return Err(Findings { all: findings(layers) });
@@ -137,7 +140,8 @@ fn fits(name: &str, text: &str) -> Result<(), Findings> {
     walk::too_large(name, text).map_or(Ok(()), |finding| Err(Findings { all: vec![finding] }))
 }
 
-/// Any other name could make an error message quote a file that holds credentials.
+/// Requires a relative path to a file named `_*.toml`. If any name were allowed, `extends` could make an error
+/// message quote a file that holds credentials.
 fn is_well_named(path: &str) -> Result<(), Unusable> {
     if path.starts_with('/') || path.contains('\\') {
         let help = "start at the folder of this file, as in \"../_company.toml\"";
@@ -164,7 +168,8 @@ fn layer(Shared { name, text }: &Shared) -> Layer {
             finder.key_error("stack::not_shared", key, message).label("only for a stack file").help(help);
         }
     }
-    // Its keys would contradict those of each stack in another way.
+    // `[inherited]` has been reported above. Drop it, or its keys would cause different follow-up errors in each
+    // stack.
     tree.as_object_mut().map(|tables| tables.shift_remove("inherited"));
     (tree, finder)
 }
@@ -173,7 +178,7 @@ fn is_missing_key(finding: &Finding) -> bool {
     finding.code == "stack::missing_key"
 }
 
-/// Checks files as one. The last is the stack file.
+/// Merges the files in order and validates the result. The last layer is the stack file itself.
 fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
     let (mut tree, mut places) = (json!({}), Places { file: name.to_owned(), ..Places::default() });
     for (part, finder) in &mut layers {
@@ -183,7 +188,7 @@ fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
     tree.as_object_mut().map(|tables| tables.shift_remove("extends"));
     let file_of = |key: &str| places.file_of(places.nearest_key(key).unwrap_or(key));
     for (_, Finder { found, places: own, .. }) in &mut layers {
-        // A key is missing if no file has it, and then from the last one that has its table.
+        // Report a missing key only if no file sets it, and only in the last file that has its table.
         found.retain(|one| {
             !is_missing_key(one) || !places.keys.contains_key(&one.key) && file_of(&one.key) == own.file
         });

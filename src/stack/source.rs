@@ -1,5 +1,5 @@
-//! The text that findings are about. Its lines are looked up once: a file can
-//! have thousands of mistakes, and miette counts from the start for each of them.
+//! The source text that diagnostics quote. We index its lines once, because a file can have thousands of errors and
+//! miette would scan from the start for each of them.
 
 use std::ops::Range;
 
@@ -7,10 +7,10 @@ use miette::{MietteError, MietteSpanContents, SourceCode, SourceSpan, SpanConten
 
 use super::places::{Lines, Position};
 
-/// A longer line would fill the screen, and miette panics beyond 65,535 columns.
+/// The longest line that we print. A longer line would fill the screen, and miette panics beyond 65,535 columns.
 const LONGEST_LINE: usize = 4096;
 
-/// A text, its name and its lines.
+/// A file's name, contents and line index.
 #[derive(Clone, Debug)]
 pub(super) struct NamedText {
     pub name: String,
@@ -19,24 +19,24 @@ pub(super) struct NamedText {
 }
 
 impl NamedText {
-    /// Gives a text its name; `lines` are the lines of that text.
+    /// `lines` must be the line index of `text`.
     pub fn new(name: &str, text: String, lines: Lines) -> Self {
         Self { name: name.to_owned(), text, lines }
     }
 
-    /// Returns the position of a byte.
+    /// Converts a byte offset to a line and column.
     pub fn position(&self, byte: usize) -> Position {
         self.lines.position(&self.text, byte)
     }
 
-    /// Says whether the lines around these bytes are short enough to show.
+    /// Returns true if the lines in and next to `span` are short enough to print.
     pub fn can_show(&self, span: &Range<usize>) -> bool {
         let start = |line: usize| self.lines.start(line).unwrap_or(self.text.len());
         let mut around = self.lines.line(span.start).saturating_sub(1)..=self.lines.line(span.end) + 1;
         around.all(|line| start(line + 1) - start(line) <= LONGEST_LINE)
     }
 
-    /// Returns the line that a byte is in, or the start of a very long one.
+    /// Returns the line that contains a byte offset, truncated if it is very long.
     pub fn line_of(&self, byte: usize) -> &str {
         let start = self.lines.start(self.lines.line(byte)).unwrap_or_default();
         let end = self.text.floor_char_boundary(start + LONGEST_LINE);
@@ -45,8 +45,8 @@ impl NamedText {
 }
 
 impl SourceCode for NamedText {
-    /// Shows miette only the lines around the span, and moves what it finds to
-    /// their place in the file.
+    /// Passes only the lines around the span to miette, then converts the result back to positions in the whole
+    /// file.
     fn read_span<'a>(
         &'a self,
         span: &SourceSpan,

@@ -1,15 +1,15 @@
 //! Syntax of single values: names, labels, addresses, durations.
 //!
-//! Each function returns the reason why a value is not valid.
+//! Each function fails with the reason if the value is invalid.
 
 use std::net::IpAddr;
 
 use super::invisible::OddCharacter;
 
-/// A rule that needs nothing but the value.
+/// A syntax check that takes the value as its only argument.
 pub(super) type Rule = fn(&str) -> Result<(), String>;
 
-/// A DNS label, RFC 1123: most names of Kubernetes.
+/// Validates an RFC 1123 DNS label, such as the name of a namespace.
 pub(super) fn dns_label(text: &str, longest: usize) -> Result<(), String> {
     within(text, longest)?;
     let allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
@@ -18,7 +18,7 @@ pub(super) fn dns_label(text: &str, longest: usize) -> Result<(), String> {
     edges(text, edge, "a lower-case letter or a digit")
 }
 
-/// DNS labels separated by dots: the other names of Kubernetes.
+/// Validates a dot-separated list of DNS labels, such as the name of a Secret.
 pub(super) fn dns_subdomain(text: &str) -> Result<(), String> {
     within(text, 253)?;
     text.split('.').try_for_each(|label| match label {
@@ -27,19 +27,19 @@ pub(super) fn dns_subdomain(text: &str) -> Result<(), String> {
     })
 }
 
-/// A DNS name in a certificate; its first label can be `*`.
+/// Validates a DNS name for a certificate. The first label may be `*`.
 pub(super) fn certificate_dns_name(text: &str) -> Result<(), String> {
     require(text.parse::<IpAddr>().is_err(), "this is an IP address, which belongs in `extra_ip_addresses`")?;
     dns_subdomain(text.strip_prefix("*.").unwrap_or(text))
 }
 
-/// The name of a user or role of etcd. Certificates also have it as their common name.
+/// Validates the name of an etcd user or role. A user name must also work as a certificate's common name.
 pub(super) fn user_name(text: &str) -> Result<(), String> {
     let is_valid = (1..=64).contains(&text.len()) && !text.contains(char::is_control) && text.trim() == text;
     require(is_valid, "must be 1 to 64 bytes, without leading or trailing spaces")
 }
 
-/// The key of a label or annotation: `[prefix/]name`.
+/// Validates the key of a label or annotation: `[prefix/]name`.
 pub(super) fn label_key(text: &str) -> Result<(), String> {
     let Some((prefix, name)) = text.split_once('/') else { return label_text(text) };
     dns_subdomain(prefix).map_err(|reason| format!("in the part before `/`: {reason}"))?;
@@ -47,7 +47,7 @@ pub(super) fn label_key(text: &str) -> Result<(), String> {
     label_text(name)
 }
 
-/// The value of a label: like the name in its key, or empty.
+/// Validates a label value, which may be empty.
 pub(super) fn label_value(text: &str) -> Result<(), String> {
     if text.is_empty() { Ok(()) } else { label_text(text) }
 }
@@ -57,7 +57,7 @@ fn label_text(text: &str) -> Result<(), String> {
     edges(text, |c| c.is_ascii_alphanumeric(), "a letter or a digit")
 }
 
-/// An image name without a tag or digest.
+/// Validates an image name that must not have a tag or digest.
 pub(super) fn image_repository(text: &str) -> Result<(), String> {
     within(text, 255)?;
     require(!text.contains("://"), "must not start with a scheme such as `https://`")?;
@@ -71,7 +71,7 @@ pub(super) fn image_repository(text: &str) -> Result<(), String> {
     require(!has_gap, "must not have two slashes in a row, or a slash at either end")
 }
 
-/// A whole image name, with its tag or digest.
+/// Validates a full image reference, which may include a tag or digest.
 pub(super) fn image(text: &str) -> Result<(), String> {
     require(!text.contains("://"), "must not start with a scheme such as `https://`")?;
     within(text, 512)?;
@@ -80,26 +80,25 @@ pub(super) fn image(text: &str) -> Result<(), String> {
     })
 }
 
-/// An image tag.
 pub(super) fn image_tag(text: &str) -> Result<(), String> {
     identifier(text, 128)?;
     require(!text.starts_with(['-', '.']), "must not start with `-` or `.`")
 }
 
-/// `sha256:` and 64 digits.
+/// Validates an image digest: `sha256:` followed by 64 hex digits.
 pub(super) fn image_digest(text: &str) -> Result<(), String> {
     let digits = text.strip_prefix("sha256:").ok_or("must start with `sha256:`")?;
     only(digits, "0-9 and a-f", |c| c.is_ascii_digit() || ('a'..='f').contains(&c))?;
     require(digits.len() == 64, &format!("has {} digits after `sha256:`, not 64", digits.len()))
 }
 
-/// The name of an environment variable.
+/// Validates the name of an environment variable.
 pub(super) fn variable(text: &str) -> Result<(), String> {
     identifier(text, 255)?;
     require(!text.starts_with(|c: char| c.is_ascii_digit()), "must not start with a digit")
 }
 
-/// A CIDR block, such as `10.0.0.0/8`.
+/// Validates a CIDR block, such as `10.0.0.0/8`.
 pub(super) fn cidr(text: &str) -> Result<(), String> {
     let (address, bits) = text.split_once('/').ok_or("the prefix length is missing, such as `/8`")?;
     let longest = match address.parse::<IpAddr>() {
@@ -113,8 +112,7 @@ pub(super) fn cidr(text: &str) -> Result<(), String> {
     }
 }
 
-/// An absolute path in its plain form: any other form would look like a different
-/// directory when paths are compared.
+/// Requires an absolute, normalized path. Paths are compared as text, so `/a/./b` would not match `/a/b`.
 pub(super) fn absolute_path(text: &str) -> Result<(), String> {
     let has_part = |name: &str| text.split('/').any(|part| part == name);
     require(text.starts_with('/'), "must start with `/`")?;
@@ -122,7 +120,7 @@ pub(super) fn absolute_path(text: &str) -> Result<(), String> {
     require(!text.contains(':') && !has_part(".."), "must not contain `:` or `..`")
 }
 
-/// A duration such as `100ms`, `60s` or `1h30m`, in milliseconds.
+/// Parses a duration such as `100ms`, `60s` or `1h30m` into milliseconds.
 pub(super) fn milliseconds(text: &str) -> Result<u64, String> {
     let wrong = || "write a number and a unit: ms, s, m or h".to_owned();
     let (mut rest, mut sum) = (text, 0_u64);
@@ -162,7 +160,7 @@ fn only(text: &str, what: &str, allowed: impl Fn(char) -> bool) -> Result<(), St
     }
 }
 
-/// Names a character that is not allowed.
+/// Returns the error message for a forbidden character, describing it by name if it is hard to recognize.
 pub(super) fn not_allowed(c: char) -> String {
     match OddCharacter::of((0, c)) {
         _ if c == ' ' => "spaces are not allowed".to_owned(),
@@ -176,7 +174,7 @@ fn edges(text: &str, allowed: impl Fn(char) -> bool, what: &str) -> Result<(), S
     require(fits, &format!("must start and end with {what}"))
 }
 
-/// One condition of a rule, and the reason for a value that does not meet it.
+/// Fails with the given reason unless the condition is true.
 pub(super) fn require(holds: bool, otherwise: &str) -> Result<(), String> {
     if holds { Ok(()) } else { Err(otherwise.to_owned()) }
 }

@@ -1,7 +1,6 @@
 //! Checks a TOML tree against the schema: unknown keys, types, choices, ranges.
 //!
-//! Returns the valid part of the file. A wrong value is reported and left out, so
-//! that later checks can still look at the others.
+//! Invalid values are reported and dropped from the tree, so that later checks can still run on the rest.
 
 use std::{collections::BTreeMap, ops::Range};
 
@@ -23,7 +22,7 @@ use super::{
 };
 use crate::value::{limit, version::Version};
 
-/// Refuses a text that the journal cannot hold, without parsing it.
+/// Returns an error if the file is too large to store in the journal. Does not parse the file.
 pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
     let bytes = Value::from(text).to_string().len() - "\"\"".len();
     let exceeded = limit::STACK_FILE.admit(bytes as u64).err()?;
@@ -33,9 +32,9 @@ pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
     Some(finder.error("stack::too_large", "", message).help(help).clone())
 }
 
-/// Reads the valid part of a text.
+/// Parses a file and checks it against the schema. Returns the valid keys as JSON, along with the findings.
 pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
-    // Otherwise the file would be a single line, and its secrets could not be found and hidden.
+    // Treat a lone CR as a line break. Otherwise the file would be one line, and masking would miss its secrets.
     let lone_return = invisible::lone_returns(text).next();
     let text = &*with_line_feeds(text);
     let (tree, syntax_errors) = DeTable::parse_recoverable(text);
@@ -65,19 +64,19 @@ pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
     (tree, walk.finder)
 }
 
-/// The valid part of a file, or of several merged ones, with its types.
+/// Deserializes a tree that `walk` returned, or a merge of several such trees.
 pub(super) fn typed(tree: Value) -> StackFile {
     serde_json::from_value(tree).expect("the walk left out what the schema refuses")
 }
 
-/// The text with LF for each CR that stands alone. All places stay the same.
+/// Replaces each lone CR with LF. Byte offsets do not change.
 fn with_line_feeds(text: &str) -> String {
     let mut mended = text.to_owned();
     invisible::lone_returns(text).for_each(|at| mended.replace_range(at..=at, "\n"));
     mended
 }
 
-/// A span with at least one character to point at, if there is one.
+/// Clamps a span to the text, and widens an empty span to one character so that there is something to underline.
 fn within(text: &str, span: Range<usize>) -> Range<usize> {
     let start = span.start.min(text.len());
     if span.end > start || start == text.len() {
@@ -118,12 +117,12 @@ impl Recorder<'_> {
 struct Walk<'a> {
     text: &'a str,
     finder: Finder,
-    /// Whether the syntax is right: if not, keys may seem to be missing.
+    /// Whether the file parsed without errors. If not, a key that seems to be missing may just be unparsed.
     whole: bool,
 }
 
 impl<'a> Walk<'a> {
-    /// Returns a value as JSON. A wrong one is reported, and `None` is returned.
+    /// Converts a value to JSON. If the value does not match the schema, reports it and returns `None`.
     fn value(&mut self, path: &str, schema: &'a Value, value: &Spanned<DeValue<'_>>) -> Option<Value> {
         let schema = resolve(schema);
         let got = value.get_ref();
@@ -145,8 +144,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Warns about a multi-line inline table, which TOML 1.0 does not allow: the
-    /// tool accepts it, but most editors mark it as an error.
+    /// Warns about a line break or trailing comma in an inline table. We accept both, but TOML 1.0 does not, so
+    /// most editors mark them as errors.
     fn newer_syntax(&mut self, path: &str, table: &DeTable<'_>, span: Range<usize>) {
         let inline = self.text.get(span.clone()).is_some_and(|text| text.starts_with('{'));
         if !inline || !self.whole {
@@ -176,7 +175,7 @@ impl<'a> Walk<'a> {
             .enumerate()
             .map(|(index, item)| self.value(&format!("{path}[{index}]"), schema, item))
             .collect();
-        // Leaving one item out would change the position of the others.
+        // Drop the whole list if any item is invalid. Dropping only that item would shift the others' indexes.
         each.into_iter().collect::<Option<Vec<Value>>>().map(Value::Array)
     }
 
@@ -199,7 +198,7 @@ impl<'a> Walk<'a> {
         Value::Object(right)
     }
 
-    /// Reports an unknown key, and returns the one that was probably meant.
+    /// Reports an unknown key. If it looks like a typo, returns the key that was probably intended.
     fn unknown_key(&mut self, path: &str, name: &str, schema: &'a Value) -> Option<&'a str> {
         let known = keys(schema);
         let near = if path == "cluster.replicas" { Some("members") } else { nearest(name, &known) };
@@ -221,7 +220,7 @@ impl<'a> Walk<'a> {
         near
     }
 
-    /// Reports missing required keys, except misspelt ones.
+    /// Reports missing required keys, except those already suggested as the fix for a typo.
     fn missing_keys(&mut self, path: &str, schema: &'a Value, table: &DeTable<'_>, meant: &[&str]) {
         for name in schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             if !meant.contains(&name) && table.iter().all(|(key, _)| key.get_ref() != name) {
@@ -315,7 +314,7 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// The digits and the radix of a whole number. Helm writes the 3 of a values file as `3.0`.
+/// Returns the digits and radix of a whole number. Accepts floats too, because Helm renders the value 3 as `3.0`.
 fn whole(value: &DeValue<'_>) -> Option<(String, u32)> {
     match value {
         DeValue::Integer(number) => Some((number.as_str().to_owned(), number.radix())),
@@ -337,8 +336,7 @@ fn has_type(value: &DeValue<'_>, wanted: &str) -> bool {
     }
 }
 
-/// The unit that was most likely meant for a number without one. A large number
-/// may well be bytes.
+/// Guesses the unit for a number that lacks one. A large size gets no unit, because it is probably in bytes.
 fn unit(path: &str, number: &str) -> &'static str {
     let small = number.parse().is_ok_and(|number: u64| number < 1 << 20);
     match path {
@@ -351,7 +349,7 @@ fn unit(path: &str, number: &str) -> &'static str {
     }
 }
 
-/// Names a type for a person, by its name in JSON or TOML.
+/// Converts a JSON Schema or TOML type name to a phrase for an error message.
 fn toml_word(name: &str) -> &'static str {
     match name {
         "integer" => "an integer",
@@ -364,7 +362,7 @@ fn toml_word(name: &str) -> &'static str {
     }
 }
 
-/// The keys of a table.
+/// Returns the keys that a table's schema defines.
 fn keys(schema: &Value) -> Vec<&str> {
     schema["properties"].as_object().into_iter().flatten().map(|(key, _)| key.as_str()).collect()
 }
@@ -373,7 +371,7 @@ fn choices(schema: &Value) -> Vec<&str> {
     schema["enum"].as_array().into_iter().flatten().filter_map(Value::as_str).collect()
 }
 
-/// Returns the name that was probably meant.
+/// Returns the name that is most similar to `word`, or `None` if none is close enough to suggest.
 pub(super) fn nearest<'n>(word: &str, names: &[&'n str]) -> Option<&'n str> {
     let distance = |name: &str| strsim::damerau_levenshtein(&word.to_lowercase(), &name.to_lowercase());
     let limit = if word.len() <= 4 { 1 } else { 2 };

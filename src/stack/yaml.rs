@@ -1,4 +1,4 @@
-//! A stack file that was written in YAML gets one error that says so, not one for each line.
+//! Detects a stack file that was written in YAML, so that we report one clear error instead of one per line.
 
 use super::{
     finding::Finder,
@@ -6,7 +6,7 @@ use super::{
     source::NamedText,
 };
 
-/// The only finding about a text that begins as YAML does, and has no table of TOML.
+/// Returns a `Finder` with a single error if the text starts with a YAML key and has no TOML table header.
 pub(super) fn mistaken(name: &str, text: &str) -> Option<Finder> {
     let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim).enumerate();
     let (number, first) =
@@ -16,7 +16,7 @@ pub(super) fn mistaken(name: &str, text: &str) -> Option<Finder> {
     if text.lines().any(|line| line.starts_with('[')) {
         return None;
     }
-    // Nothing else is shown: the passwords in a chart's values would not be recognized.
+    // Print only the first key. The file may be Helm values with passwords that we would not know to mask.
     let shown = format!("{}{key}", "\n".repeat(number));
     let (span, lines) = (number..shown.len(), Lines::of(&shown));
     let places = Places { file: name.to_owned(), ..Places::default() };

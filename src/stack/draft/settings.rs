@@ -1,4 +1,4 @@
-//! etcd's own options as keys of a stack file.
+//! Translates etcd's command-line options into stack file keys.
 
 use std::collections::BTreeMap;
 
@@ -8,14 +8,15 @@ use crate::value::{
     version::{Known, Version, flag_known},
 };
 
-/// Options by their names without dashes: the value, and what it is called where it comes from.
+/// Maps the name of an etcd option, without the leading dashes, to its value and the setting it was imported from.
 pub type Options = BTreeMap<String, (String, String)>;
 
-/// Takes the options that have keys of their own in `[etcd]`.
+/// Removes the options that have a dedicated key in `[etcd]`, and returns them as rows.
 pub fn etcd_rows(options: &mut Options) -> Vec<Row> {
     let mode = options.get("auto-compaction-mode").map_or("", |(mode, _)| mode);
     let (by_revision, is_known) = (mode == "revision", ["", "periodic", "revision"].contains(&mode));
-    // With an unknown mode, the retention could mean either. Both are then listed as left out.
+    // With an unknown mode, the retention could be a duration or a revision count. We leave both options for
+    // `other_options`, which lists them as not carried over.
     options.retain(|name, _| !is_known || name != "auto-compaction-mode");
     let kept = is_known.then(|| options.remove("auto-compaction-retention")).flatten();
     let mut take = |name: &str| options.remove(name);
@@ -40,7 +41,7 @@ fn bytes(value: String) -> String {
     quoted(&value.parse().map_or(value, |bytes| Quantity::from_bytes(bytes).to_string()))
 }
 
-/// How much history etcd keeps. A number alone means hours.
+/// Converts etcd's retention to a value for `etcd.auto_compaction`. In periodic mode, a bare number means hours.
 fn retention(value: String, by_revision: bool) -> String {
     match value.as_str() {
         "0" | "" => "off".to_owned(),
@@ -50,13 +51,14 @@ fn retention(value: String, by_revision: bool) -> String {
     }
 }
 
-/// The other options, by the names that they have in this version, and why some have no place.
+/// Converts the remaining options to rows, using their names in this etcd version. Also returns a reason for each
+/// option that cannot be imported.
 pub fn other_options(options: Options, version: Version) -> (Vec<Row>, Vec<String>) {
     let (mut rows, mut left) = (Vec::new(), Vec::new());
     for (name, (value, from)) in options {
         let key = match flag_known(version, &name) {
             _ if value.contains('$') => Err("it contains a variable".to_owned()),
-            // With a known mode, these two have been taken.
+            // `etcd_rows` has already removed both compaction options, unless the mode is unknown.
             _ if name.starts_with("auto-compaction-") => {
                 Err("the mode of compaction must be `periodic` or `revision`".to_owned())
             }
