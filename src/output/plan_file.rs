@@ -106,22 +106,22 @@ impl Saved {
     ///
     /// Fails if `text` is not a saved plan, is damaged, or has an unsupported format version.
     pub fn read(text: &str) -> Result<Saved, Unreadable> {
-        let not = |reason: &str| Unreadable::NotAPlan(reason.to_owned());
+        let not_a_plan = |reason: &str| Unreadable::NotAPlan(reason.to_owned());
         let mut value: Value = serde_json::from_str(text).map_err(|error| match text.trim_start() {
-            cut if cut.starts_with('{') && error.is_eof() => {
+            trimmed if trimmed.starts_with('{') && error.is_eof() => {
                 Unreadable::Damaged(format!("it ends early, on line {}", error.line()))
             }
-            _ => not("it is not JSON"),
+            _ => not_a_plan("it is not JSON"),
         })?;
         let version = value.get("format_version").and_then(Value::as_str).map(str::to_owned);
-        let version = version.ok_or_else(|| not("it has no `format_version`"))?;
+        let version = version.ok_or_else(|| not_a_plan("it has no `format_version`"))?;
         let hash = value.get("sha256").and_then(Value::as_str).map(str::to_owned);
         let minor = minor(&version).ok_or_else(|| Unreadable::Newer(version.clone()))?;
-        let other = match value.get("resource_changes") {
+        let reason_if_no_hash = match value.get("resource_changes") {
             Some(_) => "it is the output of `plan --json`",
             None => "it contains no plan",
         };
-        let hash = hash.ok_or_else(|| not(other))?;
+        let hash = hash.ok_or_else(|| not_a_plan(reason_if_no_hash))?;
         value.as_object_mut().map(|fields| fields.remove("sha256"));
         if sha256(&value) != hash {
             return Err(Unreadable::Damaged("it has changed since it was saved".to_owned()));

@@ -12,7 +12,7 @@ pub fn access(plan: &Plan, style: Style) -> String {
         return String::new();
     }
     let mut text = format!("{}\n", style.bold("Access"));
-    let longest = plan.access.iter().map(|one| one.of.to_string().chars().count()).max().unwrap_or(0);
+    let longest = plan.access.iter().map(|change| change.of.to_string().chars().count()).max().unwrap_or(0);
     for AccessChange { of, verb, detail } in &plan.access {
         let symbol = match verb {
             Some(Verb::Create) => style.good(sign(*verb)),

@@ -32,12 +32,12 @@ pub fn badge(plan: &Plan, change: &Change) -> String {
 
 /// Returns a label such as `ROLLING RESTART of 3 members`.
 fn restart_badge(plan: &Plan) -> String {
-    let down = !plan.needs().downtime.is_empty();
+    let downtime = !plan.needs().downtime.is_empty();
     match plan.restarts().len() {
-        1 if down => "RESTART of 1 member with DOWNTIME".to_owned(),
+        1 if downtime => "RESTART of 1 member with DOWNTIME".to_owned(),
         1 => "RESTART of 1 member".to_owned(),
-        all if down => format!("ROLLING RESTART of {all} members with DOWNTIME"),
-        all => format!("ROLLING RESTART of {all} members"),
+        members if downtime => format!("ROLLING RESTART of {members} members with DOWNTIME"),
+        members => format!("ROLLING RESTART of {members} members"),
     }
 }
 
@@ -55,13 +55,13 @@ pub fn deleted(plan: &Plan) -> Vec<Deleted> {
     claims
         .map(|claim| Deleted {
             recreated: plan.steps.iter().any(|step| empties_a_member(step, &claim)),
-            key: ObjectKey::new(kind(plan, &claim), &plan.namespace, &claim),
+            key: ObjectKey::new(pod_or_pvc_kind(plan, &claim), &plan.namespace, &claim),
         })
         .collect()
 }
 
 /// Tells pods from PVCs by name. A pod is named `STACK-ORDINAL`, and its PVC has an additional prefix.
-fn kind(plan: &Plan, name: &str) -> Kind {
+fn pod_or_pvc_kind(plan: &Plan, name: &str) -> Kind {
     let ordinal = name.strip_prefix(&plan.stack).and_then(|rest| rest.strip_prefix('-'));
     let is_pod = ordinal.is_some_and(|rest| rest.parse::<usize>().is_ok());
     if is_pod { Kind::Pod } else { Kind::PersistentVolumeClaim }
@@ -76,15 +76,15 @@ fn empties_a_member(step: &Step, claim: &str) -> bool {
 pub fn remark(step: &Step) -> Option<&'static str> {
     let is_down = |cost: &Cost| matches!(cost, Cost::Downtime { .. });
     let restarts = |cost: &Cost| matches!(cost, Cost::Restart { .. });
-    let down = step.costs.iter().any(is_down).then_some("DOWNTIME");
-    down.or_else(|| step.costs.iter().any(restarts).then_some("while one restarts"))
+    let downtime = step.costs.iter().any(is_down).then_some("DOWNTIME");
+    downtime.or_else(|| step.costs.iter().any(restarts).then_some("while one restarts"))
 }
 
 /// Summarizes the plan's impact in one line, such as `No restart. No data is deleted.`
 pub fn in_total(plan: &Plan) -> String {
-    let while_down = |who: &str| match plan.needs().downtime.is_empty() {
+    let while_down = |clause: &str| match plan.needs().downtime.is_empty() {
         true => String::new(),
-        false => format!("; the cluster is unavailable while {who}"),
+        false => format!("; the cluster is unavailable while {clause}"),
     };
     let restarts = match plan.restarts().len() {
         _ if plan.shuts_down() => "Shuts down the cluster.".to_owned(),
@@ -96,10 +96,10 @@ pub fn in_total(plan: &Plan) -> String {
             .pause()
             .map_or("No restart.".to_owned(), |when| format!("The cluster is unavailable {when}.")),
         1 => format!("Restarts 1 member{}.", while_down("it restarts")),
-        all if restarts_several_at_once(plan) => {
-            format!("Restarts {all} members{}.", while_down("they restart"))
+        members if restarts_several_at_once(plan) => {
+            format!("Restarts {members} members{}.", while_down("they restart"))
         }
-        all => format!("Restarts {all} members, one by one{}.", while_down("each restarts")),
+        members => format!("Restarts {members} members, one by one{}.", while_down("each restarts")),
     };
     let at_risk = plan.on_emptied_nodes().len();
     let risk = format!("The autoscaler may delete the data of {}.", count(at_risk, "member"));
@@ -117,13 +117,13 @@ pub fn in_total(plan: &Plan) -> String {
             "Deletes the old values of keys.".to_owned()
         }
         0 => "No data is deleted.".to_owned(),
-        all => format!("Deletes the data of {}.", count(all, "member")),
+        members => format!("Deletes the data of {}.", count(members, "member")),
     };
     format!("{restarts} {data}")
 }
 
 /// Whether any step restarts more than one member.
 fn restarts_several_at_once(plan: &Plan) -> bool {
-    let one = |cost: &&Cost| matches!(cost, Cost::Restart { .. } | Cost::Downtime { .. });
-    plan.steps.iter().any(|step| step.costs.iter().filter(one).count() > 1)
+    let stops_member = |cost: &&Cost| matches!(cost, Cost::Restart { .. } | Cost::Downtime { .. });
+    plan.steps.iter().any(|step| step.costs.iter().filter(stops_member).count() > 1)
 }

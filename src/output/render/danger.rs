@@ -28,11 +28,11 @@ pub enum Danger {
 impl Danger {
     /// Classifies a plan that has not been applied yet.
     pub fn of(plan: &Plan) -> Self {
-        let costs = |wanted: fn(&Cost) -> bool| plan.steps.iter().flat_map(|step| &step.costs).any(wanted);
+        let has_cost = |wanted: fn(&Cost) -> bool| plan.steps.iter().flat_map(|step| &step.costs).any(wanted);
         match plan {
             _ if !plan.unread.is_empty() => Danger::Error,
             _ if !plan.blocked.is_empty() => Danger::Blocked,
-            _ if costs(|cost| {
+            _ if has_cost(|cost| {
                 matches!(cost, Cost::DataLoss { .. } | Cost::Deletion { .. } | Cost::Rollback)
             }) =>
             {
@@ -40,8 +40,8 @@ impl Danger {
             }
             _ if !plan.needs().at_risk.is_empty() => Danger::Loss,
             _ if plan.intended.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
-            _ if costs(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
-            _ if costs(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,
+            _ if has_cost(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
+            _ if has_cost(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,
             _ if plan.is_empty() => Danger::None,
             _ if plan.voters.before == 0 && plan.with(Verb::Create) == plan.changes.len() => Danger::Create,
             _ => Danger::Update,
@@ -51,7 +51,7 @@ impl Danger {
 
 /// Counts the stacks at each risk level, as in `2 blocked`. Omits levels that have no stacks.
 pub fn counted(dangers: &[Danger]) -> Vec<(Danger, String)> {
-    let named = [
+    let labels = [
         (Danger::Stopped, "failed"),
         (Danger::Error, "with errors"),
         (Danger::Blocked, "blocked"),
@@ -63,8 +63,9 @@ pub fn counted(dangers: &[Danger]) -> Vec<(Danger, String)> {
         (Danger::None, "unchanged"),
     ];
     let number = |wanted: Danger| dangers.iter().filter(|danger| **danger == wanted).count();
-    let all = named.into_iter().map(|(danger, name)| (danger, number(danger), name));
-    all.filter(|(_, number, _)| *number > 0)
+    let counts = labels.into_iter().map(|(danger, name)| (danger, number(danger), name));
+    counts
+        .filter(|(_, number, _)| *number > 0)
         .map(|(danger, number, name)| (danger, format!("{number} {name}")))
         .collect()
 }

@@ -15,8 +15,8 @@ use crate::{
 /// Lists the objects that the plan changes, followed by the number of unchanged objects.
 pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     let deleted = deleted(plan);
-    let nothing = plan.changes.is_empty() && deleted.is_empty();
-    if nothing && (plan.unchanged.is_empty() || detail == Detail::Counted) {
+    let has_no_changes = plan.changes.is_empty() && deleted.is_empty();
+    if has_no_changes && (plan.unchanged.is_empty() || detail == Detail::Counted) {
         return String::new();
     }
     let mut text = format!("{}\n", style.bold("Objects"));
@@ -24,27 +24,27 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     let longest = keys.map(|key| key.to_string().chars().count()).max().unwrap_or(0);
     // Labels such as "verified" form a column next to the names if there is room. Otherwise they go below.
     let column = Some(longest).filter(|longest| longest + 15 <= style.width);
-    let mut alike = 1;
+    let mut group_size = 1;
     for (index, change) in plan.changes.iter().enumerate() {
-        text.push_str(&object(change, &badge(plan, change), column, detail, style));
+        text.push_str(&object_summary(change, &badge(plan, change), column, detail, style));
         let next = plan.changes.get(index + 1).filter(|_| detail < Detail::Whole);
-        if next.is_some_and(|next| is_alike(change, next)) {
-            alike += 1;
+        if next.is_some_and(|next| has_same_field_changes(change, next)) {
+            group_size += 1;
             continue;
         }
-        if alike > 1 {
-            text += &format!("      in each of these {alike} objects:\n");
+        if group_size > 1 {
+            text += &format!("      in each of these {group_size} objects:\n");
         }
-        alike = 1;
+        group_size = 1;
         text.push_str(&fields(change, detail, style));
         if detail == Detail::Whole {
             text.push_str(&format!("      full object:\n{}", whole(&change.wanted, 8, style)));
         }
     }
     for claim in &deleted {
-        text.push_str(&gone(claim, column, style));
+        text.push_str(&deleted_data_line(claim, column, style));
     }
-    text.push_str(&summed_up(plan, detail, style));
+    text.push_str(&new_objects_notice(plan, detail, style));
     if !plan.unchanged.is_empty() {
         let names: Vec<String> = plan.unchanged.iter().map(ToString::to_string).collect();
         let line = if detail >= Detail::Listed { names.join(", ") } else { "-v lists them".to_owned() };
@@ -56,17 +56,17 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
 }
 
 /// Returns the line that says how many new objects were summarized, and how to see them in full.
-fn summed_up(plan: &Plan, detail: Detail, style: Style) -> String {
-    let made = plan.with(Verb::Create);
-    if made == 0 || detail == Detail::Whole {
+fn new_objects_notice(plan: &Plan, detail: Detail, style: Style) -> String {
+    let created = plan.with(Verb::Create);
+    if created == 0 || detail == Detail::Whole {
         return String::new();
     }
-    let line = format!("{} summarized: -vv shows them in full", count(made, "new object"));
+    let line = format!("{} summarized: -vv shows them in full", count(created, "new object"));
     style.line("    ", 6, &line)
 }
 
 /// Renders the line for a PVC or pod whose data the plan deletes.
-fn gone(claim: &Deleted, column: Option<usize>, style: Style) -> String {
+fn deleted_data_line(claim: &Deleted, column: Option<usize>, style: Style) -> String {
     let Deleted { key, recreated } = claim;
     let (symbol, after) = if *recreated { ("±", ", recreated empty") } else { ("-", "") };
     let (symbol, fate) = (style.bad(symbol), style.bad("DELETES DATA"));
@@ -79,7 +79,13 @@ fn gone(claim: &Deleted, column: Option<usize>, style: Style) -> String {
     }
 }
 
-fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, style: Style) -> String {
+fn object_summary(
+    change: &Change,
+    badge: &str,
+    column: Option<usize>,
+    detail: Detail,
+    style: Style,
+) -> String {
     let Change { key, verb, confidence, before: _, after, wanted: _, fields, notes, adopting } = change;
     let symbol = match verb {
         Verb::Create => style.good("+"),
@@ -89,18 +95,19 @@ fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, s
         Verb::Recreate => style.mind("±"),
         Verb::Release => style.mind("~"),
     };
-    let sure = match (verb, confidence) {
+    let label = match (verb, confidence) {
         (Verb::Delete, _) => style.bad("deleted"),
         (Verb::Release, _) => style.mind("released"),
         (_, Confidence::Verified) => style.dim("verified"),
         (_, Confidence::Predicted) => style.dim("predicted"),
     };
-    let sure = if *verb == Verb::Adopt { format!("adopted from {}, {sure}", makers(adopting)) } else { sure };
+    let label =
+        if *verb == Verb::Adopt { format!("adopted from {}, {label}", makers(adopting)) } else { label };
     let mut text = match column {
-        Some(column) => format!("  {symbol} {}  {sure}", padded(&key.to_string(), column)),
-        None => format!("  {symbol} {key}\n      {sure}"),
+        Some(column) => format!("  {symbol} {}  {label}", padded(&key.to_string(), column)),
+        None => format!("  {symbol} {key}\n      {label}"),
     };
-    text.push_str(&with_badge(&text, badge, style));
+    text.push_str(&badge_suffix(&text, badge, style));
     text.push('\n');
     let described = match verb {
         // A new StatefulSet only has notes if it is being recreated for members that already exist.
@@ -127,13 +134,13 @@ fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, s
 
 /// Returns true if both objects have identical field changes, as happens when a stack-wide label changes. The
 /// fields are then shown only once, below the last such object.
-fn is_alike(one: &Change, next: &Change) -> bool {
+fn has_same_field_changes(current: &Change, next: &Change) -> bool {
     let is_plain = |change: &Change| change.verb == Verb::Update && change.notes.is_empty();
-    is_plain(one) && is_plain(next) && !one.fields.is_empty() && one.fields == next.fields
+    is_plain(current) && is_plain(next) && !current.fields.is_empty() && current.fields == next.fields
 }
 
 /// Formats `badge` for appending to `text`: on the same line if it fits, and otherwise on a new line.
-fn with_badge(text: &str, badge: &str, style: Style) -> String {
+fn badge_suffix(text: &str, badge: &str, style: Style) -> String {
     let last = text.lines().last().map_or(0, visible);
     match visible(badge) {
         0 => String::new(),

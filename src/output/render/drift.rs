@@ -28,7 +28,7 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
         return text + "No drift: its objects and members are as the last apply left them.\n";
     }
     text.push('\n');
-    text.push_str(&objects(drift, style));
+    text.push_str(&drifted_objects(drift, style));
     for member in &drift.added {
         let line =
             format!("member {} at {}: added by another tool or user", member.id, member.peer_urls.join(", "));
@@ -51,20 +51,20 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
     for reason in &drift.unread {
         text += &style.line(&format!("  {} ", style.bad("✗")), 6, reason);
     }
-    let line = format!("Drift: {}. `plan` shows what `apply` would do about it.", in_numbers(drift));
+    let line = format!("Drift: {}. `plan` shows what `apply` would do about it.", format_totals(drift));
     text + "\n" + &style.line("", 0, &line)
 }
 
 /// Lists the changed fields, grouped by object, and then the deleted objects.
-fn objects(drift: &Drift, style: Style) -> String {
+fn drifted_objects(drift: &Drift, style: Style) -> String {
     let mut text = String::new();
     let mut last: Option<&ObjectKey> = None;
-    for one in &drift.fields {
-        if last != Some(&one.object) {
-            text += &format!("  {} {}\n", style.mind("~"), one.object);
-            last = Some(&one.object);
+    for drifted in &drift.fields {
+        if last != Some(&drifted.object) {
+            text += &format!("  {} {}\n", style.mind("~"), drifted.object);
+            last = Some(&drifted.object);
         }
-        text.push_str(&field(one, style));
+        text.push_str(&drifted_field(drifted, style));
     }
     for key in &drift.gone {
         text += &format!("  {} {key}  {}\n", style.bad("-"), style.bad("DELETED"));
@@ -72,22 +72,22 @@ fn objects(drift: &Drift, style: Style) -> String {
     text
 }
 
-fn field(one: &Drifted, style: Style) -> String {
-    let Drifted { object: _, path, applied, now, by } = one;
+fn drifted_field(drifted: &Drifted, style: Style) -> String {
+    let Drifted { object: _, path, applied, now, by } = drifted;
     let first = format!("      {} ", symbol(applied, now, style));
     let first = style.wrap(&first, 10, &difference(path, applied, now));
-    let who = style.wrap("          ", 12, &set_by(by.as_ref()));
+    let who = style.wrap("          ", 12, &describe_field_manager(by.as_ref()));
     format!("{first}\n{}\n", style.dim(&who))
 }
 
-fn set_by(by: Option<&SetBy>) -> String {
+fn describe_field_manager(by: Option<&SetBy>) -> String {
     let Some(SetBy { manager, subresource, time }) = by else {
         return "by an unknown tool or user".to_owned();
     };
     format!("by {}", crate::value::field::who(manager, subresource.as_deref(), time.as_deref()))
 }
 
-fn in_numbers(drift: &Drift) -> String {
+fn format_totals(drift: &Drift) -> String {
     let Drift { fields, gone, added, removed, access, unread } = drift;
     let counts = [
         (fields.len(), "field"),
@@ -97,9 +97,9 @@ fn in_numbers(drift: &Drift) -> String {
         (unread.len(), "read"),
     ];
     let words = ["changed", "deleted", "added or removed", "changed", "failed"];
-    let counted = counts.into_iter().zip(words).filter(|((all, _), _)| *all > 0);
+    let counted = counts.into_iter().zip(words).filter(|((number, _), _)| *number > 0);
     let parts: Vec<String> =
-        counted.map(|((all, what), word)| format!("{} {word}", count(all, what))).collect();
+        counted.map(|((number, what), word)| format!("{} {word}", count(number, what))).collect();
     parts.join(", ")
 }
 
@@ -125,8 +125,8 @@ pub fn drift_json(file: &str, stack: &str, since: &LastApply, drift: &Drift) -> 
     document
 }
 
-fn field_json(one: &Drifted) -> Value {
-    let Drifted { object, path, applied, now, by } = one;
+fn field_json(drifted: &Drifted) -> Value {
+    let Drifted { object, path, applied, now, by } = drifted;
     json!({
         "address": object.to_string(),
         "kind": object.kind,

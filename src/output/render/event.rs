@@ -9,27 +9,27 @@ use crate::{
 };
 
 /// A subcommand to suggest, and its purpose, such as `("apply", "to resume")`.
-type Next = (&'static str, &'static str);
+type NextCommand = (&'static str, &'static str);
 
 /// The wording that differs between `apply`, `destroy` and `release`: the success message, the command that resumes
 /// the run, and the command that shows the remaining steps.
-pub(super) struct Words {
+pub(super) struct RunWording {
     pub(super) done: &'static str,
-    pub(super) resume: Next,
-    look: Next,
+    pub(super) resume: NextCommand,
+    inspect: NextCommand,
 }
 
-pub(super) fn words(end: Option<Ending>) -> Words {
-    let (done, resume, look) = match end {
+pub(super) fn wording(end: Option<Ending>) -> RunWording {
+    let (done, resume, inspect) = match end {
         None => ("Applied", "apply", "plan"),
         Some(Ending::Destroy) => ("Destroyed", "destroy", "plan --destroy"),
         Some(Ending::Release) => ("Released", "release", "plan --release"),
     };
-    Words { done, resume: (resume, "to resume"), look: (look, "to see what is left and why") }
+    RunWording { done, resume: (resume, "to resume"), inspect: (inspect, "to see what is left and why") }
 }
 
 /// The width of the column that shows a step's duration.
-const TIME: usize = 8;
+const DURATION_WIDTH: usize = 8;
 
 /// Renders a progress event. Returns `None` for `StepStart`, which only the live display shows, and for
 /// `ClusterDown`, which is printed after the final report.
@@ -50,7 +50,7 @@ pub fn event(event: &Event, style: Style) -> Option<String> {
             Some(style.wrap(&format!(" … {number:>2} "), 6, &format!("saved {path}")))
         }
         Event::StepComplete { number, title, milliseconds } => {
-            let column = style.width.min(100).saturating_sub(TIME);
+            let column = style.width.min(100).saturating_sub(DURATION_WIDTH);
             let mark = style.good("✓");
             let title = Style { width: column, ..style }.wrap(&format!(" {mark} {number:>2} "), 6, title);
             let last = title.lines().last().map_or(0, visible);
@@ -59,12 +59,12 @@ pub fn event(event: &Event, style: Style) -> Option<String> {
                 Some(space) => " ".repeat(space),
                 None => format!("\n{}", " ".repeat(column)),
             };
-            Some(format!("{title}{space}{:>TIME$}", seconds(*milliseconds)))
+            Some(format!("{title}{space}{:>DURATION_WIDTH$}", format_duration(*milliseconds)))
         }
     }
 }
 
-pub(super) fn seconds(milliseconds: u64) -> String {
+pub(super) fn format_duration(milliseconds: u64) -> String {
     match milliseconds / 1000 {
         whole if whole < 60 => format!("{whole}.{}s", milliseconds % 1000 / 100),
         whole => format!("{}m{:02}s", whole / 60, whole % 60),
@@ -84,43 +84,43 @@ pub(crate) fn report_with(
     flags: &str,
     style: Style,
 ) -> String {
-    let words = words(end);
+    let wording = wording(end);
     let Report { outcome, done, left } = report;
     let steps = format!("{} done, {} left", count(*done, "step"), left.len());
     let bad = style.bad("✗");
     let detail = |line: &String| style.line("      ", 8, line);
-    let (how, command) = match outcome {
+    let (outcome_text, command) = match outcome {
         Outcome::Completed if left.is_empty() => {
-            (style.good(&format!("{}: {}.", words.done, count(*done, "step"))), None)
+            (style.good(&format!("{}: {}.", wording.done, count(*done, "step"))), None)
         }
         Outcome::Completed => {
-            let first = style.good(&format!("{}: {}, as approved. ", words.done, count(*done, "step")));
-            (style.wrap(&first, 2, "What is left needs a new plan."), Some(words.resume))
+            let first = style.good(&format!("{}: {}, as approved. ", wording.done, count(*done, "step")));
+            (style.wrap(&first, 2, "What is left needs a new plan."), Some(wording.resume))
         }
         Outcome::Interrupted => {
             let first = style.mind("Interrupted between two steps: ");
-            (style.wrap(&first, 2, &format!("{steps}.")), Some(words.resume))
+            (style.wrap(&first, 2, &format!("{steps}.")), Some(wording.resume))
         }
         Outcome::BrokenOff { number, title, acted, not_acted, waiting_for } => {
             let mut what = style.line(&format!(" {} {number:>2} ", style.mind("…")), 6, title);
-            what.extend(half_done(acted, not_acted, waiting_for.as_deref()).iter().map(detail));
+            what.extend(describe_partial_step(acted, not_acted, waiting_for.as_deref()).iter().map(detail));
             let first = style.mind("Interrupted in the middle of a step: ");
-            (what + &style.wrap(&first, 2, &format!("{steps}.")), Some(words.resume))
+            (what + &style.wrap(&first, 2, &format!("{steps}.")), Some(wording.resume))
         }
         Outcome::LockLost(reason) => {
             let what = style.wrap(&format!("{bad} lost the lock: "), 2, reason);
-            (format!("{what}\nStopped: {steps}."), Some(words.resume))
+            (format!("{what}\nStopped: {steps}."), Some(wording.resume))
         }
         Outcome::Stopped { number, title, reason, details } => {
             let mut what = style.line(&format!(" {bad} {number:>2} "), 6, title);
             what.extend(std::iter::once(reason).chain(details).map(detail));
-            (format!("{what}Stopped: {steps}."), Some(words.look))
+            (format!("{what}Stopped: {steps}."), Some(wording.inspect))
         }
     };
-    let mut text = format!("{how}\n");
+    let mut text = format!("{outcome_text}\n");
     if let Some(command) = command {
-        let flags = if command == words.resume { flags } else { "" };
-        text.push_str(&next(left, command, &format!("{target}{flags}"), style));
+        let flags = if command == wording.resume { flags } else { "" };
+        text.push_str(&remaining_steps_and_command(left, command, &format!("{target}{flags}"), style));
     }
     text
 }
@@ -139,8 +139,8 @@ pub(crate) fn cluster_down_with(
     style: Style,
 ) -> String {
     let mut text = format!("{}\n", style.bad("The cluster is down, and stays down until you act."));
-    let (verb, _) = words(end).resume;
-    for (purpose, flags) in ways_out(way_back, resume) {
+    let (verb, _) = wording(end).resume;
+    for (purpose, flags) in recovery_options(way_back, resume) {
         let _infallible = writeln!(text, "  {purpose}:\n    etcdctl-stack {verb} {target}{flags}");
     }
     text
@@ -148,7 +148,7 @@ pub(crate) fn cluster_down_with(
 
 /// Returns a description and the flags for each way to end the outage. `resume` holds the flags that resume the
 /// run.
-pub(super) fn ways_out(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static str, &str)> {
+pub(super) fn recovery_options(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static str, &str)> {
     let back = match way_back {
         None => None,
         Some(WayBack::Abandon) => Some(("To start the members with the data that they had", " --abandon")),
@@ -164,26 +164,39 @@ pub(super) fn ways_out(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static
 }
 
 /// Describes which actions of an interrupted step were completed, and what the step was waiting for.
-pub(super) fn half_done(acted: &[String], not_acted: &[String], waiting_for: Option<&str>) -> Vec<String> {
+pub(super) fn describe_partial_step(
+    acted: &[String],
+    not_acted: &[String],
+    waiting_for: Option<&str>,
+) -> Vec<String> {
     let list = |name: &str, all: &[String]| (!all.is_empty()).then(|| format!("{name}: {}", all.join(", ")));
-    let none =
+    let all_requested =
         not_acted.is_empty().then(|| "all changes were requested, but have not taken effect yet".to_owned());
     let waited = waiting_for.map(|what| format!("was waiting for {what}"));
-    [list("done", acted), list("not confirmed", not_acted), none, waited].into_iter().flatten().collect()
+    [list("done", acted), list("not confirmed", not_acted), all_requested, waited]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 /// Lists the first few remaining steps, followed by the command to run next.
-fn next(left: &[String], (verb, does): Next, target: &str, style: Style) -> String {
-    const SHOWN: usize = 3;
-    let mut text: String = left.iter().take(SHOWN).map(|title| style.line("  left: ", 8, title)).collect();
-    if left.len() > SHOWN {
-        let _infallible = writeln!(text, "  and {} more", left.len() - SHOWN);
+fn remaining_steps_and_command(
+    left: &[String],
+    (verb, purpose): NextCommand,
+    target: &str,
+    style: Style,
+) -> String {
+    const MAX_STEPS_SHOWN: usize = 3;
+    let mut text: String =
+        left.iter().take(MAX_STEPS_SHOWN).map(|title| style.line("  left: ", 8, title)).collect();
+    if left.len() > MAX_STEPS_SHOWN {
+        let _infallible = writeln!(text, "  and {} more", left.len() - MAX_STEPS_SHOWN);
     }
     // The command is meant to be copied, so it is never wrapped.
     let command = format!("Next: etcdctl-stack {verb} {target}");
-    let fits = visible(&command) + 2 + does.len() <= style.width;
+    let fits = visible(&command) + 2 + purpose.len() <= style.width;
     let between = if fits { "  " } else { "\n      " };
-    let _infallible = writeln!(text, "{command}{between}{does}");
+    let _infallible = writeln!(text, "{command}{between}{purpose}");
     text
 }
 

@@ -12,26 +12,31 @@ use super::{
 use crate::plan::{Change, FieldChange, Source};
 
 /// Service fields that the API server allocates. Their values in a dry run differ from those of the real write.
-const CHOSEN: [&str; 4] = [".nodePort", ".clusterIP", ".clusterIPs", ".healthCheckNodePort"];
+const SERVER_ALLOCATED_FIELDS: [&str; 4] = [".nodePort", ".clusterIP", ".clusterIPs", ".healthCheckNodePort"];
 
-const BY_SERVER: &str = "(chosen by the API server)";
+const SERVER_ALLOCATED_PLACEHOLDER: &str = "(chosen by the API server)";
 
 /// Renders an object's changed fields: first those that the stack sets, then those that Kubernetes adds. Without
 /// `-v`, API server defaults are only counted.
 pub fn fields(change: &Change, detail: Detail, style: Style) -> String {
-    let (chosen, rest): (Vec<_>, Vec<_>) = change.fields.iter().partition(|one| chosen(change, one));
-    let (defaults, rest): (Vec<_>, Vec<_>) = rest.into_iter().partition(|one| one.source == Source::Default);
-    let (added, asked): (Vec<_>, Vec<_>) = rest.into_iter().partition(|one| one.source == Source::Admission);
-    let mut lines: Vec<String> = asked.into_iter().map(|one| field(one, 6, style)).collect();
-    lines.extend(chosen.into_iter().map(|one| {
-        style.wrap(&format!("      {} ", style.good("+")), 10, &format!("{}: {BY_SERVER}", one.path))
+    let (chosen, rest): (Vec<_>, Vec<_>) = change.fields.iter().partition(|field| chosen(change, field));
+    let (defaults, rest): (Vec<_>, Vec<_>) =
+        rest.into_iter().partition(|field| field.source == Source::Default);
+    let (added, requested): (Vec<_>, Vec<_>) =
+        rest.into_iter().partition(|field| field.source == Source::Admission);
+    let mut lines: Vec<String> = requested.into_iter().map(|field| render_field(field, 6, style)).collect();
+    lines.extend(chosen.into_iter().map(|field| {
+        style.wrap(
+            &format!("      {} ", style.good("+")),
+            10,
+            &format!("{}: {SERVER_ALLOCATED_PLACEHOLDER}", field.path),
+        )
     }));
-    lines.extend(added.into_iter().map(|one| labelled(one, 6, ADMISSION, style)));
+    lines.extend(added.into_iter().map(|field| render_labelled_field(field, 6, ADMISSION_LABEL, style)));
     match defaults.len() {
         0 => {}
-        _ if detail >= Detail::Listed => {
-            lines.extend(defaults.into_iter().map(|one| labelled(one, 6, DEFAULT, style)))
-        }
+        _ if detail >= Detail::Listed => lines
+            .extend(defaults.into_iter().map(|field| render_labelled_field(field, 6, DEFAULT_LABEL, style))),
         all => {
             let line = format!("{} hidden, -v lists them", count(all, "server default"));
             lines.push(style.wrap("      ", 8, &line));
@@ -43,48 +48,55 @@ pub fn fields(change: &Change, detail: Detail, style: Style) -> String {
 /// The prefix and suffix that mark a change that the stack did not request.
 type Label = (&'static str, &'static str);
 
-const ADMISSION: Label = ("admission: ", "  (set by the cluster, not by this stack)");
-const DEFAULT: Label = ("default: ", "");
+const ADMISSION_LABEL: Label = ("admission: ", "  (set by the cluster, not by this stack)");
+const DEFAULT_LABEL: Label = ("default: ", "");
 
 /// Returns true if the API server allocated the field's value, such as a node port. No manager owns such a field in
 /// `managedFields`.
 pub fn chosen(change: &Change, field: &FieldChange) -> bool {
-    let Some(name) = CHOSEN.iter().find(|name| field.path.ends_with(**name)) else { return false };
+    let Some(name) = SERVER_ALLOCATED_FIELDS.iter().find(|name| field.path.ends_with(**name)) else {
+        return false;
+    };
     let owned = format!("\"f:{}\"", name.trim_start_matches('.'));
     let managers = change.after.pointer("/metadata/managedFields");
     field.before.is_none() && !managers.is_some_and(|managers| managers.to_string().contains(&owned))
 }
 
-fn field(change: &FieldChange, indent: usize, style: Style) -> String {
-    labelled(change, indent, ("", ""), style)
+fn render_field(change: &FieldChange, indent: usize, style: Style) -> String {
+    render_labelled_field(change, indent, ("", ""), style)
 }
 
-fn labelled(change: &FieldChange, indent: usize, (label, remark): Label, style: Style) -> String {
+fn render_labelled_field(
+    change: &FieldChange,
+    indent: usize,
+    (label, remark): Label,
+    style: Style,
+) -> String {
     let FieldChange { path, before, after, source: _ } = change;
     let (symbol, line) = (symbol(before, after, style), difference(path, before, after));
     let first = format!("{}{label}{symbol} ", " ".repeat(indent));
     let below = indent + 4;
     let head = || style.wrap(&first, below, &format!("{path}:{remark}"));
-    let wide = visible(&first) + line.chars().count() > style.width;
+    let is_too_wide = visible(&first) + line.chars().count() > style.width;
     match (before, after) {
         (Some(Value::String(before)), Some(Value::String(after)))
             if before.contains('\n') || after.contains('\n') =>
         {
             format!("{}\n{}", head(), text::lines(before, after, indent + 2, style))
         }
-        (Some(before @ Value::String(_)), Some(after @ Value::String(_))) if wide => {
+        (Some(before @ Value::String(_)), Some(after @ Value::String(_))) if is_too_wide => {
             let signs =
                 [style.bad("-"), style.good("+")].map(|sign| format!("{}{sign} ", " ".repeat(indent + 2)));
             let [minus, plus] = signs.each_ref().map(String::as_str);
             let pair = text::pair([minus, plus], &before.to_string(), &after.to_string(), below, style);
             format!("{}\n{pair}", head())
         }
-        (Some(before), Some(after)) if wide && (is_nested(before) || is_nested(after)) => {
+        (Some(before), Some(after)) if is_too_wide && (is_nested(before) || is_nested(after)) => {
             let parts = parts("", before, after);
-            let parts = parts.iter().map(|part| field(part, below, style));
+            let parts = parts.iter().map(|part| render_field(part, below, style));
             format!("{}\n{}", head(), parts.collect::<Vec<_>>().join("\n"))
         }
-        (None, Some(value)) | (Some(value), None) if wide && is_nested(value) => {
+        (None, Some(value)) | (Some(value), None) if is_too_wide && is_nested(value) => {
             format!("{}\n{}", head(), whole(value, below, style).trim_end())
         }
         _ => style.wrap(&first, below, &format!("{line}{remark}")),
@@ -136,7 +148,7 @@ pub fn parts(path: &str, before: &Value, after: &Value) -> Vec<FieldChange> {
             let names = before.keys().chain(new);
             names.map(|name| (format!("{path}{dot}{name}"), before.get(name), after.get(name))).collect()
         }
-        (Value::Array(before), Value::Array(after)) => aligned(before, after)
+        (Value::Array(before), Value::Array(after)) => align_list_items(before, after)
             .into_iter()
             .map(|(index, before, after)| (format!("{path}[{index}]"), before, after))
             .collect(),
@@ -154,17 +166,22 @@ pub fn parts(path: &str, before: &Value, after: &Value) -> Vec<FieldChange> {
 
 /// Pairs up the items of two lists, so that an insertion does not make all later items look changed. Each index
 /// refers to the new list or, for a removed item, to the old list.
-fn aligned<'a>(
+fn align_list_items<'a>(
     before: &'a [Value],
     after: &'a [Value],
 ) -> Vec<(usize, Option<&'a Value>, Option<&'a Value>)> {
     let [old, new] = [before, after].map(|items| items.iter().map(Value::to_string).collect::<Vec<_>>());
     let mut pairs = Vec::new();
     for operation in capture_diff_slices(Algorithm::Myers, &old, &new) {
-        let (was, is) = (operation.old_range(), operation.new_range());
-        for at in 0..was.len().max(is.len()) {
-            let (before, after) = (before[was.clone()].get(at), after[is.clone()].get(at));
-            pairs.push((at + if after.is_some() { is.start } else { was.start }, before, after));
+        let (old_range, new_range) = (operation.old_range(), operation.new_range());
+        for offset in 0..old_range.len().max(new_range.len()) {
+            let (before, after) =
+                (before[old_range.clone()].get(offset), after[new_range.clone()].get(offset));
+            pairs.push((
+                offset + if after.is_some() { new_range.start } else { old_range.start },
+                before,
+                after,
+            ));
         }
     }
     pairs
@@ -187,7 +204,7 @@ pub fn tree(value: &Value, room: usize) -> Vec<Line> {
         Value::Object(fields) => fields
             .iter()
             .flat_map(|(name, value)| {
-                if fits(value, room.saturating_sub(name.chars().count() + 2)) {
+                if fits_on_one_line(value, room.saturating_sub(name.chars().count() + 2)) {
                     return vec![Line { indent: 0, text: format!("{name}: {value}") }];
                 }
                 let head = Line { indent: 0, text: format!("{name}:") };
@@ -209,7 +226,7 @@ pub fn tree(value: &Value, room: usize) -> Vec<Line> {
 }
 
 /// Returns true if the value is shown on one line. Scalars always are, and so are short lists of scalars.
-fn fits(value: &Value, room: usize) -> bool {
+fn fits_on_one_line(value: &Value, room: usize) -> bool {
     match value {
         Value::Array(items) => !items.iter().any(is_nested) && value.to_string().chars().count() <= room,
         value => !is_nested(value),
@@ -224,8 +241,12 @@ mod tests {
 
     const STYLE: Style = Style { color: false, width: 60 };
 
-    fn shown(before: Option<Value>, after: Option<Value>) -> String {
-        field(&FieldChange { path: "spec.affinity".into(), before, after, source: Source::Stack }, 0, STYLE)
+    fn render_affinity_change(before: Option<Value>, after: Option<Value>) -> String {
+        render_field(
+            &FieldChange { path: "spec.affinity".into(), before, after, source: Source::Stack },
+            0,
+            STYLE,
+        )
     }
 
     fn affinity(operator: &str) -> Value {
@@ -236,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wide_value_is_shown_part_by_part() {
+    fn a_wide_value_is_shown_as_an_indented_tree() {
         let expected = r#"+ spec.affinity:
     required:
       terms:
@@ -246,39 +267,39 @@ mod tests {
               values: ["ssd","nvme"]
             - key: "example.com/a-rather-long-name"
               operator: "Exists""#;
-        assert_eq!(shown(None, Some(affinity("In"))), expected);
-        assert_eq!(shown(Some(affinity("In")), None), expected.replacen('+', "-", 1));
+        assert_eq!(render_affinity_change(None, Some(affinity("In"))), expected);
+        assert_eq!(render_affinity_change(Some(affinity("In")), None), expected.replacen('+', "-", 1));
     }
 
     #[test]
-    fn of_two_wide_values_only_what_differs_is_shown() {
+    fn a_wide_change_shows_only_the_nested_fields_that_differ() {
         let expected = r#"~ spec.affinity:
     ~ required.terms[0].expressions[0].operator:
       - "In"
       + "NotIn""#;
-        assert_eq!(shown(Some(affinity("In")), Some(affinity("NotIn"))), expected);
+        assert_eq!(render_affinity_change(Some(affinity("In")), Some(affinity("NotIn"))), expected);
     }
 
     #[test]
-    fn an_item_that_is_inserted_or_removed_leaves_the_later_ones_alone() {
+    fn inserting_or_removing_an_item_does_not_show_later_items_as_changed() {
         let rules = |kinds: &[&str]| Some(kinds.iter().map(|kind| json!({ "resource": kind })).collect());
         let (few, more) = (["pods", "secrets", "leases"], ["pods", "cronjobs", "secrets", "leases"]);
         let expected = "~ spec.affinity:\n    + [1]: {\"resource\":\"cronjobs\"}";
-        assert_eq!(shown(rules(&few), rules(&more)), expected);
-        assert_eq!(shown(rules(&more), rules(&few)), expected.replace('+', "-"));
+        assert_eq!(render_affinity_change(rules(&few), rules(&more)), expected);
+        assert_eq!(render_affinity_change(rules(&more), rules(&few)), expected.replace('+', "-"));
     }
 
     #[test]
-    fn values_of_two_kinds_are_shown_one_after_the_other() {
+    fn a_type_change_is_shown_as_a_removal_and_an_addition() {
         let long = "x".repeat(60);
         let expected = format!(
             "~ spec.affinity:\n    - [0]:\n        \"{long}\"\n    + [0]:\n        a:\n          \"{long}\""
         );
-        assert_eq!(shown(Some(json!([long])), Some(json!([{ "a": long }]))), expected);
+        assert_eq!(render_affinity_change(Some(json!([long])), Some(json!([{ "a": long }]))), expected);
     }
 
     #[test]
-    fn a_value_that_fits_stays_in_its_line() {
-        assert_eq!(shown(None, Some(json!(["a"]))), "+ spec.affinity: [\"a\"]");
+    fn a_short_value_stays_on_one_line() {
+        assert_eq!(render_affinity_change(None, Some(json!(["a"]))), "+ spec.affinity: [\"a\"]");
     }
 }

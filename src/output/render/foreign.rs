@@ -8,29 +8,29 @@ use crate::{
 };
 
 /// Renders the "Not managed by this stack" section. Fields that block the plan are shown with its errors instead.
-pub fn kept(plan: &Plan, style: Style) -> String {
-    let lines: String = not_blocking(plan).map(|one| lines(one, style)).collect();
+pub fn foreign_fields_section(plan: &Plan, style: Style) -> String {
+    let lines: String = not_blocking(plan).map(|foreign| render_foreign_field(foreign, style)).collect();
     if lines.is_empty() { lines } else { format!("{}\n{lines}\n", style.bold("Not managed by this stack")) }
 }
 
-fn lines(one: &Foreign, style: Style) -> String {
-    let first = format!("  {} {}  ", style.mind("!"), one.key);
+fn render_foreign_field(foreign: &Foreign, style: Style) -> String {
+    let first = format!("  {} {}  ", style.mind("!"), foreign.key);
     format!(
         "{}\n{}\n",
-        style.wrap(&first, 6, &inert(&one.field)),
-        style.wrap("      ", 8, &owner_and_outcome(one))
+        style.wrap(&first, 6, &inert(&foreign.field)),
+        style.wrap("      ", 8, &owner_and_outcome(foreign))
     )
 }
 
 /// Describes who set a foreign field, and whether the plan keeps it.
-pub fn owner_and_outcome(one: &Foreign) -> String {
-    let who = crate::value::field::who(&one.manager, None, one.time.as_deref());
-    format!("set by {who}; {}", outcome(one, "lost"))
+pub fn owner_and_outcome(foreign: &Foreign) -> String {
+    let who = crate::value::field::who(&foreign.manager, None, foreign.time.as_deref());
+    format!("set by {who}; {}", outcome(foreign, "lost"))
 }
 
 /// Describes whether the plan keeps a foreign field. `lost` is the word "lost", formatted by the caller.
-pub fn outcome(one: &Foreign, lost: &str) -> String {
-    match (one.lost, one.tolerated) {
+pub fn outcome(foreign: &Foreign, lost: &str) -> String {
+    match (foreign.lost, foreign.tolerated) {
         (true, _) => format!("{lost}: the object is recreated without it"),
         (_, true) => "kept: the stack file tolerates it".to_owned(),
         (_, false) => "kept".to_owned(),
@@ -38,7 +38,7 @@ pub fn outcome(one: &Foreign, lost: &str) -> String {
 }
 
 /// Returns a sentence that says how many foreign fields are kept, or `None` if there are none.
-pub fn counted(plan: &Plan) -> Option<String> {
+pub fn foreign_field_count_notice(plan: &Plan) -> Option<String> {
     let number = not_blocking(plan).count();
     let (verb, pronoun) = if number == 1 { ("is", "it") } else { ("are", "them") };
     (number > 0).then(|| format!("{} {verb} kept (-v lists {pronoun}).", count(number, "foreign field")))
@@ -46,5 +46,5 @@ pub fn counted(plan: &Plan) -> Option<String> {
 
 /// Returns the foreign fields that do not block the plan.
 pub fn not_blocking(plan: &Plan) -> impl Iterator<Item = &Foreign> {
-    plan.foreign.iter().filter(|one| !one.blocks())
+    plan.foreign.iter().filter(|foreign| !foreign.blocks())
 }

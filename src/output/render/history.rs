@@ -9,16 +9,16 @@ use crate::{
 /// Renders a stack's history, with one paragraph per run.
 pub fn history(history: &History, style: Style) -> String {
     let History { stack, namespace, runs } = history;
-    let parts = [style.bold(stack), format!("namespace {namespace}"), count_of(runs)];
+    let parts = [style.bold(stack), format!("namespace {namespace}"), format_apply_count(runs)];
     let mut text = format!("{}\n", style.join(2, &parts));
     for run in runs {
         text.push('\n');
-        text.push_str(&entry(run, style));
+        text.push_str(&render_run(run, style));
     }
     text
 }
 
-fn count_of(runs: &[Entry]) -> String {
+fn format_apply_count(runs: &[Entry]) -> String {
     match runs.len() {
         0 => "no applies recorded".to_owned(),
         1 => "1 apply".to_owned(),
@@ -26,10 +26,10 @@ fn count_of(runs: &[Entry]) -> String {
     }
 }
 
-fn entry(run: &Entry, style: Style) -> String {
+fn render_run(run: &Entry, style: Style) -> String {
     let Entry { started_at, finished_at: _, who, digest, tool_version, steps, ended, .. } = run;
     let (all, done) = (steps.all, steps.done);
-    let how = match ended {
+    let state = match ended {
         Ended::Finished => style.good("finished"),
         Ended::Stopped => style.mind("stopped"),
         Ended::GoesOn => style.mind("in progress, holds the lock"),
@@ -39,7 +39,7 @@ fn entry(run: &Entry, style: Style) -> String {
         Ended::Stopped | Ended::GoesOn => format!("{done} of {}", count(all, "step")),
     };
     let first =
-        [style.bold(&when(*started_at)), how, progress, format!("plan {}", Digest(plain(digest)).short())];
+        [style.bold(&when(*started_at)), state, progress, format!("plan {}", Digest(plain(digest)).short())];
     let mut text = format!("{}\n", style.join(2, &first));
     let who = if run.repairs.is_empty() { short_name(who) } else { "the guard" };
     let proofs = run.repairs.iter().map(|(repair, proof)| format!("{repair}: {proof}"));

@@ -72,7 +72,7 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
         key_changes: plan.keys.clone(),
         foreign_fields: plan.foreign.iter().map(foreign).collect(),
         conflicts: conflicts(plan),
-        etcd: plan.etcd.as_ref().map(|one| etcd(plan, one)),
+        etcd: plan.etcd.as_ref().map(|cluster| etcd(plan, cluster)),
         steps: plan.steps.iter().enumerate().map(step).collect(),
         checks: plan.checks.iter().map(check).collect(),
         warnings: plan.warnings.clone(),
@@ -82,8 +82,8 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
 }
 
 /// Renders a change to an etcd user or role as JSON.
-pub(super) fn access(one: &crate::plan::AccessChange) -> Value {
-    json!(access::change(one))
+pub(super) fn access(change: &crate::plan::AccessChange) -> Value {
+    json!(access::change(change))
 }
 
 /// Returns the JSON document for a stack file that could not be planned. It has the same keys as a plan.
@@ -94,7 +94,7 @@ pub fn json_without_plan(file: &str, diagnostics: &[Value]) -> Value {
 }
 
 fn summary(plan: &Plan, deleted: &[Deleted]) -> Summary {
-    let sure =
+    let count_with =
         |confidence: Confidence| plan.changes.iter().filter(|change| change.confidence == confidence).count();
     let Counts { create, change, recreate, release, delete } = plan.counts();
     Summary {
@@ -108,8 +108,8 @@ fn summary(plan: &Plan, deleted: &[Deleted]) -> Summary {
         steps: plan.steps.len(),
         restarts: plan.restarts().len(),
         data_loss: deleted.len(),
-        verified: sure(Confidence::Verified),
-        predicted: sure(Confidence::Predicted),
+        verified: count_with(Confidence::Verified),
+        predicted: count_with(Confidence::Predicted),
         unchecked: plan.checks.iter().filter(|check| check.outcome == Outcome::Unchecked).count(),
         members: members(plan),
         needs: plan.needs(),
@@ -148,7 +148,7 @@ fn conflict(contested: &Contested) -> Conflict {
 fn step((index, step): (usize, &crate::plan::Step)) -> Step {
     Step {
         id: format!("s{}", index + 1),
-        kind: kind(step),
+        kind: step_kind(step),
         title: step.title.clone(),
         actions: step.actions.clone(),
         before: step.before.clone(),
@@ -162,11 +162,11 @@ fn step((index, step): (usize, &crate::plan::Step)) -> Step {
 
 /// Names a step after its main action, which is the first that is not bookkeeping. Falls back to the first action,
 /// or to "wait" if the step has no actions.
-fn kind(step: &crate::plan::Step) -> String {
-    const GOES_ALONG: [&str; 4] = ["apply", "begin_founding", "record_member", "forget_member"];
-    let named = |action| json!(action)["do"].as_str().map(str::to_owned);
-    let all: Vec<String> = step.actions.iter().filter_map(named).collect();
-    let main = all.iter().find(|name| !GOES_ALONG.contains(&name.as_str()));
+fn step_kind(step: &crate::plan::Step) -> String {
+    const BOOKKEEPING_ACTIONS: [&str; 4] = ["apply", "begin_founding", "record_member", "forget_member"];
+    let action_name = |action| json!(action)["do"].as_str().map(str::to_owned);
+    let all: Vec<String> = step.actions.iter().filter_map(action_name).collect();
+    let main = all.iter().find(|name| !BOOKKEEPING_ACTIONS.contains(&name.as_str()));
     main.or(all.first()).cloned().unwrap_or_else(|| "wait".to_owned())
 }
 
@@ -181,7 +181,8 @@ fn check(check: &crate::plan::Check) -> Check {
 
 /// Returns an error for each failed read, each reason that blocks the plan, and each missing allowance.
 pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
-    let unread = plan.unread.iter().map(|one| Diagnostic::error("plan::unread", one.to_string(), None));
+    let unread =
+        plan.unread.iter().map(|failure| Diagnostic::error("plan::unread", failure.to_string(), None));
     let blocked = plan.blocked.iter().map(|Blocked { code, reason, facts, help, key, contested: _ }| {
         let error = Diagnostic::error(code, reason.clone(), help.clone());
         Diagnostic { facts: Some(facts.clone()), key: key.as_deref().map(str::to_owned), ..error }

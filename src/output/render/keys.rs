@@ -15,54 +15,54 @@ use crate::{
 };
 
 /// The maximum number of lines shown for each kind of change, unless `-v` is given.
-const GROUPS: usize = 10;
+const MAX_GROUPS_SHOWN: usize = 10;
 
 /// Renders the "Keys" section. Keys are grouped by the path segment after the prefix, or listed singly with `-v`.
 pub fn keys(plan: &Plan, detail: Detail, style: Style) -> String {
-    let Some(found @ KeyChanges { prefix, source, compared_with, .. }) = &plan.keys else {
+    let Some(changes @ KeyChanges { prefix, source, compared_with, .. }) = &plan.keys else {
         return String::new();
     };
     let title = if prefix.0.is_empty() { "Keys".to_owned() } else { format!("Keys under {prefix}") };
     let head = [style.bold(&title), plain(source), format!("compared with revision {compared_with}")];
     let mut text = format!("{}\n", style.join(2, &head));
-    let all = groups(found, detail);
-    let width = all.keys().map(|(_, name)| name.chars().count()).max().unwrap_or(0).min(48);
+    let groups = group_keys(changes, detail);
+    let width = groups.keys().map(|(_, name)| name.chars().count()).max().unwrap_or(0).min(48);
     for fate in [Fate::Create, Fate::Reset, Fate::Delete, Fate::Stays, Fate::Leased] {
-        let (sign, words) = match fate {
+        let (sign, suffix) = match fate {
             Fate::Create => (style.good("+"), ""),
             Fate::Reset => (style.mind("~"), ""),
             Fate::Delete => (style.bad("-"), ""),
             Fate::Stays => (style.dim("="), ", written since"),
             Fate::Leased => (style.dim("="), ", with a lease"),
         };
-        let mut lines = all.iter().filter(|((of, _), _)| *of == fate);
+        let mut lines = groups.iter().filter(|((group_fate, _), _)| *group_fate == fate);
         for ((_, name), (keys, size)) in
-            lines.by_ref().take(if detail > Detail::Counted { usize::MAX } else { GROUPS })
+            lines.by_ref().take(if detail > Detail::Counted { usize::MAX } else { MAX_GROUPS_SHOWN })
         {
             let size = if fate < Fate::Delete { format!(", {}", bytes(*size)) } else { String::new() };
             let _infallible =
-                writeln!(text, "  {sign} {}  {}{size}{words}", padded(name, width), count(*keys, "key"));
+                writeln!(text, "  {sign} {}  {}{size}{suffix}", padded(name, width), count(*keys, "key"));
         }
         let more: usize = lines.map(|(_, (keys, _))| keys).sum();
         if more > 0 {
             let _infallible =
-                writeln!(text, "  {sign} and {}{words}; -v lists them", count(more, "more key"));
+                writeln!(text, "  {sign} and {}{suffix}; -v lists them", count(more, "more key"));
         }
     }
     text + "\n"
 }
 
 /// Groups the keys into output lines. Returns each group's number of keys and the total size of their old values.
-fn groups(found: &KeyChanges, detail: Detail) -> BTreeMap<(Fate, String), (usize, u64)> {
-    let mut all: BTreeMap<_, (usize, u64)> = BTreeMap::new();
-    for (fate, Key(key), size) in &found.listed {
+fn group_keys(changes: &KeyChanges, detail: Detail) -> BTreeMap<(Fate, String), (usize, u64)> {
+    let mut groups: BTreeMap<_, (usize, u64)> = BTreeMap::new();
+    for (fate, Key(key), size) in &changes.listed {
         // Skip a slash directly after the prefix. Otherwise the prefix `/app` would give just one group, `/app/`.
-        let from = found.prefix.0.len() + 1;
+        let from = changes.prefix.0.len() + 1;
         let slash =
             key.iter().skip(from).position(|byte| *byte == b'/').filter(|_| detail == Detail::Counted);
         let name = Key(key[..slash.map_or(key.len(), |slash| from + slash + 1)].to_vec());
-        let group = all.entry((*fate, name.to_string())).or_default();
+        let group = groups.entry((*fate, name.to_string())).or_default();
         *group = (group.0 + 1, group.1 + size);
     }
-    all
+    groups
 }

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::{
-    event::seconds,
+    event::format_duration,
     status::cells,
     style::{Style, padded, plain, visible},
 };
@@ -16,7 +16,7 @@ use crate::{report::status::MemberStatus, value::transfer::Transfer};
 const ERASE: &str = "\r\u{1b}[K\u{1b}[J";
 
 /// Member statuses older than this are shown with their age.
-const FRESH: Duration = Duration::from_secs(5);
+const STALE_AFTER: Duration = Duration::from_secs(5);
 
 /// Returns the terminal output that replaces the live display with `picture`, truncated to the terminal's size. An
 /// empty `picture` erases the display.
@@ -31,12 +31,13 @@ pub fn redraw(picture: &str, columns: usize, rows: usize) -> String {
     if lines.is_empty() {
         return ERASE.to_owned();
     }
-    let drawn: String = lines.iter().map(|line| format!("\r\u{1b}[K{}\n", cut(line, columns))).collect();
+    let drawn: String =
+        lines.iter().map(|line| format!("\r\u{1b}[K{}\n", truncate_line(line, columns))).collect();
     format!("{drawn}\r\u{1b}[J\u{1b}[{}A", lines.len())
 }
 
 /// Shortens a line to `columns`. A shortened line loses its colours.
-fn cut(line: &str, columns: usize) -> String {
+fn truncate_line(line: &str, columns: usize) -> String {
     if visible(line) <= columns {
         return line.to_owned();
     }
@@ -49,7 +50,7 @@ fn cut(line: &str, columns: usize) -> String {
 pub fn step(title: &str, waiting_for: Option<&str>, elapsed: Duration, style: Style) -> String {
     const SPINNER: [char; 8] = ['⠋', '⠙', '⠹', '⠸', '⠴', '⠦', '⠧', '⠏'];
     let spinner = SPINNER[elapsed.subsec_millis() as usize * SPINNER.len() / 1000];
-    let time = seconds(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX));
+    let time = format_duration(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX));
     let waiting = waiting_for.map(|what| format!(", waiting for {what}")).unwrap_or_default();
     let title = style.wrap(&format!(" {spinner} "), 6, title);
     format!("{title}\n{}\n", style.wrap("      ", 6, &format!("{time}{waiting}")))
@@ -57,9 +58,9 @@ pub fn step(title: &str, waiting_for: Option<&str>, elapsed: Duration, style: St
 
 /// Renders a transfer with a progress bar.
 pub fn transfer(transfer: &Transfer, style: Style) -> String {
-    const BAR: usize = 20;
-    let full = usize::try_from(transfer.percent()).unwrap_or(100) * BAR / 100;
-    let bar = format!("      {}{} ", "█".repeat(full), "░".repeat(BAR - full));
+    const BAR_WIDTH: usize = 20;
+    let full = usize::try_from(transfer.percent()).unwrap_or(100) * BAR_WIDTH / 100;
+    let bar = format!("      {}{} ", "█".repeat(full), "░".repeat(BAR_WIDTH - full));
     style.line(&bar, 6, &super::transfer(transfer))
 }
 
@@ -75,7 +76,7 @@ pub fn members(members: &[MemberStatus], age: Duration, style: Style) -> String 
         };
         format!("    {mark} {}  {role:<7}  {state}\n", padded(&name, widest))
     };
-    let is_old = age > FRESH && !members.is_empty();
+    let is_old = age > STALE_AFTER && !members.is_empty();
     let age = is_old.then(|| format!("      as of {} s ago\n", age.as_secs()));
     members.iter().map(line).chain(age).collect()
 }
@@ -85,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_picture_is_cut_to_the_terminal_and_the_cursor_returns_to_its_start() {
+    fn redraw_truncates_to_the_terminal_size_and_moves_the_cursor_back() {
         assert_eq!(
             redraw("3/16 create the namespace\nfits\n3\n4\n5\n", 14, 4),
             "\r\u{1b}[K3/16 create t…\n\r\u{1b}[Kfits\n\r\u{1b}[K… 3 more lines\n\r\u{1b}[J\u{1b}[3A"
@@ -93,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_picture_does_not_move_the_cursor() {
+    fn redrawing_with_empty_text_only_erases_the_display() {
         assert_eq!(redraw("", 0, 0), ERASE);
     }
 }

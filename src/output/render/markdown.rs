@@ -94,16 +94,16 @@ pub struct Markdown {
 pub fn markdown(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     match told {
         [] => Markdown { text: "✅ No stack was planned.\n".to_owned(), truncated: false },
-        [one] => page::alone(one, links, limit),
-        all => many::many(all, links, limit),
+        [plan] => page::alone(plan, links, limit),
+        plans => many::many(plans, links, limit),
     }
 }
 
 /// Sorts plans by risk, most dangerous first, and then by stack name and file.
 pub fn by_danger<'a>(told: &[Told<'a>]) -> Vec<Told<'a>> {
-    let mut all = told.to_vec();
-    all.sort_by_cached_key(|one| {
-        (headline::danger(one), one.saved.name().to_owned(), one.saved.file.clone())
+    let mut plans = told.to_vec();
+    plans.sort_by_cached_key(|plan| {
+        (headline::danger(plan), plan.saved.name().to_owned(), plan.saved.file.clone())
     });
-    all
+    plans
 }

@@ -24,39 +24,42 @@ fn fact(name: &'static str, value: String) -> Fact {
 /// Summarizes an object. The result is empty for kinds that have no summary.
 pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
     match kind {
-        Kind::Service => vec![fact("", service(body))],
+        Kind::Service => vec![fact("", describe_service(body))],
         Kind::PodDisruptionBudget => {
-            vec![fact("", budget(&body["spec"]["minAvailable"]))]
+            vec![fact("", describe_disruption_budget(&body["spec"]["minAvailable"]))]
         }
-        Kind::CronJob => cron_job(&body["spec"]),
-        Kind::NetworkPolicy => items(&body["spec"]["ingress"]).map(|rule| opening(rule, detail)).collect(),
+        Kind::CronJob => cron_job_facts(&body["spec"]),
+        Kind::NetworkPolicy => {
+            items(&body["spec"]["ingress"]).map(|rule| describe_ingress_rule(rule, detail)).collect()
+        }
         Kind::PodMonitor if body["spec"]["podMetricsEndpoints"][0]["honorLabels"] == true => {
-            let whose = words(&body["metadata"]["name"]).rsplit('-').next().unwrap_or_default().to_owned();
-            vec![fact("", format!("lets Prometheus find the {whose}'s metrics"))]
+            let component =
+                words(&body["metadata"]["name"]).rsplit('-').next().unwrap_or_default().to_owned();
+            vec![fact("", format!("lets Prometheus find the {component}'s metrics"))]
         }
         Kind::PodMonitor => vec![fact("", "lets Prometheus find the members' metrics".into())],
         Kind::ConfigMap if body["data"].get("initial-cluster").is_none() => {
             what_it_may(body).into_iter().map(|words| fact("", format!("the guard {words}"))).collect()
         }
         Kind::Deployment if body["spec"]["template"]["spec"]["containers"][0]["name"] == "stream" => {
-            copying("every change", &body["spec"]["template"]["spec"])
+            backup_pod_facts("every change", &body["spec"]["template"]["spec"])
         }
         Kind::Deployment => {
             let image = words(&body["spec"]["template"]["spec"]["containers"][0]["image"]);
             vec![fact("", format!("runs the guard, using {image}"))]
         }
-        Kind::RbacRole => vec![fact("", writes(body))],
+        Kind::RbacRole => vec![fact("", describe_write_permissions(body))],
         Kind::PrometheusRule => vec![fact("", "alerts for etcd".into())],
         Kind::ConfigMap => {
             vec![fact("", "bootstrap list, sealed at the end; token known after apply".into())]
         }
-        Kind::StatefulSet => stateful_set(body, detail),
+        Kind::StatefulSet => stateful_set_facts(body, detail),
         _ => Vec::new(),
     }
 }
 
 /// Describes the write permissions that a Role grants.
-fn writes(role: &Value) -> String {
+fn describe_write_permissions(role: &Value) -> String {
     let writes =
         items(&role["rules"]).filter(|rule| !["get", "list"].iter().any(|verb| rule["verbs"][0] == *verb));
     let all: Vec<String> =
@@ -64,19 +67,20 @@ fn writes(role: &Value) -> String {
     format!("reads the stack, and can {}", all.join(", "))
 }
 
-fn cron_job(spec: &Value) -> Vec<Fact> {
+fn cron_job_facts(spec: &Value) -> Vec<Fact> {
     let schedule = fact("", format!("runs on the schedule `{}` (UTC)", words(&spec["schedule"])));
     [schedule]
         .into_iter()
-        .chain(copying("all data", &spec["jobTemplate"]["spec"]["template"]["spec"]))
+        .chain(backup_pod_facts("all data", &spec["jobTemplate"]["spec"]["template"]["spec"]))
         .collect()
 }
 
 /// Describes a backup pod's destination, credentials and retention. `what` names the data that the pod copies.
-fn copying(what: &str, pod: &Value) -> Vec<Fact> {
+fn backup_pod_facts(what: &str, pod: &Value) -> Vec<Fact> {
     let container = &pod["containers"][0];
     let secret = container["envFrom"][0]["secretRef"]["name"].as_str();
-    let flag = |start: &str| items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix(start));
+    let flag =
+        |start: &str| items(&container["args"]).find_map(|argument| argument.as_str()?.strip_prefix(start));
     let server = items(&container["env"])
         .find(|variable| ENDPOINT_VARIABLES.iter().any(|name| variable["name"] == *name));
     let facts = [
@@ -92,8 +96,8 @@ fn copying(what: &str, pod: &Value) -> Vec<Fact> {
 }
 
 /// Describes the port and the sources that a NetworkPolicy ingress rule allows.
-fn opening(rule: &Value, detail: Detail) -> Fact {
-    let who = |peer: &Value| match peer["ipBlock"]["cidr"].as_str() {
+fn describe_ingress_rule(rule: &Value, detail: Detail) -> Fact {
+    let describe_source = |peer: &Value| match peer["ipBlock"]["cidr"].as_str() {
         _ if detail >= Detail::Listed => peer.to_string(),
         Some(block) => block.to_owned(),
         None if peer["namespaceSelector"] == json!({}) => "pods in every namespace".to_owned(),
@@ -101,20 +105,20 @@ fn opening(rule: &Value, detail: Detail) -> Fact {
         None if peer["podSelector"] == json!({}) => "all pods in this namespace".to_owned(),
         None => "selected pods in this namespace".to_owned(),
     };
-    let mut all: Vec<String> = items(&rule["from"]).map(who).collect();
+    let mut all: Vec<String> = items(&rule["from"]).map(describe_source).collect();
     all.dedup();
     let all = if all.is_empty() { "everyone".to_owned() } else { all.join(", ") };
     fact("", format!("opens port {} to {all}", words(&rule["ports"][0]["port"])))
 }
 
-fn budget(available: &Value) -> String {
+fn describe_disruption_budget(available: &Value) -> String {
     match available.as_u64() {
         Some(1) => "at least 1 member stays up".to_owned(),
         _ => format!("at least {} members stay up", words(available)),
     }
 }
 
-fn service(body: &Value) -> String {
+fn describe_service(body: &Value) -> String {
     let spec = &body["spec"];
     let kind = if spec["clusterIP"] == "None" {
         "headless".to_owned()
@@ -126,35 +130,44 @@ fn service(body: &Value) -> String {
     std::iter::once(kind).chain(ports).collect::<Vec<_>>().join(", ")
 }
 
-fn stateful_set(body: &Value, detail: Detail) -> Vec<Fact> {
+fn stateful_set_facts(body: &Value, detail: Detail) -> Vec<Fact> {
     let spec = &body["spec"];
     let container = &spec["template"]["spec"]["containers"][0];
     let resources = &container["resources"];
     let mut facts = vec![
-        fact("replicas", replicas(spec)),
+        fact("replicas", describe_replicas(spec)),
         fact("image", words(&container["image"])),
         fact(
             "resources",
-            format!("{} (limit {})", amounts(&resources["requests"]), amounts(&resources["limits"])),
+            format!(
+                "{} (limit {})",
+                format_resources(&resources["requests"]),
+                format_resources(&resources["limits"])
+            ),
         ),
-        fact("storage", in_pods(spec, container).unwrap_or_else(|| storage(spec))),
-        fact("args", arguments(container, detail)),
+        fact(
+            "storage",
+            describe_ephemeral_storage(spec, container).unwrap_or_else(|| describe_pvc_storage(spec)),
+        ),
+        fact("args", describe_etcd_flags(container, detail)),
     ];
     if detail >= Detail::Listed {
-        facts.extend(reach(&spec["template"]));
+        facts.extend(pod_template_facts(&spec["template"]));
     }
     facts
 }
 
 /// Lists a pod template's environment, volumes, identity and scheduling settings. The values of environment
 /// variables are omitted, because they may be secret.
-fn reach(pod: &Value) -> Vec<Fact> {
+fn pod_template_facts(pod: &Value) -> Vec<Fact> {
     let spec = &pod["spec"];
-    let names: Vec<String> = items(&spec["containers"][0]["env"]).map(|one| words(&one["name"])).collect();
+    let names: Vec<String> =
+        items(&spec["containers"][0]["env"]).map(|variable| words(&variable["name"])).collect();
     let variables = (!names.is_empty()).then(|| fact("env", names.join(" ")));
     let mounts = |volume: &Value| {
-        let all = items(&spec["containers"][0]["volumeMounts"]).filter(|one| one["name"] == volume["name"]);
-        all.map(|one| format!(" at {}", words(&one["mountPath"]))).collect::<Vec<_>>().concat()
+        let all =
+            items(&spec["containers"][0]["volumeMounts"]).filter(|mount| mount["name"] == volume["name"]);
+        all.map(|mount| format!(" at {}", words(&mount["mountPath"]))).collect::<Vec<_>>().concat()
     };
     let volumes = items(&spec["volumes"]).map(|volume| fact("volume", format!("{volume}{}", mounts(volume))));
     let settings = [
@@ -172,27 +185,28 @@ fn reach(pod: &Value) -> Vec<Fact> {
 
 /// Summarizes a StatefulSet whose members already exist. Omits the `replicas` line, which describes a bootstrap.
 pub fn facts_for_existing_members(body: &Value, detail: Detail) -> Vec<Fact> {
-    stateful_set(body, detail).into_iter().filter(|fact| fact.name != "replicas").collect()
+    stateful_set_facts(body, detail).into_iter().filter(|fact| fact.name != "replicas").collect()
 }
 
-fn replicas(spec: &Value) -> String {
+fn describe_replicas(spec: &Value) -> String {
     let how = if spec["replicas"] == 1 { "" } else { ", scaled up one by one as members join" };
     format!("{}{how}", words(&spec["replicas"]))
 }
 
 /// Describes the data volume if it is an `emptyDir`. Otherwise returns `None`.
-fn in_pods(spec: &Value, container: &Value) -> Option<String> {
+fn describe_ephemeral_storage(spec: &Value, container: &Value) -> Option<String> {
     let mount = items(&container["volumeMounts"]).find(|mount| mount["mountPath"] == DATA_MOUNT)?;
     let volume =
         items(&spec["template"]["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
-    let folder = volume.get("emptyDir")?;
-    let place = if folder["medium"] == "Memory" { "in memory" } else { "on the node's disk" };
-    let size = folder.get("sizeLimit").or_else(|| container.pointer("/resources/requests/ephemeral-storage"));
+    let empty_dir = volume.get("emptyDir")?;
+    let place = if empty_dir["medium"] == "Memory" { "in memory" } else { "on the node's disk" };
+    let size =
+        empty_dir.get("sizeLimit").or_else(|| container.pointer("/resources/requests/ephemeral-storage"));
     let size = size.map(|size| format!("{} each, ", words(size))).unwrap_or_default();
     Some(format!("{size}{place}, deleted with its pod"))
 }
 
-fn storage(spec: &Value) -> String {
+fn describe_pvc_storage(spec: &Value) -> String {
     let claim = &spec["volumeClaimTemplates"][0]["spec"];
     let class = match claim["storageClassName"].as_str() {
         None => "default class".to_owned(),
@@ -209,23 +223,26 @@ fn storage(spec: &Value) -> String {
 }
 
 /// Lists the most important etcd flags and counts the rest. With `-v`, lists them all.
-fn arguments(container: &Value, detail: Detail) -> String {
-    const TELLING: [&str; 4] =
+fn describe_etcd_flags(container: &Value, detail: Detail) -> String {
+    const IMPORTANT_FLAGS: [&str; 4] =
         ["--quota-backend-bytes", "--auto-compaction-retention", "--feature-gates", "--experimental"];
     let all: Vec<&str> = items(&container["args"]).filter_map(Value::as_str).collect();
     if detail >= Detail::Listed {
         return all.join(" ");
     }
-    let told: Vec<&str> =
-        all.iter().copied().filter(|one| TELLING.iter().any(|flag| one.starts_with(flag))).collect();
-    match all.len() - told.len() {
-        0 => told.join(" "),
-        more if told.is_empty() => format!("{more}, -v lists them"),
-        more => format!("{} and {more} more, -v lists them", told.join(" ")),
+    let important: Vec<&str> = all
+        .iter()
+        .copied()
+        .filter(|argument| IMPORTANT_FLAGS.iter().any(|flag| argument.starts_with(flag)))
+        .collect();
+    match all.len() - important.len() {
+        0 => important.join(" "),
+        more if important.is_empty() => format!("{more}, -v lists them"),
+        more => format!("{} and {more} more, -v lists them", important.join(" ")),
     }
 }
 
-fn amounts(table: &Value) -> String {
+fn format_resources(table: &Value) -> String {
     let all = table.as_object().into_iter().flatten();
     let all: Vec<String> = all.map(|(name, amount)| format!("{name} {}", words(amount))).collect();
     if all.is_empty() { "none".to_owned() } else { all.join(", ") }

@@ -9,9 +9,9 @@ use crate::{
 };
 
 /// A problem's headline, and the detail lines shown below it.
-pub(super) type Wrong = (String, Vec<String>);
+pub(super) type Problem = (String, Vec<String>);
 
-fn name(checked: &Checked) -> String {
+fn stage_name(checked: &Checked) -> String {
     match checked.side {
         Side::Client => checked.link.to_string(),
         Side::Peer => format!("{} between members", checked.link),
@@ -19,8 +19,8 @@ fn name(checked: &Checked) -> String {
 }
 
 /// Describes a failure at one stage of the network path, with its evidence and probable cause.
-pub(super) fn failure(checked: &Checked, failure: &Failure) -> Wrong {
-    (format!("{}: {}", name(checked), failure.problem), details(failure))
+pub(super) fn failure(checked: &Checked, failure: &Failure) -> Problem {
+    (format!("{}: {}", stage_name(checked), failure.problem), details(failure))
 }
 
 pub(super) fn details(failure: &Failure) -> Vec<String> {
@@ -39,20 +39,20 @@ pub(super) fn changed(Changed { at, text }: &Changed) -> String {
 }
 
 /// Renders each problem with a `✗`, and indents its details below it.
-pub(super) fn wrong(all: &[Wrong], style: Style) -> String {
-    let lines = |(problem, below): &Wrong| {
+pub(super) fn render_problems(problems: &[Problem], style: Style) -> String {
+    let lines = |(problem, below): &Problem| {
         let first =
             style.line(&format!("{} ", style.bad("✗")), if below.is_empty() { 2 } else { 4 }, problem);
         below.iter().fold(first, |text, line| text + &style.line("    ", 6, line))
     };
-    all.iter().map(lines).collect()
+    problems.iter().map(lines).collect()
 }
 
 /// Returns `(label, text)` rows for the stages that passed, failed or were not checked. Unchecked stages are
 /// grouped by reason.
 pub(super) fn summary(path: &[Checked]) -> Vec<(&'static str, String)> {
-    let names = |has: &dyn Fn(&Checked) -> bool| {
-        let names: Vec<String> = path.iter().filter(|checked| has(checked)).map(name).collect();
+    let names = |predicate: &dyn Fn(&Checked) -> bool| {
+        let names: Vec<String> = path.iter().filter(|checked| predicate(checked)).map(stage_name).collect();
         (!names.is_empty()).then(|| names.join(", "))
     };
     let mut lines = Vec::new();

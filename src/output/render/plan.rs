@@ -7,7 +7,7 @@ use super::{
     cost::in_total,
     detail::Detail,
     diff::objects,
-    foreign::{counted, kept},
+    foreign::{foreign_field_count_notice, foreign_fields_section},
     keys::keys,
     steps::steps,
     style::{Style, bytes, count, plain, when},
@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// Explains why an incomplete plan must be followed by another plan.
-const THEN: &str = "any remaining changes can only be planned once these steps are done.";
+const REPLAN_REASON: &str = "any remaining changes can only be planned once these steps are done.";
 
 /// The context needed to render a plan, as text or as JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,49 +72,50 @@ pub enum Hint<'a> {
 }
 
 /// Returns a label and a sentence that explain what happens after an incomplete plan is applied.
-fn afterwards(plan: &Plan) -> [&'static str; 2] {
+fn follow_up_notice(plan: &Plan) -> [&'static str; 2] {
     match plan.intended.restore.is_some() && plan.intended.rotate.is_empty() {
         true => [
             "Afterwards: ",
             "`apply` sets users and roles as the stack file says. Any other change needs a new plan.",
         ],
-        false => ["Plan again afterwards: ", THEN],
+        false => ["Plan again afterwards: ", REPLAN_REASON],
     }
 }
 
 /// Returns a warning about the remaining work if the plan can be applied but is incomplete.
 pub fn plan_again(plan: &Plan) -> Option<String> {
-    (!plan.complete && plan.is_applicable() && !plan.is_empty()).then(|| afterwards(plan).concat())
+    (!plan.complete && plan.is_applicable() && !plan.is_empty()).then(|| follow_up_notice(plan).concat())
 }
 
 /// Renders a plan for the terminal.
 pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
     let sections = if plan.is_empty() && plan.unread.is_empty() {
-        let of_others = (view.detail >= Detail::Listed).then(|| access(plan, style) + &kept(plan, style));
+        let unmanaged = (view.detail >= Detail::Listed)
+            .then(|| access(plan, style) + &foreign_fields_section(plan, style));
         vec![
             keys(plan, view.detail, style),
             nothing_to_do(plan, view, style),
-            of_others.unwrap_or_default(),
-            notes(plan, style),
+            unmanaged.unwrap_or_default(),
+            warnings_section(plan, style),
         ]
     } else {
         vec![
             objects(plan, view.detail, style),
             access(plan, style),
-            kept(plan, style),
+            foreign_fields_section(plan, style),
             keys(plan, view.detail, style),
             steps(plan, style),
-            checked(plan, style),
-            notes(plan, style),
+            checks_section(plan, style),
+            warnings_section(plan, style),
             blocked(plan, style),
             footer(plan, view, style),
         ]
     };
-    header(plan, view, style) + &sections.concat() + &offline(plan, style)
+    header(plan, view, style) + &sections.concat() + &offline_notice(plan, style)
 }
 
 /// For an offline plan, returns the notice that it has no digest to approve. Otherwise returns an empty string.
-fn offline(plan: &Plan, style: Style) -> String {
+fn offline_notice(plan: &Plan, style: Style) -> String {
     let Some(Against { file, .. }) = &plan.against else { return String::new() };
     let line = format!(
         "predicted from {}, without contacting a cluster. This plan has no digest for `apply --expect`; to \
@@ -128,7 +129,7 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
     let mut parts = vec![
         style.bold(&plan.stack),
         plan.against.as_ref().map_or_else(|| format!("context {}", plain(&plan.target.context)), recording),
-        format!("namespace {}{}", plan.namespace, new_marker(plan)),
+        format!("namespace {}{}", plan.namespace, namespace_suffix(plan)),
     ];
     if plan.intended.end.is_some() && plan.blocked.is_empty() {
         parts.push(style.bad(report::command(plan.intended.end)));
@@ -162,12 +163,12 @@ pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
 }
 
 /// Returns the suffix for the namespace in the header. A namespace that could not be read is "(unknown)".
-fn new_marker(plan: &Plan) -> &'static str {
-    let made = plan.changes.iter().any(|change| change.key.kind == Kind::Namespace);
+fn namespace_suffix(plan: &Plan) -> &'static str {
+    let is_created = plan.changes.iter().any(|change| change.key.kind == Kind::Namespace);
     let missing = plan.blocked.iter().any(|blocked| blocked.is(Code::NamespaceMissing));
     match plan.namespace_exists {
         true => "",
-        false if made => " (new)",
+        false if is_created => " (new)",
         false if missing => " (missing)",
         false => " (unknown)",
     }
@@ -198,7 +199,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
         leader,
     ];
     // Recordings omit volatile values such as the database size. A size of 0 means that no member reported one.
-    parts.extend((plan.against.is_none() && etcd.db_size > 0).then(|| database(etcd)));
+    parts.extend((plan.against.is_none() && etcd.db_size > 0).then(|| format_database_size(etcd)));
     if !learners.is_empty() {
         parts.insert(2, count(learners.len(), "learner"));
     }
@@ -208,7 +209,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
 }
 
 /// Formats the database size with the members' current quota or, if that is unknown, the stack file's quota.
-fn database(etcd: &Etcd) -> String {
+fn format_database_size(etcd: &Etcd) -> String {
     let size = bytes(u64::try_from(etcd.db_size).unwrap_or(0));
     match etcd.running_quota {
         Some(quota) => format!("database {size} of {}", bytes(quota)),
@@ -226,14 +227,14 @@ fn nothing_to_do(plan: &Plan, view: View<'_>, style: Style) -> String {
     let voters = count(plan.voters.after, "voter");
     let mut line = format!("{objects} and {voters} match {}.", view.about.file);
     if view.detail == Detail::Counted
-        && let Some(foreign) = counted(plan)
+        && let Some(foreign) = foreign_field_count_notice(plan)
     {
         let _infallible = write!(line, " {foreign}");
     }
     style.line(&style.good("No changes. "), 0, &line)
 }
 
-fn checked(plan: &Plan, style: Style) -> String {
+fn checks_section(plan: &Plan, style: Style) -> String {
     let done: Vec<String> = plan
         .checks
         .iter()
@@ -275,7 +276,7 @@ pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
     reasons
 }
 
-fn notes(plan: &Plan, style: Style) -> String {
+fn warnings_section(plan: &Plan, style: Style) -> String {
     let mark = format!("{} ", style.mind("!"));
     let warning = |text: &String| {
         let mut lines = text.lines();
@@ -324,20 +325,20 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
     let mut text = format!("{}\n", style.bold(&style.wrap("Plan: ", 0, &in_numbers(plan))));
     text += &style.line("", 0, &in_total(plan));
     if !plan.complete {
-        let [when, what] = afterwards(plan);
+        let [when, what] = follow_up_notice(plan);
         text += &style.line(&style.mind(when), 0, what);
     }
     for flag in view.about.permissions.missing(plan).flags() {
         text += &style.line(&style.bad("Needs: "), 2, &flag);
     }
     if let (Some(digest), Some(hint)) = (&plan.digest, view.hint) {
-        let _infallible = writeln!(text, "\n{}", apply_it(plan, digest, hint));
+        let _infallible = writeln!(text, "\n{}", apply_hint(plan, digest, hint));
     }
     text
 }
 
 /// Formats the suggested apply command. It is never wrapped, so that it can be copied.
-fn apply_it(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
+fn apply_hint(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
     let needed = needed(plan).flags();
     let (first, command) = match hint {
         Hint::Saved { target } => {

@@ -6,15 +6,17 @@ use crate::report::probe::Probed;
 /// Renders a probe's findings. `from` says where the probe pod ran, and `target` names the stack in suggested
 /// commands.
 pub fn probe(probed: &Probed, from: &str, target: &str, style: Style) -> String {
-    let failures =
-        probed.path.iter().flat_map(|link| link.failures().iter().map(move |it| path::failure(link, it)));
+    let failures = probed
+        .path
+        .iter()
+        .flat_map(|link| link.failures().iter().map(move |failure| path::failure(link, failure)));
     let unclassified =
         probed.unclassified.iter().map(|failure| (failure.problem.clone(), path::details(failure)));
-    let mut wrong: Vec<path::Wrong> = failures.chain(unclassified).collect();
-    if let Some((_, below)) = wrong.last_mut() {
+    let mut problems: Vec<path::Problem> = failures.chain(unclassified).collect();
+    if let Some((_, below)) = problems.last_mut() {
         below.extend(probed.changed.iter().map(path::changed));
     }
-    let mut text = style.line("", 2, from) + &path::wrong(&wrong, style);
+    let mut text = style.line("", 2, from) + &path::render_problems(&problems, style);
     text.extend(probed.notes.iter().map(|note| style.line(&format!("{} ", style.mind("!")), 2, note)));
     for (title, words) in path::summary(&probed.path) {
         text += &style.line(&format!("{title:<14}"), 14, &words);

@@ -10,15 +10,17 @@ pub fn prometheus(samples: &[Sample]) -> String {
     let mut text = String::new();
     for metric @ Metric { name, help, .. } in Metric::ALL {
         let mut seen = BTreeSet::new();
-        let of_it = samples.iter().filter(|sample| sample.metric == *metric);
-        let mut of_it = of_it.filter(|sample| seen.insert(sample.labels.clone())).peekable();
-        if of_it.peek().is_some() {
+        let series = samples.iter().filter(|sample| sample.metric == *metric);
+        let mut series = series.filter(|sample| seen.insert(sample.labels.clone())).peekable();
+        if series.peek().is_some() {
             let kind = if name.ends_with("_total") { "counter" } else { "gauge" };
             let _infallible = writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}");
         }
-        for Sample { labels, value, .. } in of_it {
-            let labels: Vec<String> =
-                labels.iter().map(|(label, value)| format!("{label}=\"{}\"", escaped(value))).collect();
+        for Sample { labels, value, .. } in series {
+            let labels: Vec<String> = labels
+                .iter()
+                .map(|(label, value)| format!("{label}=\"{}\"", escape_label_value(value)))
+                .collect();
             let _infallible = writeln!(text, "{name}{{{}}} {value}", labels.join(","));
         }
     }
@@ -26,6 +28,6 @@ pub fn prometheus(samples: &[Sample]) -> String {
 }
 
 /// Escapes a label value. Context and file names can contain any character.
-fn escaped(value: &str) -> String {
+fn escape_label_value(value: &str) -> String {
     value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
 }

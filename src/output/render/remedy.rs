@@ -8,7 +8,7 @@ use crate::{
 
 /// Renders a fix after the label `Next:`. Commands are never wrapped, so that they can be copied.
 pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
-    labelled("Next: ", remedy, target, style)
+    render_labelled_remedy("Next: ", remedy, target, style)
 }
 
 /// Like [`remedy`], but also handles a last resort. That is shown after the safe step, together with the condition
@@ -19,10 +19,10 @@ pub(crate) fn advice(advice: &Advice, target: &str, style: Style) -> String {
     };
     remedy(try_first, target, style)
         + &style.line(&style.mind("Last resort: "), 6, &format!("only if {condition}:"))
-        + &labelled("      ", step, target, style)
+        + &render_labelled_remedy("      ", step, target, style)
 }
 
-fn labelled(label: &str, remedy: &Remedy, target: &str, style: Style) -> String {
+fn render_labelled_remedy(label: &str, remedy: &Remedy, target: &str, style: Style) -> String {
     // Split the connection flags off `target`, because suggested kubectl commands need them too.
     let flags = [" --context ", " --kubeconfig "].iter().find_map(|flag| target.find(flag));
     let (file, connection) = target.split_at(flags.unwrap_or(target.len()));
@@ -53,11 +53,11 @@ fn labelled(label: &str, remedy: &Remedy, target: &str, style: Style) -> String 
         }
         Remedy::ByHand { what } => words(label, what),
         Remedy::Choose { what, choices } => {
-            let each = (1..)
-                .zip(choices)
-                .map(|(number, one)| labelled(&format!("{number:>4}. "), one, target, style));
+            let numbered = (1..).zip(choices).map(|(number, choice)| {
+                render_labelled_remedy(&format!("{number:>4}. "), choice, target, style)
+            });
             words(label, &format!("choose the data to continue with, because {what}"))
-                + &each.collect::<String>()
+                + &numbered.collect::<String>()
         }
         Remedy::NoCopy { what } => words(&style.bad("No copy of the data is left: "), what),
     }

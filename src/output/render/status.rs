@@ -4,7 +4,7 @@
 use std::{collections::BTreeSet, fmt::Write as _};
 
 use super::{
-    path::{self, Wrong},
+    path::{self, Problem},
     performance::performance,
     plan::recording,
     remedy::advice,
@@ -23,15 +23,15 @@ pub fn status(status: &ClusterStatus, target: &str, style: Style) -> String {
     status_with(status, target, false, style)
 }
 
-/// Like `status`, but includes the members' performance metrics if `figures` is true.
-pub fn status_with(status: &ClusterStatus, target: &str, figures: bool, style: Style) -> String {
+/// Like `status`, but includes the members' performance metrics if `show_metrics` is true.
+pub fn status_with(status: &ClusterStatus, target: &str, show_metrics: bool, style: Style) -> String {
     let mut text = format!("{}\n\n", style.join(2, &header(status, style)));
-    text.push_str(&members(&status.members, style));
-    text.push_str(&wrong(status, style));
+    text.push_str(&member_table(&status.members, style));
+    text.push_str(&problems_and_warnings(status, style));
     if !status.members.is_empty() {
         text.push('\n');
     }
-    text.extend(figures.then(|| performance(status, style)));
+    text.extend(show_metrics.then(|| performance(status, style)));
     for Fact { name, mark, words } in facts(status, style) {
         text += &style.line(&format!("{name:<14}{mark}"), 14, &words);
     }
@@ -81,13 +81,14 @@ pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) ->
         let version = status.members.iter().find_map(|member| member.version.as_deref());
         parts.extend(version.map(|version| format!("etcd {}", plain(version))));
         let _infallible = writeln!(text, "{name}  {}", style.join(widest + 2, &parts));
-        text.push_str(&wrong(status, style));
+        text.push_str(&problems_and_warnings(status, style));
     }
-    let needy = all.iter().filter(|(_, status)| status.as_ref().map_or(true, |one| one.needs_attention()));
-    let _infallible = match (needy.count(), count(all.len(), "stack")) {
+    let needing_attention =
+        all.iter().filter(|(_, status)| status.as_ref().map_or(true, |status| status.needs_attention()));
+    let _infallible = match (needing_attention.count(), count(all.len(), "stack")) {
         (0, _) => writeln!(text, "\nNo stack needs attention."),
         (1, all) => writeln!(text, "\n1 of {all} needs attention."),
-        (needy, all) => writeln!(text, "\n{needy} of {all} need attention."),
+        (needing_attention, all) => writeln!(text, "\n{needing_attention} of {all} need attention."),
     };
     text
 }
@@ -112,31 +113,31 @@ pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option
     })
 }
 
-fn wrong(status: &ClusterStatus, style: Style) -> String {
+fn problems_and_warnings(status: &ClusterStatus, style: Style) -> String {
     let mind = format!("{} ", style.mind("!"));
     let notes = status.notes.iter().chain(&status.attention).map(|note| style.line(&mind, 2, note));
-    path::wrong(&everything_wrong(status), style) + &notes.collect::<String>()
+    path::render_problems(&everything_wrong(status), style) + &notes.collect::<String>()
 }
 
 /// Collects member problems, cluster problems and alarms, in that order. Recent changes are attached to the last
 /// problem before the alarms.
-pub(super) fn everything_wrong(status: &ClusterStatus) -> Vec<Wrong> {
+pub(super) fn everything_wrong(status: &ClusterStatus) -> Vec<Problem> {
     let mut shown = BTreeSet::new();
-    let of_member = |member: &MemberStatus| {
+    let member_problem = |member: &MemberStatus| {
         let unready = (!member.evidence.is_empty()).then_some("is not Ready");
         let problem = format!("{} {}", member.name, member.problem.as_deref().or(unready)?);
         let cause = member.cause.iter().map(|cause| format!("cause: {cause}"));
         let explained = cause.chain(member.likely.iter().map(path::likely));
         Some((problem, explained.chain(Clue::lines(&member.evidence, &mut shown)).collect()))
     };
-    let with_its_link = |problem: &String| {
+    let cluster_problem = |problem: &String| {
         let mut failures =
-            status.path.iter().flat_map(|link| link.failures().iter().map(move |it| (link, it)));
+            status.path.iter().flat_map(|link| link.failures().iter().map(move |failure| (link, failure)));
         let found = failures.find(|(link, failure)| failure.problem == *problem && link.link != Link::Quorum);
         found.map_or_else(|| (problem.clone(), Vec::new()), |(link, failure)| path::failure(link, failure))
     };
-    let mut all: Vec<Wrong> = status.members.iter().filter_map(of_member).collect();
-    all.extend(status.problems.iter().map(with_its_link));
+    let mut all: Vec<Problem> = status.members.iter().filter_map(member_problem).collect();
+    all.extend(status.problems.iter().map(cluster_problem));
     if let Some((_, below)) = all.last_mut() {
         below.extend(status.changed.iter().map(path::changed));
     }
@@ -158,7 +159,7 @@ fn next_command(next: Next, target: &str) -> String {
 pub(super) const TITLES: [&str; 8] =
     ["MEMBER", "ROLE", "HEALTH", "VERSION", "DATABASE", "NODE", "ZONE", "ID"];
 
-fn members(members: &[MemberStatus], style: Style) -> String {
+fn member_table(members: &[MemberStatus], style: Style) -> String {
     if members.is_empty() {
         return String::new();
     }
@@ -168,9 +169,9 @@ fn members(members: &[MemberStatus], style: Style) -> String {
         cells.chain([TITLES[column].len()]).max().unwrap_or(0)
     };
     let widths: Vec<usize> = (0..TITLES.len()).map(widest).collect();
-    let whole: usize = widths.iter().map(|width| width + 2).sum();
-    if whole > style.width + 2 {
-        return rows.iter().map(|row| card(row, style)).collect();
+    let table_width: usize = widths.iter().map(|width| width + 2).sum();
+    if table_width > style.width + 2 {
+        return rows.iter().map(|row| member_card(row, style)).collect();
     }
     let line = |cells: [String; 8]| {
         let padded: Vec<String> =
@@ -214,7 +215,7 @@ pub(super) fn cells(member: &MemberStatus) -> [String; 8] {
 }
 
 /// Renders one member on several lines, for terminals that are too narrow for the table.
-fn card(row: &[String; 8], style: Style) -> String {
+fn member_card(row: &[String; 8], style: Style) -> String {
     let [name, role, health, rest @ ..] = row;
     let named = TITLES[3..].iter().zip(rest).filter(|(_, cell)| *cell != "-");
     let mut rest: Vec<String> =
@@ -237,31 +238,33 @@ pub(super) struct Fact {
 
 /// Returns the cluster-wide rows of the status, such as the address, certificates, backups and drift.
 pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
-    let plain = |name, words: String| Fact { name, mark: String::new(), words };
+    let unmarked = |name, words: String| Fact { name, mark: String::new(), words };
     let secrets = status.application_secrets.iter().map(|(key, state)| format!("{key} is {state}"));
-    let address = status.address.clone().map(|address| plain("address", address));
-    let links = path::summary(&status.path).into_iter().map(|(name, words)| plain(name, words));
+    let address = status.address.clone().map(|address| unmarked("address", address));
+    let links = path::summary(&status.path).into_iter().map(|(name, words)| unmarked(name, words));
     let all = [
-        secrets.reduce(|one, other| format!("{one}, {other}")).map(|all| plain("applications", all)),
-        certificates(&status.certificates, style),
-        status.last_backup.map(|at| plain("last backup", when(at))),
-        status
-            .continuous_backup
-            .map(|is| plain("change log", if is { "up to date" } else { "not up to date" }.to_owned())),
-        status.guard_repairs.as_deref().map(|repairs| plain("guard", guard(repairs))),
-        status.auth.map(|enabled| plain("auth", if enabled { "on" } else { "off" }.to_owned())),
-        Some(pending(&status.pending, style)),
-        drift(status.changed_by_others, style),
+        secrets
+            .reduce(|joined, secret| format!("{joined}, {secret}"))
+            .map(|all| unmarked("applications", all)),
+        certificate_expiry_fact(&status.certificates, style),
+        status.last_backup.map(|at| unmarked("last backup", when(at))),
+        status.continuous_backup.map(|is_current| {
+            unmarked("change log", if is_current { "up to date" } else { "not up to date" }.to_owned())
+        }),
+        status.guard_repairs.as_deref().map(|repairs| unmarked("guard", describe_guard_repairs(repairs))),
+        status.auth.map(|enabled| unmarked("auth", if enabled { "on" } else { "off" }.to_owned())),
+        Some(pending_changes_fact(&status.pending, style)),
+        drift_fact(status.changed_by_others, style),
     ];
     address.into_iter().chain(links).chain(all.into_iter().flatten()).collect()
 }
 
-fn guard(repairs: &[Repair]) -> String {
+fn describe_guard_repairs(repairs: &[Repair]) -> String {
     let names: Vec<String> = repairs.iter().map(ToString::to_string).collect();
     if names.is_empty() { "only reports".to_owned() } else { format!("may repair: {}", names.join(", ")) }
 }
 
-fn certificates(all: &[CertificateStatus], style: Style) -> Option<Fact> {
+fn certificate_expiry_fact(all: &[CertificateStatus], style: Style) -> Option<Fact> {
     let first = all.iter().min_by_key(|certificate| certificate.days_left)?;
     let days = count(usize::try_from(first.days_left.unsigned_abs()).unwrap_or(usize::MAX), "day");
     let when = match first.days_left {
@@ -278,7 +281,7 @@ fn certificates(all: &[CertificateStatus], style: Style) -> Option<Fact> {
     Some(Fact { name: "certificates", mark, words: format!("{}, {when}", all.len()) })
 }
 
-fn pending(Pending { state, summary }: &Pending, style: Style) -> Fact {
+fn pending_changes_fact(Pending { state, summary }: &Pending, style: Style) -> Fact {
     let mark = match state {
         PendingState::None => style.good("applied: "),
         PendingState::Changes => style.mind("pending: "),
@@ -288,7 +291,7 @@ fn pending(Pending { state, summary }: &Pending, style: Style) -> Fact {
     Fact { name: "stack file", mark, words: summary.clone() }
 }
 
-fn drift(changed: Option<usize>, style: Style) -> Option<Fact> {
+fn drift_fact(changed: Option<usize>, style: Style) -> Option<Fact> {
     let (mark, words) = match changed? {
         0 => (style.good("none"), String::new()),
         all => (style.mind("! "), format!("{} outside this tool: see plan --drift", count(all, "change"))),

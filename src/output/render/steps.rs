@@ -7,9 +7,9 @@ use super::{
 use crate::plan::{Plan, Step, Tally};
 
 /// The total width of the "voters", "quorum" and "can lose" columns.
-const NUMBERS: usize = 25;
+const TALLY_WIDTH: usize = 25;
 /// The minimum width for step titles. If remarks would leave less room, they move to their own line.
-const TITLE: usize = 42;
+const MIN_TITLE_WIDTH: usize = 42;
 
 /// A note shown after a step's voter counts.
 #[derive(Clone, Copy)]
@@ -28,7 +28,7 @@ impl Remark {
     }
 }
 
-fn in_a_column(remarks: &[Remark]) -> String {
+fn join_remarks(remarks: &[Remark]) -> String {
     remarks.iter().map(|remark| remark.words()).collect::<Vec<_>>().join(" ")
 }
 
@@ -40,7 +40,7 @@ pub fn steps(plan: &Plan, style: Style) -> String {
     let lowest = lowest(plan);
     let remarks: Vec<Vec<Remark>> =
         plan.steps.iter().enumerate().map(|(index, step)| remarks(step, lowest == Some(index))).collect();
-    let widest = remarks.iter().map(|all| visible(&in_a_column(all))).max().unwrap_or(0);
+    let widest = remarks.iter().map(|remarks| visible(&join_remarks(remarks))).max().unwrap_or(0);
     let table = Table::new(widest, plan.steps.iter().any(|step| step.tally.is_some()), style);
     let mut text = table.head();
     for (index, (step, remarks)) in plan.steps.iter().zip(&remarks).enumerate() {
@@ -67,16 +67,16 @@ struct Table {
     /// The column at which the voter counts start, or `None` if they go below the title.
     column: Option<usize>,
     /// Whether remarks fit on the same line as the voter counts.
-    beside: bool,
+    remarks_fit_inline: bool,
 }
 
 impl Table {
     /// Chooses a layout that fits the terminal and the widest remark.
-    fn new(remark: usize, counted: bool, style: Style) -> Self {
-        let room = style.width.min(110).saturating_sub(NUMBERS + 2);
-        let beside = room >= remark + 1 + TITLE;
-        let column = if beside && remark > 0 { room - remark - 1 } else { room };
-        Table { style, column: Some(column).filter(|_| counted && style.width >= 80), beside }
+    fn new(remark_width: usize, has_tallies: bool, style: Style) -> Self {
+        let room = style.width.min(110).saturating_sub(TALLY_WIDTH + 2);
+        let remarks_fit_inline = room >= remark_width + 1 + MIN_TITLE_WIDTH;
+        let column = if remarks_fit_inline && remark_width > 0 { room - remark_width - 1 } else { room };
+        Table { style, column: Some(column).filter(|_| has_tallies && style.width >= 80), remarks_fit_inline }
     }
 
     fn head(&self) -> String {
@@ -94,12 +94,12 @@ impl Table {
         let title = Style { width, ..self.style }.wrap(&format!("{number:>3} > "), 6, &step.title);
         let Some(tally) = step.tally else { return format!("{title}\n") };
         match self.column {
-            Some(column) => self.beside(&title, tally, column, &in_a_column(remarks)),
-            None => format!("{title}\n{}\n", self.below(tally, remarks)),
+            Some(column) => self.row_with_tally_columns(&title, tally, column, &join_remarks(remarks)),
+            None => format!("{title}\n{}\n", self.tally_line(tally, remarks)),
         }
     }
 
-    fn below(&self, Tally { voters, quorum, can_lose }: Tally, remarks: &[Remark]) -> String {
+    fn tally_line(&self, Tally { voters, quorum, can_lose }: Tally, remarks: &[Remark]) -> String {
         let voting = format!("{} voting", count(voters, "member"));
         let numbers = [voting, format!("quorum {quorum}"), format!("can lose {can_lose}")];
         let remarks = remarks.iter().map(|remark| match remark {
@@ -110,7 +110,7 @@ impl Table {
         self.style.wrap("      ", 7, &line)
     }
 
-    fn beside(&self, title: &str, tally: Tally, column: usize, remark: &str) -> String {
+    fn row_with_tally_columns(&self, title: &str, tally: Tally, column: usize, remark: &str) -> String {
         let Tally { voters, quorum, can_lose } = tally;
         let (before, last) = title.rsplit_once('\n').map_or(("", title), |(before, last)| (before, last));
         let before = if before.is_empty() { String::new() } else { format!("{before}\n") };
@@ -118,9 +118,9 @@ impl Table {
         let remark = self.style.mind(remark);
         match visible(&remark) {
             0 => format!("{numbers}\n"),
-            _ if self.beside => format!("{numbers} {remark}\n"),
+            _ if self.remarks_fit_inline => format!("{numbers} {remark}\n"),
             width => {
-                let space = " ".repeat((column + NUMBERS).saturating_sub(width));
+                let space = " ".repeat((column + TALLY_WIDTH).saturating_sub(width));
                 format!("{numbers}\n{space}{remark}\n")
             }
         }

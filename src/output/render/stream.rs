@@ -25,7 +25,7 @@ use serde_json::{Value, json};
 use super::{
     About,
     cost::deleted,
-    event::{seconds, ways_out, words},
+    event::{format_duration, recovery_options, wording},
     json::{self, Conflict, Diagnostic, ForeignField, Severity},
     style::count,
 };
@@ -36,7 +36,7 @@ use crate::{
 };
 
 /// The format version of the JSON stream, reported as `ui`.
-const UI: &str = "1.0";
+const STREAM_VERSION: &str = "1.0";
 
 /// One line of the stream; `type` says which kind. A reader ignores types and
 /// keys that it does not know.
@@ -240,31 +240,37 @@ pub fn events_schema() -> Value {
 /// Returns the `version` line, which starts the stream.
 pub fn version_json(now: Timestamp) -> Value {
     let tool_version = env!("CARGO_PKG_VERSION");
-    line("info", &format!("etcdctl-stack {tool_version}"), now, Line::Version { ui: UI, tool_version })
+    line(
+        "info",
+        &format!("etcdctl-stack {tool_version}"),
+        now,
+        Line::Version { ui: STREAM_VERSION, tool_version },
+    )
 }
 
 /// Returns the lines that describe a plan before it is applied.
 pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value> {
     let missing = about.permissions.missing(plan);
-    let changed = plan.changes.iter().map(|one| (&one.key, action(one.verb)));
+    let changed = plan.changes.iter().map(|change| (&change.key, terraform_action(change.verb)));
     let deleted = deleted(plan);
-    let gone = deleted.iter().map(|one| (&one.key, if one.recreated { "replace" } else { "delete" }));
-    let changes = changed.chain(gone).map(|(key, action)| planned(key, action, now));
-    let foreign = plan.foreign.iter().map(|one| foreign_field(json::foreign(one), now));
+    let gone =
+        deleted.iter().map(|object| (&object.key, if object.recreated { "replace" } else { "delete" }));
+    let changes = changed.chain(gone).map(|(key, action)| planned_change_line(key, action, now));
+    let foreign = plan.foreign.iter().map(|field| foreign_field(json::foreign(field), now));
     let conflicts = json::conflicts(plan).into_iter().map(|conflict| {
         let message = format!("{}: `{}` is set by {}", conflict.address, conflict.field, conflict.manager);
         line("error", &message, now, Line::Conflict { conflict })
     });
-    let stops = json::diagnostics(plan, &missing).into_iter();
+    let errors = json::diagnostics(plan, &missing).into_iter();
     let warnings = plan.warnings.iter().map(|text| Diagnostic::warning("plan::warning", text.clone()));
-    let diagnostics = stops.chain(warnings).map(|one| diagnostic(one, now));
-    let summary = Line::ChangeSummary { changes: counted(plan, "plan"), digest: digest(plan) };
+    let diagnostics = errors.chain(warnings).map(|finding| diagnostic(finding, now));
+    let summary = Line::ChangeSummary { changes: count_changes(plan, "plan"), digest: digest(plan) };
     let summary = line("info", &format!("plan: {}", in_numbers(plan)), now, summary);
     changes.chain(foreign).chain(conflicts).chain(diagnostics).chain([summary]).collect()
 }
 
 /// Returns Terraform's name for `verb`.
-fn action(verb: Verb) -> &'static str {
+fn terraform_action(verb: Verb) -> &'static str {
     match verb {
         Verb::Create => "create",
         Verb::Update | Verb::Adopt => "update",
@@ -274,7 +280,7 @@ fn action(verb: Verb) -> &'static str {
     }
 }
 
-fn planned(key: &ObjectKey, action: &'static str, now: Timestamp) -> Value {
+fn planned_change_line(key: &ObjectKey, action: &'static str, now: Timestamp) -> Value {
     let (addr, resource_name) = (key.to_string(), key.name.clone());
     let resource = Resource { resource: addr.clone(), addr, resource_type: key.kind, resource_name };
     let change = Planned { resource, action };
@@ -308,10 +314,16 @@ fn level(severity: Severity) -> &'static str {
     }
 }
 
-fn counted(plan: &Plan, operation: &'static str) -> Changes {
+fn count_changes(plan: &Plan, operation: &'static str) -> Changes {
     let Counts { create, change, recreate, release, delete } = plan.counts();
-    let again = deleted(plan).iter().filter(|one| one.recreated).count();
-    Changes { add: create + recreate + again, change, remove: delete + recreate, forget: release, operation }
+    let recreated_empty = deleted(plan).iter().filter(|object| object.recreated).count();
+    Changes {
+        add: create + recreate + recreated_empty,
+        change,
+        remove: delete + recreate,
+        forget: release,
+        operation,
+    }
 }
 
 fn digest(plan: &Plan) -> Option<String> {
@@ -359,7 +371,7 @@ pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Durati
             (format!("step {number} saved {path}"), Line::StepSaved { number, path })
         }
         Event::StepComplete { number, title, milliseconds } => (
-            format!("step {number} done in {}: {title}", seconds(milliseconds)),
+            format!("step {number} done in {}: {title}", format_duration(milliseconds)),
             Line::StepComplete { number, title, milliseconds },
         ),
         Event::StepNote { number, text } => {
@@ -367,8 +379,8 @@ pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Durati
         }
         Event::Warning { code, text } => return diagnostic(Diagnostic::warning(&code, text), now),
         Event::ClusterDown { way_back } => {
-            let (verb, _) = words(end).resume;
-            let ways: Vec<String> = ways_out(way_back, " ALLOWANCES")
+            let (verb, _) = wording(end).resume;
+            let ways: Vec<String> = recovery_options(way_back, " ALLOWANCES")
                 .into_iter()
                 .map(|(purpose, flags)| format!("{purpose}: `etcdctl-stack {verb} FILE{flags}`"))
                 .collect();
@@ -382,16 +394,17 @@ pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Durati
 pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     let Report { outcome, done, left } = report.clone();
     let end = plan.intended.end;
-    let is_over = outcome == Outcome::Completed && left.is_empty();
+    let is_complete = outcome == Outcome::Completed && left.is_empty();
     let (level, how) = match &outcome {
-        Outcome::Completed => ("info", words(end).done.to_lowercase()),
+        Outcome::Completed => ("info", wording(end).done.to_lowercase()),
         Outcome::Interrupted => ("warn", "interrupted between two steps".to_owned()),
         Outcome::BrokenOff { number, .. } => ("warn", format!("interrupted in the middle of step {number}")),
         Outcome::Stopped { number, reason, .. } => ("error", format!("stopped at step {number}: {reason}")),
         Outcome::LockLost(reason) => ("error", format!("lost the lock: {reason}")),
     };
     let message = format!("{how}; {} done, {} left", count(done, "step"), left.len());
-    let before = failed(&outcome, now).or_else(|| is_over.then(|| all_done(plan, end, now)));
+    let before =
+        failure_line(&outcome, now).or_else(|| is_complete.then(|| final_totals_line(plan, end, now)));
     let last = line(level, &message, now, Line::ApplySummary { outcome, done, left, address: None });
     before.into_iter().chain([last]).collect()
 }
@@ -404,21 +417,21 @@ fn operation(end: Option<Ending>) -> &'static str {
     }
 }
 
-fn all_done(plan: &Plan, end: Option<Ending>, now: Timestamp) -> Value {
+fn final_totals_line(plan: &Plan, end: Option<Ending>, now: Timestamp) -> Value {
     let command = command(end);
-    let changes = counted(plan, operation(end));
+    let changes = count_changes(plan, operation(end));
     let Changes { add, change, remove, forget, .. } = changes;
     let message = format!("{command}: {add} added, {change} changed, {remove} removed, {forget} released");
     line("info", &message, now, Line::ChangeSummary { changes, digest: digest(plan) })
 }
 
-fn failed(outcome: &Outcome, now: Timestamp) -> Option<Value> {
+fn failure_line(outcome: &Outcome, now: Timestamp) -> Option<Value> {
     let (number, title, reason, details) = match outcome.clone() {
         Outcome::Completed | Outcome::Interrupted => return None,
         Outcome::LockLost(reason) => return Some(lock_json(Lock::Lost, &reason, now)),
         Outcome::Stopped { number, title, reason, details } => (number, title, reason, details),
         Outcome::BrokenOff { number, title, acted, not_acted, waiting_for } => {
-            let details = super::event::half_done(&acted, &not_acted, waiting_for.as_deref());
+            let details = super::event::describe_partial_step(&acted, &not_acted, waiting_for.as_deref());
             (number, title, "interrupted".to_owned(), details)
         }
     };

@@ -63,23 +63,23 @@ impl Style {
         let mut text = first.to_owned();
         let mut column = visible(first);
         for (number, line) in words.trim_end().lines().enumerate() {
-            let mut begins = true;
+            let mut is_first_word = true;
             if number > 0 {
                 column = new_line(&mut text, indent);
             }
-            for word in words_of(line).into_iter().map(plain) {
+            for word in split_words(line).into_iter().map(plain) {
                 let length = word.chars().count();
-                let space = usize::from(!begins);
+                let space = usize::from(!is_first_word);
                 let would_fit_below = column > indent && indent + length <= self.width;
-                if column + space + length > self.width && (!begins || would_fit_below) {
+                if column + space + length > self.width && (!is_first_word || would_fit_below) {
                     column = new_line(&mut text, indent);
-                } else if !begins {
+                } else if !is_first_word {
                     text.push(' ');
                     column += 1;
                 }
                 text.push_str(&word);
                 column += length;
-                begins = false;
+                is_first_word = false;
             }
         }
         text
@@ -93,16 +93,16 @@ impl Style {
     /// Joins `parts` with `·`. A part that does not fit starts a new line, indented by `indent`. The parts are not
     /// escaped, so they may be coloured but must be trusted.
     pub fn join(&self, indent: usize, parts: &[String]) -> String {
-        const BETWEEN: &str = "  ·  ";
+        const SEPARATOR: &str = "  ·  ";
         let mut text = String::new();
         let mut column = 0;
         for part in parts {
             let length = visible(part);
-            if column > 0 && column + visible(BETWEEN) + length > self.width {
+            if column > 0 && column + visible(SEPARATOR) + length > self.width {
                 column = new_line(&mut text, indent);
             } else if column > 0 {
-                text.push_str(BETWEEN);
-                column += visible(BETWEEN);
+                text.push_str(SEPARATOR);
+                column += visible(SEPARATOR);
             }
             text.push_str(part);
             column += length;
@@ -112,7 +112,7 @@ impl Style {
 }
 
 /// Splits a line at spaces, keeping each command in backquotes together.
-fn words_of(line: &str) -> Vec<&str> {
+fn split_words(line: &str) -> Vec<&str> {
     let (mut words, mut start, mut in_command) = (Vec::new(), 0, false);
     for (at, mark) in line.match_indices([' ', '`']) {
         let rest = &line[at + 1..];
@@ -181,7 +181,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_is_broken_between_words_and_a_word_is_not() {
+    fn wrap_breaks_at_spaces_and_never_inside_a_word() {
         let style = Style { color: false, width: 20 };
         assert_eq!(
             style.wrap("  1 ", 4, "create Namespace/etcd-orders now"),
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_go_below_where_they_do_not_fit() {
+    fn join_moves_a_part_that_does_not_fit_to_the_next_line() {
         let style = Style { color: true, width: 20 };
         let parts = [style.bold("orders"), "plan 7f3a".to_owned(), "namespace etcd".to_owned()];
         assert_eq!(

@@ -13,55 +13,65 @@ use similar::{Algorithm, DiffTag, capture_diff_slices};
 use super::style::{Style, plain, visible};
 
 /// The characters after which a string is split for comparison.
-const ENDS: [char; 4] = [',', ';', ' ', '&'];
+const SEPARATORS: [char; 4] = [',', ';', ' ', '&'];
 
 /// A piece of a string, and whether it is highlighted as a difference.
 type Part = (String, bool);
 
 /// Splits both strings into parts and marks those that differ. If either string is longer than `room`, unchanged
 /// parts are only kept next to a difference.
-fn parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) {
-    let split = |text| str::split_inclusive(text, ENDS).collect::<Vec<&str>>();
+fn diff_parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) {
+    let split = |text| str::split_inclusive(text, SEPARATORS).collect::<Vec<&str>>();
     let (old, new) = (split(before), split(after));
     let fits = before.chars().count().max(after.chars().count()) <= room;
     let (mut minus, mut plus) = (Vec::new(), Vec::new());
-    let own =
+    let to_parts =
         |parts: &[&str], differ| parts.iter().map(|part| ((*part).to_owned(), differ)).collect::<Vec<_>>();
-    for (tag, was, is) in operations(&old, &new) {
+    for (tag, old_range, new_range) in diff_operations(&old, &new) {
         if tag == DiffTag::Equal {
-            let last = was.end == old.len() && is.end == new.len();
-            let shared = if fits { own(&old[was], false) } else { edges(&old, was, last) };
+            let is_at_end = old_range.end == old.len() && new_range.end == new.len();
+            let shared = if fits {
+                to_parts(&old[old_range], false)
+            } else {
+                shorten_unchanged(&old, old_range, is_at_end)
+            };
             minus.extend(shared.clone());
             plus.extend(shared);
         } else {
-            minus.extend(own(&old[was], true));
-            plus.extend(own(&new[is], true));
+            minus.extend(to_parts(&old[old_range], true));
+            plus.extend(to_parts(&new[new_range], true));
         }
     }
     (minus, plus)
 }
 
 /// Shortens the unchanged range `shared` to the parts that border on a difference, and replaces the rest with `…`.
-fn edges(all: &[&str], shared: Range<usize>, last: bool) -> Vec<Part> {
-    let first = shared.start == 0;
-    let beside = usize::from(!first) + usize::from(!last);
+fn shorten_unchanged(all: &[&str], shared: Range<usize>, is_at_end: bool) -> Vec<Part> {
+    let is_at_start = shared.start == 0;
+    let context_parts = usize::from(!is_at_start) + usize::from(!is_at_end);
     let keep = |index: usize| (all[index].to_owned(), false);
-    if shared.len() <= beside {
+    if shared.len() <= context_parts {
         return shared.map(keep).collect();
     }
-    let begins = (!first).then(|| keep(shared.start));
-    let ends = (!last).then(|| keep(shared.end - 1));
-    begins.into_iter().chain([("…".to_owned(), false)]).chain(ends).collect()
+    let leading = (!is_at_start).then(|| keep(shared.start));
+    let trailing = (!is_at_end).then(|| keep(shared.end - 1));
+    leading.into_iter().chain([("…".to_owned(), false)]).chain(trailing).collect()
 }
 
 /// Renders `before` above `after`, each with its label, and highlights their differences.
 pub fn pair(labels: [&str; 2], before: &str, after: &str, indent: usize, style: Style) -> String {
-    let (old, new) = parts(before, after, style.width.saturating_sub(visible(labels[0])));
-    let old = row(labels[0], &old, |part| style.bad(part), indent, style);
-    format!("{old}\n{}", row(labels[1], &new, |part| style.good(part), indent, style))
+    let (old, new) = diff_parts(before, after, style.width.saturating_sub(visible(labels[0])));
+    let old = render_parts(labels[0], &old, |part| style.bad(part), indent, style);
+    format!("{old}\n{}", render_parts(labels[1], &new, |part| style.good(part), indent, style))
 }
 
-fn row(label: &str, parts: &[Part], paint: impl Fn(&str) -> String, indent: usize, style: Style) -> String {
+fn render_parts(
+    label: &str,
+    parts: &[Part],
+    paint: impl Fn(&str) -> String,
+    indent: usize,
+    style: Style,
+) -> String {
     let mut text = label.to_owned();
     let mut column = visible(label);
     for (part, differs) in parts {
@@ -84,19 +94,19 @@ pub fn lines(before: &str, after: &str, indent: usize, style: Style) -> String {
     let mut add = |sign: &str, line: &str| {
         text.push(style.wrap(&format!("{}{sign} ", " ".repeat(indent)), indent + 4, line));
     };
-    for (tag, was, is) in operations(&old, &new) {
+    for (tag, old_range, new_range) in diff_operations(&old, &new) {
         if tag != DiffTag::Equal {
-            old[was].iter().for_each(|line| add(&style.bad("-"), line));
-            new[is].iter().for_each(|line| add(&style.good("+"), line));
+            old[old_range].iter().for_each(|line| add(&style.bad("-"), line));
+            new[new_range].iter().for_each(|line| add(&style.good("+"), line));
             continue;
         }
-        let last = was.end == old.len() && is.end == new.len();
-        edges(&old, was, last).iter().for_each(|(line, _)| add(" ", line));
+        let is_at_end = old_range.end == old.len() && new_range.end == new.len();
+        shorten_unchanged(&old, old_range, is_at_end).iter().for_each(|(line, _)| add(" ", line));
     }
     text.join("\n")
 }
 
-fn operations(old: &[&str], new: &[&str]) -> Vec<(DiffTag, Range<usize>, Range<usize>)> {
+fn diff_operations(old: &[&str], new: &[&str]) -> Vec<(DiffTag, Range<usize>, Range<usize>)> {
     capture_diff_slices(Algorithm::Myers, old, new).iter().map(similar::DiffOp::as_tag_tuple).collect()
 }
 
@@ -108,12 +118,12 @@ mod tests {
 
     fn members(count: usize) -> String {
         let all: Vec<String> =
-            (0..count).map(|one| format!("orders-{one}=https://orders-{one}:2380")).collect();
+            (0..count).map(|ordinal| format!("orders-{ordinal}=https://orders-{ordinal}:2380")).collect();
         format!("\"{}\"", all.join(","))
     }
 
     #[test]
-    fn of_a_long_list_only_what_is_beside_a_difference_is_shown() {
+    fn a_long_list_shows_only_changed_items_and_their_neighbours() {
         let shown = pair(["- ", "+ "], &members(3), &members(4), 4, STYLE);
         let expected = "- …orders-1=https://orders-1:2380,orders-2=https://orders-2:2380\"\n\
                         + …orders-1=https://orders-1:2380,orders-2=https://orders-2:2380,\n    \
@@ -123,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn of_texts_with_lines_the_lines_that_differ_are_shown() {
+    fn a_multiline_diff_shows_changed_lines_with_one_line_of_context() {
         let (before, after) = ("one\ntwo\nthree\nfour\nfive\nsix", "one\ntwo\nthree\n4\nfive\nsix");
         assert_eq!(lines(before, after, 2, STYLE), "    …\n    three\n  - four\n  + 4\n    five\n    …");
         assert_eq!(lines("a\nb", "a\nb\nc", 0, STYLE), "  …\n  b\n+ c");
