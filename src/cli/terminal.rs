@@ -1,4 +1,4 @@
-//! What is printed, what is asked, and the signals that a terminal sends.
+//! Terminal input and output: printing, progress, confirmation prompts and signals.
 
 pub mod commands;
 pub mod consent;

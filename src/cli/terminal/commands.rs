@@ -1,7 +1,7 @@
-//! Makes the commands in a text work when they are typed.
+//! Completes the commands suggested in messages, so that the user can copy and run them.
 //!
-//! A command has one spelling, which [`plan::Command`] prints. Here it gets the stack as it was named, and the
-//! allowances that the plan for exactly that command needs. Anything else in backquotes is only mentioned.
+//! [`plan::Command`] prints commands with a `FILE` placeholder. This module fills in the stack, the connection
+//! flags, and the `--allow` flags that the command's plan needs. Other text in backquotes is left unchanged.
 //!
 //! ```text
 //! `etcdctl-stack apply FILE --recover`   `etcdctl-stack apply orders.toml --context eu --recover --allow-rollback`
@@ -23,20 +23,20 @@ use crate::{
     value::shell::{self, FILE, PROGRAM, quoted, verb_and_flags, with_commands},
 };
 
-/// How one stack is named in commands.
+/// Completes suggested commands for one stack.
 #[derive(Clone, Debug)]
 pub struct Commands {
-    /// As it is typed: a file, or a namespace and a name.
+    /// The arguments that select the stack: a file, or a namespace and a name.
     stack: String,
-    /// As plans call its file.
+    /// The shell-quoted file name, as it appears in a plan's advice.
     file: String,
-    /// The flags that choose the cluster, for this tool and for kubectl. Only kubectl needs the file's context.
+    /// The flags that select the Kubernetes cluster. A context from the stack file is only passed to kubectl.
     connection: [String; 2],
-    /// Identifies the values, if the file comes straight from Helm.
+    /// A hash of the Helm values, if the stack file was rendered by Helm.
     values: Option<String>,
 }
 
-/// What a stack was found to be, from which any command can be planned.
+/// A stack's desired and observed state, and the current time. Used to plan a suggested command.
 #[derive(Clone, Copy)]
 pub struct Found<'a>(pub &'a Planned, pub Timestamp);
 
@@ -53,8 +53,9 @@ impl Commands {
         Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection, values }
     }
 
-    /// The text with whole commands. Without a stack that was `found`, they get no allowances. A command that
-    /// gets `--allow-rollback` is followed by the writes that it gives up.
+    /// Completes every command in `text`. `--allow` flags are only added if `found` is provided.
+    ///
+    /// A command that gains `--allow-rollback` is followed by a note about the writes that it would lose.
     pub fn in_text(&self, text: &str, found: Option<Found<'_>>) -> String {
         let rollbacks = RefCell::new(BTreeMap::new());
         let mut text = with_commands(text, |words| {
@@ -68,7 +69,7 @@ impl Commands {
         text
     }
 
-    /// Completes what a plan advises.
+    /// Completes the commands in a plan's warnings and blocking reasons.
     pub fn in_planned(&self, planned: &mut Planned, now: Timestamp) {
         let (mut blocked, mut warnings) = (take(&mut planned.plan.blocked), take(&mut planned.plan.warnings));
         let found = Some(Found(planned, now));
@@ -79,7 +80,8 @@ impl Commands {
         for fact in
             blocked.iter_mut().flat_map(|one| &mut one.facts).filter(|fact| fact.label == Fact::COMMAND)
         {
-            // A fact is a bare command, with no room to say what a rollback gives up.
+            // A fact holds only the command and cannot warn about lost writes. If it would need that warning, leave
+            // out the `--allow` flags.
             let completed = self.whole(&fact.text, found).filter(|completed| completed.given_up.is_none());
             if let Some(completed) = completed.or_else(|| self.whole(&fact.text, None)) {
                 fact.text = completed.command;
@@ -88,7 +90,9 @@ impl Commands {
         (planned.plan.blocked, planned.plan.warnings) = (blocked, warnings);
     }
 
-    /// A stack that is named has its last values, with which a replaced member would come back as it was.
+    /// Rewrites `--replace` commands to use an exported stack file, if the Helm values changed since the last run.
+    ///
+    /// Selecting the stack by name would use the last run's values, so the new member would get the old settings.
     fn with_new_values(&self, text: String, planned: &Planned) -> String {
         let last = planned
             .observed
@@ -113,7 +117,7 @@ impl Commands {
         )
     }
 
-    /// Completes what a status advises.
+    /// Completes the commands in a status report.
     pub fn in_status(&self, status: &mut ClusterStatus, found: Found<'_>) {
         let clues =
             status.members.iter_mut().flat_map(|member| &mut member.evidence).map(|clue| &mut clue.text);
@@ -127,7 +131,7 @@ impl Commands {
         status.last_resort = status.last_resort.take().map(|resort| self.in_last_resort(resort, found));
     }
 
-    /// Completes the commands in both forms of the advice.
+    /// Completes the commands in the remedy and the last resort.
     pub(crate) fn in_advice(&self, Advice { remedy, last_resort }: Advice, found: Found<'_>) -> Advice {
         Advice {
             remedy: self.in_remedy(remedy, found),
@@ -147,7 +151,7 @@ impl Commands {
         }
     }
 
-    /// The remedy with whole commands in its words.
+    /// Completes the commands in a remedy's text, and adds the stack file's context to a kubectl remedy.
     fn in_remedy(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
         let [typed, of_kubectl] = &self.connection;
         if let (Remedy::Kubectl { arguments, .. }, true) = (&mut remedy, typed != of_kubectl) {
@@ -166,17 +170,18 @@ impl Commands {
         remedy
     }
 
-    /// `None` if these words are not a command, or are whole already.
+    /// Completes one command. Returns `None` for text that is not a command for this stack, and for kubectl
+    /// commands that already select a cluster.
     fn whole(&self, words: &str, found: Option<Found<'_>>) -> Option<Completed> {
         let [connection, of_kubectl] = &self.connection;
         if let Some(rest) = words.strip_prefix("kubectl ") {
-            // Without an object, it only names a command.
+            // A bare subcommand such as `kubectl uncordon` is a mention, and is not meant to be run.
             let is_command =
                 rest.contains(' ') && !rest.starts_with("--context") && !rest.starts_with("--kubeconfig");
             return is_command
                 .then(|| Completed { command: format!("kubectl{of_kubectl} {rest}"), given_up: None });
         }
-        // The engine has already put the file into the advice of plans.
+        // In a plan's advice, the engine has already replaced `FILE` with the file name.
         let (verb, flags) =
             [FILE, &self.stack, &self.file].into_iter().find_map(|stack| verb_and_flags(words, stack))?;
         let flags = flags.strip_prefix(connection.as_str()).unwrap_or(flags);
@@ -189,15 +194,15 @@ impl Commands {
     }
 }
 
-/// A command that works when it is typed.
+/// A command that is ready to run.
 struct Completed {
     command: String,
-    /// Which writes the command gives up, if `--allow-rollback` was added to it.
+    /// Describes the writes that would be lost, if `--allow-rollback` was added to the command.
     given_up: Option<String>,
 }
 
 impl Completed {
-    /// Adds the allowances that the command's plan needs and `intents` lacks, unless that plan is blocked.
+    /// Plans the command and appends any missing `--allow` flags. Adds nothing if that plan is blocked.
     fn add_allowances(&mut self, intents: &Intents, Found(planned, now): Found<'_>) {
         let plan = plan::plan(&planned.desired, &planned.observed, &intents.assumed(), now);
         if !plan.is_applicable() {
@@ -215,7 +220,8 @@ fn is_from_helm(loaded: &StackFile) -> bool {
     loaded.is_rendered() || loaded.file == IN_JOBS
 }
 
-/// The stack as it was named: by its file, or by its namespace and its name.
+/// Returns the arguments that select the stack: its namespace and name if the user gave `--namespace` or the stack
+/// comes from Helm, and otherwise its file.
 pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
     if global.namespace.is_some() || is_from_helm(loaded) {
         loaded.names().as_arguments()
@@ -224,7 +230,7 @@ pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
     }
 }
 
-/// What `apply` or `destroy` would make of these flags.
+/// Parses the flags of an `apply` or `destroy` command. Returns `None` for other commands and for invalid flags.
 fn requested(verb: &str, flags: &str) -> Option<Intents> {
     let line = [PROGRAM, verb, FILE].map(str::to_owned).into_iter().chain(shell::split(flags)?);
     match Arguments::try_parse_from(line).ok()?.command {

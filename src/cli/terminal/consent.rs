@@ -1,4 +1,4 @@
-//! Allowances to delete data, and to make the cluster unavailable.
+//! Checks the `--allow` flags against a plan, and asks the user to confirm the plan.
 
 use std::io;
 
@@ -13,9 +13,10 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-/// Refuses an allowance to delete something that the plan does not delete: whoever
-/// gave it expects a different plan. If an apply resumes, the earlier run had the
-/// same allowance and may have deleted it already.
+/// Fails if an `--allow` flag names something that the plan does not delete, because the user then expects a
+/// different plan.
+///
+/// The check is relaxed when resuming, because the interrupted run may already have deleted the PVC or object.
 pub fn check_named_deletions(
     allowances: &Allowances,
     plan: &Plan,
@@ -29,7 +30,7 @@ pub fn check_named_deletions(
     }
 }
 
-/// What is wrong with an allowance, and what to do.
+/// Returns an error message and a help text if an `--allow` flag names something that the plan does not delete.
 pub fn explain_unneeded(
     allowances: &Allowances,
     plan: &Plan,
@@ -69,13 +70,13 @@ fn listed(objects: &[Named]) -> String {
     objects.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// Allowances that need not be given in advance, because the person at this
-/// terminal will be asked: those to delete something permanently.
+/// Adds the allowances that the user can give at the prompt instead of with flags: data loss, deletion and
+/// rollback. Downtime still needs its flag.
 pub fn left_to_prompt(allowances: &Allowances) -> Allowances {
     Allowances { data_loss: Which::All, delete: Which::All, rollback: true, ..allowances.clone() }
 }
 
-/// Refuses what is not permitted, and names the flags that permit it.
+/// Fails if the plan needs an allowance that was not given, and prints the flags to add.
 pub fn is_given(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
     let missing = allowances.missing(plan).flags();
     if missing.is_empty() {
@@ -86,8 +87,10 @@ pub fn is_given(allowances: &Allowances, plan: &Plan, output: &Output) -> Result
     Err(Exit::Blocked)
 }
 
-/// Asks whether to carry out the plan. To delete something permanently without a
-/// allowance, or to delete the whole stack, only the stack's name counts as yes.
+/// Asks the user to confirm the plan, and fails if they decline.
+///
+/// The user must type the stack's name instead of `yes` to destroy or release the stack, or to accept data loss, a
+/// deletion or a rollback that no flag allows.
 pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
     let missing = allowances.missing(plan);
     let data =
@@ -113,7 +116,7 @@ pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<()
     Err(Exit::Error)
 }
 
-/// What an autoscaler can do to these claims, as a sentence before a question; empty if there are none.
+/// Returns a warning that the autoscaler may delete the data of these PVCs, or an empty string if there are none.
 fn risking(claims: &[String]) -> String {
     match claims {
         [] => String::new(),
@@ -123,7 +126,7 @@ fn risking(claims: &[String]) -> String {
     }
 }
 
-/// The question for a plan after which clients see older data.
+/// Builds the prompt for a plan after which clients may see older data.
 fn rolling_back(plan: &Plan) -> String {
     let stack = &plan.stack;
     format!(
@@ -133,7 +136,7 @@ fn rolling_back(plan: &Plan) -> String {
     )
 }
 
-/// The question for a plan that permanently deletes something.
+/// Builds the prompt for a plan that permanently deletes data or objects.
 fn deleting(goes: &[String], plan: &Plan) -> String {
     let (goes, stack) = (goes.join(", and "), &plan.stack);
     let older =
@@ -144,7 +147,7 @@ fn deleting(goes: &[String], plan: &Plan) -> String {
     )
 }
 
-/// Which members a plan restarts, as a sentence; empty if there are none.
+/// Describes the plan's restarts and downtime in a sentence with a leading space. Empty if there are neither.
 fn restarting(plan: &Plan) -> String {
     let down = match plan.needs().downtime.len() {
         0 => "",
@@ -157,7 +160,7 @@ fn restarting(plan: &Plan) -> String {
     }
 }
 
-/// The question for several plans that are applied together.
+/// Builds the prompt for applying several plans together.
 pub fn question_for_several(plans: &[&Plan]) -> String {
     let needs: Vec<Needs> = plans.iter().map(|plan| plan.needs()).collect();
     let data: Vec<String> = needs.iter().flat_map(|needs| needs.data_loss.clone()).collect();
@@ -182,7 +185,7 @@ pub fn question_for_several(plans: &[&Plan]) -> String {
     format!("Apply the plans of {}?{costs} Only `yes` will be accepted:", stacks.join(", "))
 }
 
-/// The question for a plan that deletes or releases a stack.
+/// Builds the prompt for a plan that destroys or releases a stack.
 fn ending(end: Ending, goes: &[String], stack: &str) -> String {
     let what = match (end, goes) {
         (Ending::Destroy, []) => format!("This deletes stack `{stack}`: its cluster becomes unavailable."),
@@ -202,7 +205,7 @@ fn ending(end: Ending, goes: &[String], stack: &str) -> String {
     format!("{what} Type the stack's name, `{stack}`, to confirm:")
 }
 
-/// Whether a person at the terminal answers with exactly this.
+/// Prints the question, and returns true if the user types the expected answer.
 pub fn says(question: &str, yes: &str, output: &Output) -> bool {
     output.say(&format!("\n{}", output.progress.wrap("", 0, question)));
     match input::line(io::stdin().lock(), limit::ANSWER) {
@@ -231,7 +234,7 @@ mod tests {
         parse_and_check("orders.toml", text).unwrap().stack
     }
 
-    /// A plan that deletes the data of one claim, and nothing else.
+    /// Builds a plan that only deletes the data of one PVC.
     fn deletes(claim: &str) -> Plan {
         let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
         let costs = vec![Cost::DataLoss { claim: claim.into() }];

@@ -1,4 +1,4 @@
-//! The output of a run for programs: lines of `--json` on standard output.
+//! Prints a run's `--json` events to standard output, one per line.
 
 use serde_json::Value;
 
@@ -9,7 +9,7 @@ use crate::{
     output::render,
 };
 
-/// Where the lines go.
+/// Prints JSON events if `--json` was given.
 #[derive(Clone, Copy, Debug)]
 pub struct Events<'a> {
     output: &'a Output,
@@ -17,31 +17,31 @@ pub struct Events<'a> {
 }
 
 impl<'a> Events<'a> {
-    /// Those of an apply.
+    /// Creates the event printer for an `apply` command.
     pub fn of(arguments: &Apply, output: &'a Output) -> Self {
         Events { output, json: arguments.how.json }
     }
 
-    /// Prints a line, if a program reads.
+    /// Prints one JSON event. Does nothing without `--json`.
     pub fn line(&self, line: &Value) {
         if self.json {
             self.output.answer(&format!("{line}\n"));
         }
     }
 
-    /// Says why the run ends before its first step, to both.
+    /// Reports an error that stops the run before its first step, both on standard error and as a JSON event.
     pub fn stop(&self, code: &str, what: &str, help: Option<&str>) -> Exit {
         let exit = self.output.error(what, help);
         self.stopped(code, what, help);
         exit
     }
 
-    /// The same for programs only, after people were told in more detail.
+    /// Like `stop`, but prints only the JSON event. Use it when the error has already been shown to the user.
     pub fn stopped(&self, code: &str, what: &str, help: Option<&str>) {
         self.line(&render::stopped_json(code, what, help, self.output.now()));
     }
 
-    /// The same for an error of the API server, or of the connection to it.
+    /// Like `stop`, but for a Kubernetes API or connection error.
     pub fn failed(&self, error: &kubernetes::Error) -> Exit {
         let exit = self.output.cluster_error(error);
         self.stopped("apply::cluster", &error.to_string(), error.help());

@@ -1,5 +1,4 @@
-//! The one place that prints. Standard output carries the answer, standard
-//! error the progress and the errors.
+//! Handles all printing. Results go to standard output, and progress and errors go to standard error.
 
 use std::{
     io::{self, IsTerminal, Write},
@@ -17,24 +16,24 @@ use crate::{
     output::render::{Style, live},
 };
 
-/// Where text goes, and how it may look there.
+/// Prints to standard output and standard error, with the right colour and width settings for each.
 #[derive(Clone, Debug)]
 pub struct Output {
-    /// Standard output.
+    /// The style for standard output.
     pub answer: Style,
-    /// Standard error.
+    /// The style for standard error.
     pub progress: Style,
-    /// Whether a person watches standard error, on a terminal that can redraw.
+    /// Whether standard error is an interactive terminal that supports redrawing.
     pub live: bool,
-    /// Whether standard output goes there too.
+    /// Whether `live` is true and standard output is also a terminal.
     pub redraws: bool,
     clock: kubernetes::Clock,
-    /// How help names the stack, once a command has read its only one.
+    /// Completes the commands suggested in messages. Set once a single-stack command has loaded its stack.
     commands: Arc<OnceLock<Commands>>,
 }
 
 impl Output {
-    /// Decides by flags, environment and terminal.
+    /// Chooses the output settings from the flags, the environment and the terminal.
     pub fn new(global: &Global) -> Self {
         let color = if global.no_color { Color::Never } else { global.color };
         let environment = |name: &str| std::env::var(name).ok();
@@ -54,22 +53,22 @@ impl Output {
         }
     }
 
-    /// From now on, the commands in errors and warnings are those for this stack.
+    /// Sets the stack that suggested commands in errors and warnings refer to. Only the first call has an effect.
     pub fn is_about(&self, commands: Commands) {
         self.commands.get_or_init(|| commands);
     }
 
-    /// A text whose commands name that stack.
+    /// Completes the suggested commands in `text`. Returns the text unchanged if no stack has been set.
     pub fn with_commands(&self, text: &str) -> String {
         self.commands.get().map_or_else(|| text.to_owned(), |commands| commands.in_text(text, None))
     }
 
-    /// The time by which to date what is printed.
+    /// Returns the current time, for timestamps in the output.
     pub fn now(&self) -> jiff::Timestamp {
         self.clock.now()
     }
 
-    /// The same, for the width that the terminal has now.
+    /// Returns a copy that uses the terminal's current width.
     pub fn resized(&self) -> Self {
         let environment = |name: &str| std::env::var(name).ok();
         let mut resized = self.clone();
@@ -78,26 +77,26 @@ impl Output {
         resized
     }
 
-    /// Replaces the live picture on standard error. Draw an empty one before printing anything else.
+    /// Redraws the live display on standard error. Clear it with an empty string before printing anything else.
     pub fn draw(&self, picture: &str) {
         let size = terminal_size::terminal_size_of(io::stderr());
         let (columns, rows) = size.map_or((80, 24), |(width, height)| (width.0.into(), height.0.into()));
         drop(io::stderr().write_all(live::redraw(picture, columns, rows).as_bytes()));
     }
 
-    /// Prints the answer. A reader that has gone, as in `| head`, has seen
-    /// enough; a full disk is an error.
+    /// Prints a command's result to standard output. A closed pipe, as with `| head`, counts as success, but other
+    /// write errors do not.
     pub fn answer(&self, text: &str) -> Exit {
         self.answer_on(text).err().unwrap_or(Exit::Success)
     }
 
-    /// Prints one answer of many. An error ends them; if the reader has gone, the
-    /// command still succeeds.
+    /// Prints part of a command's result. `Err` tells the caller to stop, and holds `Exit::Success` if the pipe was
+    /// closed.
     pub fn answer_on(&self, text: &str) -> Result<(), Exit> {
         self.write(text.as_bytes())
     }
 
-    /// The same for what is not text.
+    /// Writes bytes to standard output. Returns `Err(Exit::Success)` if the pipe was closed.
     pub fn write(&self, bytes: &[u8]) -> Result<(), Exit> {
         let mut stdout = io::stdout().lock();
         match stdout.write_all(bytes).and_then(|()| stdout.flush()) {
@@ -107,7 +106,7 @@ impl Output {
         }
     }
 
-    /// Prints progress. There is nowhere to report a failure.
+    /// Prints a line to standard error. Write errors are ignored, because there is nowhere to report them.
     pub fn say(&self, text: &str) {
         let mut stderr = io::stderr().lock();
         if stderr.write_all(text.as_bytes()).is_ok() && !text.ends_with('\n') {
@@ -126,7 +125,7 @@ impl Output {
         self.say(&self.with_help(&self.progress.mind("warning: "), what, Some(help)));
     }
 
-    /// An error as text, without a line break at its end.
+    /// Formats an error and its help text, without a trailing newline.
     pub fn error_text(&self, what: &str, help: Option<&str>) -> String {
         self.with_help(&self.progress.bad("error: "), what, help)
     }
@@ -137,7 +136,7 @@ impl Output {
         self.progress.wrap(label, 2, &self.with_commands(what)) + &help.unwrap_or_default()
     }
 
-    /// Prints an error of the API server.
+    /// Prints a Kubernetes error and returns the matching exit code.
     pub fn cluster_error(&self, error: &kubernetes::Error) -> Exit {
         self.error(&error.to_string(), error.help());
         match error {
@@ -147,9 +146,11 @@ impl Output {
     }
 }
 
-/// The order of decision: flag, `NO_COLOR`, `CLICOLOR_FORCE` or `FORCE_COLOR`,
-/// `TERM`, `CLICOLOR`, terminal, and last the logs of CI systems that show
-/// colour. <https://no-color.org>, <https://bixense.com/clicolors/>
+/// Decides whether to use colour.
+///
+/// In order of precedence, this checks the flag, `NO_COLOR`, `CLICOLOR_FORCE` or `FORCE_COLOR`, `TERM` and
+/// `CLICOLOR`. The default is to use colour on terminals and in CI systems that display it. <https://no-color.org>,
+/// <https://bixense.com/clicolors/>
 fn colored(color: Color, terminal: bool, environment: impl Fn(&str) -> Option<String>) -> bool {
     let set = |name: &str| environment(name).is_some_and(|value| !value.is_empty());
     let is = |name: &str, wanted: &str| environment(name).is_some_and(|value| value == wanted);
@@ -164,7 +165,7 @@ fn colored(color: Color, terminal: bool, environment: impl Fn(&str) -> Option<St
     }
 }
 
-/// The terminal's columns, else `COLUMNS` if it is set, else a hundred.
+/// Returns the terminal's width, falling back to `COLUMNS` and then to 100. The minimum is 40.
 fn width(terminal: bool, environment: impl Fn(&str) -> Option<String>) -> usize {
     let set = environment("COLUMNS").and_then(|text| text.parse().ok());
     let measured = if terminal { terminal_size::terminal_size() } else { None };

@@ -1,7 +1,8 @@
-//! Requests to stop a run: signals, and those of the `apply` of several stacks that has started it.
+//! Receives requests to stop a run, both from signals and from a parent process.
 //!
-//! That parent passes its signals on as lines on standard input, which ends when the parent does. It cannot
-//! send them as signals: a signal to the process group, or from `pkill`, would arrive twice.
+//! When `apply` handles several stacks, it starts a child process for each. The parent forwards signals as lines on
+//! the child's standard input, which closes when the parent exits. If it sent real signals, the child would count a
+//! signal to the process group, or one from `pkill`, twice.
 
 use std::{
     io,
@@ -13,12 +14,13 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use super::signal::{Signals, TERMINATE};
 use crate::{cli::exit::Exit, clients::input, value::limit};
 
-/// Where the requests of a parent go, once a run listens.
+/// The channel for stop requests from the parent process. It is connected when a run starts listening.
 #[derive(Default)]
 pub struct Parent(Arc<OnceLock<UnboundedSender<u8>>>);
 
 impl Parent {
-    /// Follows standard input. Until [`Requests::listen`], a request ends the process, as a signal does.
+    /// Starts a thread that reads stop requests from standard input. Until [`Requests::listen`] is called, a
+    /// request exits the process, as a signal would.
     pub fn follow() -> Self {
         let listener = Arc::new(OnceLock::<UnboundedSender<u8>>::new());
         let parent = Parent(listener.clone());
@@ -32,7 +34,8 @@ impl Parent {
     }
 }
 
-/// The end of a parent counts as a first request, but never as a further one.
+/// Reports each signal number that the parent sends. If the input closes before any arrive, reports SIGTERM. The
+/// parent's exit thus stops the run, but never escalates a stop that is already under way.
 fn read(from: impl io::Read, mut request: impl FnMut(u8)) {
     let signals = input::lines(from, limit::ANSWER).map_while(|line| line.ok()?.trim().parse().ok());
     if signals.map(&mut request).count() == 0 {
@@ -40,23 +43,23 @@ fn read(from: impl io::Read, mut request: impl FnMut(u8)) {
     }
 }
 
-/// The requests that a run gets. One that arrives both as a signal and from the parent counts once.
+/// A run's stop requests. A request that arrives both as a signal and from the parent counts once.
 pub struct Requests {
     signals: Signals,
     of_parent: UnboundedReceiver<u8>,
-    /// How many more signals have arrived than requests of the parent.
+    /// The number of signals received directly, minus the number forwarded by the parent.
     lead: i32,
 }
 
 impl Requests {
-    /// Starts listening. After this, a request no longer ends the process.
+    /// Starts listening. From now on, a stop request no longer exits the process.
     pub fn listen(parent: &Parent) -> Self {
         let (sender, of_parent) = unbounded_channel();
         parent.0.get_or_init(|| sender);
         Requests { signals: Signals::listen(), of_parent, lead: 0 }
     }
 
-    /// The signal of the next one.
+    /// Waits for the next stop request and returns its signal number.
     pub async fn next(&mut self) -> u8 {
         loop {
             let (signal, side) = tokio::select! {
@@ -73,7 +76,7 @@ impl Requests {
         }
     }
 
-    /// See [`Signals::skip_echo`].
+    /// Discards duplicate signals. See [`Signals::skip_echo`].
     pub async fn skip_echo(&mut self) {
         if self.signals.skip_echo().await && self.lead < 0 {
             self.lead += 1;

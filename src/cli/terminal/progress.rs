@@ -1,5 +1,4 @@
-//! A run's events as they happen: the current step and the members on a terminal, plain lines
-//! elsewhere, JSON if requested.
+//! Shows a run's progress: as a live display on a terminal, as plain lines in a log, or as JSON with `--json`.
 
 use std::{
     cell::{Cell, RefCell},
@@ -23,27 +22,27 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-/// Shows events.
+/// Displays the events of one run.
 pub struct Progress {
     output: Output,
     form: Form,
     /// Whether the run destroys or releases the stack.
     end: Option<Ending>,
     step: RefCell<Option<Running>>,
-    /// The members, and when they were asked.
+    /// The latest member statuses, and when they were fetched.
     members: RefCell<(Vec<MemberStatus>, Instant)>,
     throttle: Throttle,
-    /// The way back, if the run leaves the cluster down.
+    /// Set if the run stops early and leaves the cluster unavailable.
     outage: Cell<Option<Option<WayBack>>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Form {
-    /// A picture below the lines of the finished steps.
+    /// A live display, redrawn below the list of finished steps.
     Live,
-    /// A line for each change.
+    /// Plain lines, for logs.
     Lines,
-    /// A JSON object a line, on standard output.
+    /// One JSON object per line, on standard output.
     Json,
 }
 
@@ -56,7 +55,7 @@ struct Running {
 }
 
 impl Progress {
-    /// Chooses by flag and terminal.
+    /// Uses JSON if requested, a live display if the terminal supports it, and plain lines otherwise.
     pub fn new(output: &Output, json: bool, end: Option<Ending>) -> Self {
         let form = match (json, output.live) {
             (true, _) => Form::Json,
@@ -99,7 +98,7 @@ impl Progress {
         }
     }
 
-    /// Keeps track of the running step, and returns how long it has taken.
+    /// Updates the tracked state from an event, and returns how long the current step has been running.
     fn follow(&self, event: &Event) -> Duration {
         let mut step = self.step.borrow_mut();
         let elapsed = step.as_ref().map_or(Duration::ZERO, |step| step.began.elapsed());
@@ -121,13 +120,15 @@ impl Progress {
         elapsed
     }
 
-    /// Prints a message in between the events.
+    /// Clears the live display and prints a message.
     pub fn say(&self, text: &str) {
         self.erase();
         self.output.say(text);
     }
 
-    /// Keeps the picture current, if there is one. What it reads is only shown: steps do their own checks.
+    /// Polls the members and redraws the live display, if there is one. Never returns.
+    ///
+    /// The statuses are for display only. Steps do their own checks.
     pub async fn refresh(&self, reader: &Reader, desired: &Desired) -> Infallible {
         if self.form != Form::Live {
             return pending().await;
@@ -165,14 +166,14 @@ impl Progress {
         self.output.draw(&picture);
     }
 
-    /// Makes room for other output.
+    /// Clears the live display so that other text can be printed.
     pub fn erase(&self) {
         if self.form == Form::Live {
             self.output.draw("");
         }
     }
 
-    /// Shows the end. `flags` are those that a command needs to resume.
+    /// Prints the run's final report. `flags` are added to the suggested command for resuming the run.
     pub fn end(self, report: &Report, plan: &Plan, target: &str, flags: &str, clients: Option<Clients>) {
         let clients = clients.filter(|_| {
             report.outcome == Outcome::Completed && report.left.is_empty() && plan.intended.end.is_none()
@@ -203,10 +204,10 @@ impl Progress {
     }
 }
 
-/// What a completed run says to those who connect to the cluster.
+/// The connection details that are printed after a completed run.
 pub struct Clients {
     pub address: String,
-    /// The command that tries their way, if that is new.
+    /// A command that tests the clients' network path, if that path is new.
     pub probe: Option<String>,
 }
 

@@ -1,5 +1,4 @@
-//! The signals that ask to stop: Ctrl-C, Ctrl-\, SIGTERM, and a terminal that
-//! closes. None may end the process before it has cleaned up.
+//! Catches Ctrl-C, Ctrl-\, SIGTERM and SIGHUP, so that the process can clean up before it exits.
 
 use std::{future::poll_fn, task::Poll, time::Duration};
 
@@ -10,20 +9,20 @@ use crate::cli::process::{BY_KEYS, HANG_UP};
 /// The number of SIGTERM.
 pub const TERMINATE: u8 = 15;
 
-/// Nobody presses a key twice within this time.
+/// Signals this close together are duplicates, because nobody presses a key twice so quickly.
 const ECHO: Duration = Duration::from_millis(50);
 
-/// The signals that ask to stop, by number.
+/// A listener for each stop signal, paired with its signal number.
 pub struct Signals(Vec<(u8, Signal)>);
 
 impl Signals {
-    /// Begins to listen; from here on none of them ends the process by itself.
+    /// Installs the handlers. From now on, these signals no longer terminate the process.
     pub fn listen() -> Self {
         let listen = |number: u8| Some((number, signal(SignalKind::from_raw(number.into())).ok()?));
         Signals(BY_KEYS.into_iter().chain([TERMINATE, HANG_UP]).filter_map(listen).collect())
     }
 
-    /// The number of the next one.
+    /// Waits for the next signal and returns its number.
     pub async fn next(&mut self) -> u8 {
         poll_fn(|context| {
             for (number, signal) in &mut self.0 {
@@ -36,8 +35,10 @@ impl Signals {
         .await
     }
 
-    /// Drops those that follow another at once, and says whether there were any. `timeout` sends its signal
-    /// to the command, and then to the process group.
+    /// Discards signals for a short time, and returns true if any arrived.
+    ///
+    /// Call this after receiving a signal. The `timeout` command sends its signal twice: once to the process and
+    /// once to the process group.
     pub async fn skip_echo(&mut self) -> bool {
         let (end, mut has_arrived) = (tokio::time::Instant::now() + ECHO, false);
         while tokio::time::timeout_at(end, self.next()).await.is_ok() {

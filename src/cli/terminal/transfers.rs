@@ -1,4 +1,4 @@
-//! Slow work outside a run: a bar on a terminal, and a line now and then in a log.
+//! Shows the progress of transfers outside a run: as a progress bar on a terminal, or as periodic lines in a log.
 
 use std::{
     cell::Cell,
@@ -12,15 +12,15 @@ use crate::{
     value::transfer::{Transfer, Update},
 };
 
-/// How often a log gets a line about a running transfer.
+/// The minimum interval between log lines about a running transfer.
 const EVERY: Duration = Duration::from_secs(10);
 
-/// Keeps a log from filling with lines about a transfer.
+/// Rate-limits the log lines about a transfer.
 #[derive(Debug, Default)]
 pub struct Throttle(Cell<Option<Instant>>);
 
 impl Throttle {
-    /// Whether this gets a line. The first and the last always do.
+    /// Returns true if this update should be logged. The first and last updates of a transfer always are.
     pub fn is_due(&self, transfer: &Transfer) -> bool {
         let is_due = transfer.is_done() || self.0.get().is_none_or(|last| last.elapsed() >= EVERY);
         if is_due {
@@ -30,7 +30,7 @@ impl Throttle {
     }
 }
 
-/// Erases the bar, also if the work is dropped.
+/// Erases the progress bar when dropped, so that a cancelled transfer does not leave it on screen.
 struct Bar<'a>(&'a Output, Cell<bool>);
 
 impl Bar<'_> {
@@ -47,7 +47,7 @@ impl Drop for Bar<'_> {
     }
 }
 
-/// Runs the work, and shows how far it has got.
+/// Awaits `work` while displaying its progress.
 pub async fn shown<T>(work: impl Future<Output = T>, output: &Output) -> T {
     let (throttle, bar) = (Throttle::default(), Bar(output, Cell::new(false)));
     let show = |update: Update| {

@@ -1,4 +1,4 @@
-//! What `status` knows of clusters: a table of all, and then each one.
+//! Renders `status` as HTML: an overview table, followed by a section for each cluster.
 
 use jiff::Timestamp;
 use maud::{Markup, html};
@@ -18,19 +18,19 @@ use crate::{
     report::status::{ClusterStatus, MemberStatus, PendingState, State},
 };
 
-/// A file, and the status of its stack or why there is none.
+/// A stack file's name, with either the stack's status or an error message.
 type OfFile<'a> = (&'a str, Result<&'a ClusterStatus, String>);
 
-/// The same, and the context that the file names.
+/// A stack file's name, the stack's status or an error message, and the kubeconfig context that the file sets.
 type Row<'a> = (&'a str, Result<&'a ClusterStatus, String>, Option<&'a str>);
 
-/// The clusters as a page, those that need somebody first.
+/// Renders the status of the clusters as an HTML page. Clusters that need attention come first.
 pub fn clusters(all: &[OfFile<'_>], made_at: Timestamp) -> String {
     let rows: Vec<Row<'_>> = all.iter().map(|(file, status)| (*file, status.clone(), None)).collect();
     in_contexts(&rows, made_at)
 }
 
-/// The same with their contexts.
+/// Like `clusters`, but also shows each cluster's kubeconfig context.
 pub(crate) fn in_contexts(all: &[Row<'_>], made_at: Timestamp) -> String {
     let mut sorted: Vec<&Row<'_>> = all.iter().collect();
     sorted.sort_by_key(|row| tone(row));
@@ -105,7 +105,7 @@ fn line(index: usize, row: &Row<'_>, has_contexts: bool) -> Markup {
     html! { tr {
         th scope="row" { a href=(anchor) { (status.stack) } " " small { (status.namespace) } }
         (context)
-        // The rest is in its own section.
+        // The details after the colon appear in the cluster's own section.
         td { (badge(tone(row), health(status, PLAIN).split(':').next().unwrap_or_default())) }
         td { (members(status)) }
         td { (version) }
@@ -119,7 +119,7 @@ fn backup(status: &ClusterStatus) -> String {
     status.last_backup.map_or_else(|| "-".to_owned(), when)
 }
 
-/// The database that is nearest to its quota.
+/// Renders a usage gauge for the member whose database is closest to its quota.
 fn fullest(members: &[MemberStatus]) -> Markup {
     let share = |member: &MemberStatus| {
         let quota = i64::try_from(member.quota?).ok().filter(|quota| *quota > 0)?;
@@ -169,7 +169,7 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
     } }
 }
 
-/// On a phone, each member is a card.
+/// Renders the table of members. On narrow screens, the style sheet turns each row into a card.
 fn table(members: &[MemberStatus]) -> Markup {
     let in_a_sentence = |title: &str| match title {
         "ID" => title.to_owned(),

@@ -1,4 +1,5 @@
-//! Members as a row of dots. Colour is never the only difference, and the same is there in words.
+//! Draws members as a row of SVG dots. For accessibility, each picture has a text label and does not rely on colour
+//! alone.
 
 use maud::{Markup, html};
 
@@ -10,8 +11,7 @@ use crate::{
 
 const STEP: usize = 22;
 
-/// The members of a cluster: the leader has a ring, a learner is small, one that is not healthy is
-/// crossed out.
+/// Draws a dot for each member. The leader has a ring, learners are smaller, and unhealthy members are crossed out.
 pub fn members(status: &ClusterStatus) -> Markup {
     let all = &status.members;
     let words = match (status.voters_up, status.quorum) {
@@ -36,7 +36,7 @@ fn dot(index: usize, member: &MemberStatus) -> Markup {
     }
 }
 
-/// Voters after a step: those that the quorum needs, and those that can be lost.
+/// Draws the voters after a step, showing how many the quorum needs and how many more can fail.
 pub fn tally(Tally { voters, quorum, can_lose }: Tally) -> Markup {
     let spare = quorum + can_lose;
     let class = |index: usize| match index {
@@ -64,7 +64,7 @@ fn row(count: usize, words: &str, dots: &Markup) -> Markup {
     }
 }
 
-/// How full something is, in percent.
+/// Draws a bar that is `percent` full. From 80%, the bar has the colour of an unhealthy member.
 pub fn gauge(percent: i64, words: &str) -> Markup {
     let percent = percent.clamp(0, 100);
     let class = if percent >= 80 { "down" } else { "up" };

@@ -1,4 +1,4 @@
-//! Plans: what changes, what that costs, and the steps with the voters at each.
+//! Renders plans as HTML, with their changes, costs and steps.
 
 use jiff::Timestamp;
 use maud::{Markup, html};
@@ -21,7 +21,7 @@ use crate::{
     report::{in_numbers, needed, unread},
 };
 
-/// The plans as a page.
+/// Renders the plans as one HTML page.
 pub fn plans(all: &[Saved], made_at: Timestamp) -> String {
     let title = match all {
         [one] => format!("{} · plan", one.name()),
@@ -107,7 +107,7 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
     }
 }
 
-/// A line from top to bottom, with the voters at each step.
+/// Renders the steps as a vertical timeline, with the voters after each membership step.
 fn steps(plan: &Plan) -> Markup {
     let lowest = lowest(plan);
     html! {
@@ -139,7 +139,7 @@ fn object(plan: &Plan, change: &Change) -> Markup {
         Verb::Delete => (Tone::Bad, "delete"),
     };
     let cost = cost_of(plan, change);
-    // The first line names the object.
+    // Skip the header line, because the summary already names the object.
     let lines = changed_lines(change).into_iter().skip(1);
     html! {
         details {

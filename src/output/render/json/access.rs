@@ -1,4 +1,4 @@
-//! What happens to etcd's own users and roles, for a program.
+//! Converts changes to etcd's users and roles to the plan's JSON format.
 
 use super::{
     change::{NO_OP, actions},
@@ -6,7 +6,7 @@ use super::{
 };
 use crate::plan::{self, Subject};
 
-/// One change, or a role or user of others.
+/// Converts one access change. A role or user that the stack does not manage gets the action `no-op`.
 pub fn change(one: &plan::AccessChange) -> AccessChange {
     let plan::AccessChange { of, verb, detail } = one.clone();
     let (kind, name) = match of {

@@ -1,4 +1,4 @@
-//! What happens to each object, with the names of Terraform's JSON plan.
+//! Builds `resource_changes`, which describes the change to each object in the format of Terraform's JSON plan.
 
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -139,7 +139,7 @@ pub struct From {
     pub fields: Vec<String>,
 }
 
-/// Every object: those that change, claims whose data is deleted, and the rest.
+/// Lists the changed objects, then the PVCs whose data is deleted, then the unchanged objects.
 pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
     let changed = plan.changes.iter().map(|one| changed(plan, one));
     let gone = deleted.iter().map(|one| gone(plan, one));
@@ -150,11 +150,11 @@ pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
     changed.chain(gone).chain(unchanged).collect()
 }
 
-/// The semantics of the first release's plans.
+/// The value of `basis.semantics` in plans saved by the first release.
 const FIRST_RELEASE: u32 = 4;
 
-/// An object that steps change, although the plan lists it as unchanged: the first release saved
-/// its plans that way.
+/// Reports an update for an object that is listed as unchanged even though a step applies it. The first release
+/// saved its plans that way.
 fn changed_by_steps(plan: &Plan, object: &Object) -> ResourceChange {
     let key = &object.key;
     let diff = Diff { after: shown(key.kind, &object.body), ..nothing(key, actions(Verb::Update)) };
@@ -168,7 +168,7 @@ fn changed_by_steps(plan: &Plan, object: &Object) -> ResourceChange {
 pub(super) const NO_OP: &[&str] = &["no-op"];
 const RECREATE: &[&str] = &["delete", "create"];
 
-/// The same in Terraform's words.
+/// Translates a verb to Terraform's `actions` list.
 pub(super) fn actions(verb: Verb) -> &'static [&'static str] {
     match verb {
         Verb::Create => &["create"],
@@ -179,7 +179,7 @@ pub(super) fn actions(verb: Verb) -> &'static [&'static str] {
     }
 }
 
-/// An object with nothing but what happens to it.
+/// Builds an entry from an object's key and diff, with defaults that the caller can override.
 fn resource(plan: &Plan, key: &ObjectKey, change: Diff) -> ResourceChange {
     ResourceChange {
         address: key.to_string(),
@@ -201,7 +201,7 @@ fn resource(plan: &Plan, key: &ObjectKey, change: Diff) -> ResourceChange {
     }
 }
 
-/// What happens to an object whose content does not matter.
+/// Builds a diff that lists the actions but omits the object's content.
 fn nothing(key: &ObjectKey, actions: &'static [&'static str]) -> Diff {
     Diff {
         actions,
@@ -267,8 +267,8 @@ fn field(change: &Change, one: &FieldChange) -> Field {
     }
 }
 
-/// The keys that lead to a field: by the names of list items, or as the server
-/// shows a foreign field.
+/// Splits a field path into its keys. `field` may identify list items by name, or use the API server's notation for
+/// conflicts. A path that cannot be resolved is returned as a single key.
 fn path(change: &Change, field: &str) -> Vec<Value> {
     let bodies = || [Some(&change.after), change.before.as_ref()].into_iter().flatten();
     let owned = || {
@@ -279,8 +279,9 @@ fn path(change: &Change, field: &str) -> Vec<Value> {
     bodies().find_map(|body| plan::keys(body, field)).or_else(owned).unwrap_or_else(|| vec![json!(field)])
 }
 
-/// A body without what only the server cares about. A Secret never has values at
-/// this point; if one ever does, they are masked here.
+/// Returns an object's body without its status and server-maintained metadata.
+///
+/// A Secret should have no values at this point, but any that it has are masked as a precaution.
 fn shown(kind: Kind, body: &Value) -> Value {
     let mut body = plan::stable(body);
     for field in SECRET.iter().filter(|_| kind == Kind::Secret) {
@@ -290,30 +291,30 @@ fn shown(kind: Kind, body: &Value) -> Value {
     body
 }
 
-/// Where a Secret keeps its values.
+/// The fields that hold a Secret's values.
 const SECRET: [&str; 2] = ["data", "stringData"];
 
 fn is_secret(kind: Kind, field: &str) -> bool {
     kind == Kind::Secret && SECRET.iter().any(|secret| field.starts_with(secret))
 }
 
-/// What is shown instead of a value.
+/// Returns the placeholder for a secret value.
 fn masked() -> Value {
     json!({ "$sensitive": true })
 }
 
-/// Which parts are secret, if the object exists.
+/// Returns the value for `before_sensitive` or `after_sensitive`, which marks a Secret's data as sensitive.
 fn sensitive(key: &ObjectKey, is_there: bool) -> Value {
     if key.kind == Kind::Secret && is_there { json!({ "data": true }) } else { json!(false) }
 }
 
-/// The fields of an object that are taken from other managers.
+/// Lists the object's fields that the plan takes from other field managers.
 fn forces(plan: &Plan, key: &ObjectKey) -> Vec<Taken> {
     let taken = plan::forces(plan, key).into_iter();
     taken.map(|one| Taken { field: one.field, manager: one.manager }).collect()
 }
 
-/// Who created it, if it is adopted.
+/// Returns the previous field managers of an adopted object, or `None` if the change is not an adoption.
 fn adopting(change: &Change) -> Option<Vec<From>> {
     let one = |one: &Predecessor| From {
         from_manager: one.manager.clone(),
@@ -323,7 +324,7 @@ fn adopting(change: &Change) -> Option<Vec<From>> {
     (change.verb == Verb::Adopt).then(|| change.adopting.iter().map(one).collect())
 }
 
-/// A claim whose data is deleted.
+/// Builds the entry for a PVC whose data is deleted.
 fn gone(plan: &Plan, claim: &Deleted) -> ResourceChange {
     let Deleted { key, recreated } = claim;
     let actions: &[&str] = if *recreated { RECREATE } else { &["delete"] };

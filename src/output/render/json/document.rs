@@ -1,5 +1,5 @@
-//! The types behind the JSON of a plan. The published schema is generated from
-//! them, and these comments are its descriptions.
+//! The types that define a plan's JSON format. The published schema is generated from these types, and their doc
+//! comments become its descriptions.
 
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -90,7 +90,7 @@ pub struct Document {
 }
 
 impl Document {
-    /// The document for a file of which nothing else is known.
+    /// Creates a document that contains only the file name and the version numbers.
     pub fn of_file(file: &str) -> Self {
         Document {
             format_version: FORMAT_VERSION,
@@ -370,12 +370,12 @@ pub struct Diagnostic {
 }
 
 impl Diagnostic {
-    /// A diagnostic that blocks the plan.
+    /// Creates a diagnostic that blocks the plan.
     pub fn error(code: &str, summary: String, detail: Option<String>) -> Self {
         Diagnostic { code: code.to_owned(), summary, detail, ..Diagnostic::default() }
     }
 
-    /// One that does not.
+    /// Creates a diagnostic that does not block the plan.
     pub fn warning(code: &str, summary: String) -> Self {
         Diagnostic { severity: Severity::Warning, ..Diagnostic::error(code, summary, None) }
     }

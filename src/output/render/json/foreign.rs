@@ -1,9 +1,9 @@
-//! A foreign field, for a program.
+//! Converts foreign fields to the plan's JSON format.
 
 use super::document::{ForeignField, Severity};
 use crate::plan::Foreign;
 
-/// One for a program, which also gets those that block the plan.
+/// Converts one foreign field. A dangerous field is an error, or a warning if the stack file tolerates it.
 pub fn foreign(one: &Foreign) -> ForeignField {
     let Foreign { key, field, path, manager, operation, time, value, tolerated, lost, danger, .. } =
         one.clone();

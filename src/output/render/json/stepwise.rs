@@ -1,12 +1,12 @@
-//! Objects that are as wanted, except for what steps change as members come and go: the
-//! StatefulSet's replicas and the bootstrap list, for example.
+//! Finds the objects that change only because members join or leave, such as a StatefulSet whose replica count
+//! changes.
 
 use crate::{
     plan::{Action, Plan, Step, Verb},
     value::object::{Object, ObjectKey},
 };
 
-/// How many there are. Only the steps that move members have a tally.
+/// Counts the existing objects that only membership steps update. A membership step is one with a voter tally.
 pub fn count(plan: &Plan) -> usize {
     let updated = plan.changes.iter().filter(|change| change.verb == Verb::Update).map(|change| &change.key);
     let only_by_moves =
@@ -14,7 +14,7 @@ pub fn count(plan: &Plan) -> usize {
     updated.filter(only_by_moves).chain(&plan.unchanged).filter(|key| last_sent(plan, key).is_some()).count()
 }
 
-/// An object as the last step that applies it leaves it.
+/// Returns the last version of the object that the plan applies, or `None` if no step applies it.
 pub fn last_sent<'a>(plan: &'a Plan, key: &ObjectKey) -> Option<&'a Object> {
     plan.steps.iter().rev().find_map(|step| sent(step, key))
 }

@@ -1,5 +1,4 @@
-//! What to watch out for, in boxes that stand out: what is permanently deleted,
-//! what blocks the plan, and warnings. GitHub draws no box inside a folded part.
+//! Renders the highlighted boxes for deletions, downtime, errors and warnings, in GitHub's alert syntax.
 //! <https://docs.github.com/en/get-started/writing-on-github/getting-started-with-writing-and-formatting-on-github/basic-writing-and-formatting-syntax#alerts>
 
 use serde_json::Value;
@@ -11,21 +10,21 @@ use crate::{
     report::{needed, unread},
 };
 
-/// How many items of a list are shown.
+/// The maximum number of list items to show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MaxItems(pub usize);
 
 impl MaxItems {
-    /// Where there is plenty of room.
+    /// The normal limit.
     pub const ALL: MaxItems = MaxItems(50);
-    /// Where there is little room.
+    /// The limit when the text has to be shortened.
     pub const FEW: MaxItems = MaxItems(3);
 }
 
-/// How many names are listed before the rest is only counted.
+/// The maximum number of names listed before "and N more".
 const NAMES: usize = 20;
 
-/// How urgent it is.
+/// The severity of an alert.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     Caution,
@@ -33,16 +32,16 @@ enum Kind {
     Note,
 }
 
-/// How it stands out.
+/// How an alert is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Frame {
-    /// A box.
+    /// As a GitHub alert box.
     Box,
-    /// None: inside a folded part.
+    /// As text under a bold label, because GitHub does not draw alert boxes inside `<details>`.
     Folded,
 }
 
-/// A list that stands out.
+/// Renders an alert with an optional heading and a list. Returns an empty string if it has neither.
 fn alert(frame: Frame, kind: Kind, first: Option<String>, items: &[String]) -> String {
     if first.is_none() && items.is_empty() {
         return String::new();
@@ -72,7 +71,7 @@ fn alert(frame: Frame, kind: Kind, first: Option<String>, items: &[String]) -> S
     format!("{}\n\n", quoted.join("\n"))
 }
 
-/// The first of a list, and how many more there are.
+/// Truncates a list, and appends "and N more" if any items were dropped.
 pub fn first(mut items: Vec<String>, MaxItems(most): MaxItems) -> Vec<String> {
     let more = items.len().saturating_sub(most);
     items.truncate(most);
@@ -80,13 +79,12 @@ pub fn first(mut items: Vec<String>, MaxItems(most): MaxItems) -> Vec<String> {
     items
 }
 
-/// Names as code; the rest of a long list is only counted.
+/// Formats names as comma-separated code spans, truncating a long list.
 fn names(all: &[String]) -> String {
     first(all.iter().map(|name| code(&clipped(name, 100))).collect(), MaxItems(NAMES)).join(", ")
 }
 
-/// What the plan deletes, when the cluster is unavailable, and how few members may
-/// fail in the meantime.
+/// Renders an alert about the plan's deletions, its downtime, and the step with the lowest fault tolerance.
 pub fn costs(plan: &Plan, frame: Frame) -> String {
     let needed = needed(plan);
     let mut items = Vec::new();
@@ -134,7 +132,7 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
     alert(frame, kind, None, &items)
 }
 
-/// The reasons that block the plan, with the details of each.
+/// Renders an alert with the reasons that block the plan. Returns an empty string if there are none.
 pub fn blocked(plan: &Plan, frame: Frame, most: MaxItems) -> String {
     if plan.is_applicable() {
         return String::new();
@@ -149,7 +147,7 @@ pub fn blocked(plan: &Plan, frame: Frame, most: MaxItems) -> String {
 fn reason(blocked: &Blocked) -> String {
     let Blocked { code: id, reason, facts, help, key: _, contested: _ } = blocked;
     let facts = facts.iter().map(|Fact { label, text }| {
-        // A flag is meant to be copied.
+        // Keep a flag and its value in one code span, so that they are easy to copy.
         let text = if text.starts_with("--") { code(text) } else { words(text) };
         format!("- {}: {text}", words(label))
     });
@@ -158,27 +156,26 @@ fn reason(blocked: &Blocked) -> String {
     lines.chain(facts.take(20)).chain(help).collect::<Vec<_>>().join("\n")
 }
 
-/// Words in bold. Markdown would turn an empty `****` into a horizontal line.
+/// Escapes the text and makes it bold. Empty text gets a placeholder, because `****` is a horizontal rule.
 fn bold(text: &str) -> String {
     let words = words(text);
     if words.is_empty() { "(no reason)".to_owned() } else { format!("**{words}**") }
 }
 
-/// What a reviewer should know.
+/// Renders the plan's warnings as a note.
 pub fn warnings(plan: &Plan, frame: Frame, most: MaxItems) -> String {
     let items = plan.warnings.iter().map(|warning| words(warning)).chain(plan_again(plan)).collect();
     alert(frame, Kind::Note, None, &first(items, most))
 }
 
-/// Why there is no plan: the errors in the file, or why the cluster could not be
-/// read.
+/// Renders an alert that explains why planning failed, such as an invalid stack file or an unreachable cluster.
 pub fn no_plan(diagnostics: &[Value], frame: Frame, most: MaxItems) -> String {
     let errors = diagnostics.iter().filter(is_error).map(diagnostic).collect();
     let headline = "**Planning failed.** Nothing was changed.".to_owned();
     alert(frame, Kind::Caution, Some(headline), &first(errors, most))
 }
 
-/// A warning is not why planning failed.
+/// Returns true for any diagnostic that is not a warning.
 pub fn is_error(diagnostic: &&Value) -> bool {
     diagnostic["severity"] != "warning"
 }
@@ -196,7 +193,7 @@ fn diagnostic(one: &Value) -> String {
     lines.join("\n")
 }
 
-/// What happened to the plan: a sentence, and what was reported.
+/// Renders a status update for a plan: an optional sentence, followed by output lines in a code block.
 pub fn news(detail: Option<&str>, lines: &[String], most: MaxItems) -> String {
     let detail = detail.map(|detail| format!("{}\n\n", words(detail))).unwrap_or_default();
     let shown: Vec<String> = lines.iter().map(|line| clipped(line, 400)).collect();

@@ -1,7 +1,7 @@
-//! Plans that say the same about different stacks, as after a change to a shared file.
+//! Groups plans that make the same change to different stacks, for example after a shared file was edited.
 //!
-//! Plans are compared by their whole text, and by the values that it hides or summarizes. The only
-//! exceptions are in [`DIFFERENCES`].
+//! The comparison covers each plan's full Markdown text, plus the values that the text masks or summarizes.
+//! [`DIFFERENCES`] lists what it ignores.
 
 use serde_json::json;
 
@@ -15,10 +15,10 @@ use crate::{
     plan::{Change, Cost, Outcome, Plan, Source, Verb},
 };
 
-/// What plans of one group may differ in.
+/// Tells the reviewer how the plans in one group may differ.
 pub const DIFFERENCES: &str = "their names (also inside values), the state of etcd, the order of restarts, passed checks, and fields that others keep";
 
-/// Groups plans, and keeps their order within each group and among the first of each.
+/// Groups equivalent plans. Groups are ordered by their first plan, and plans keep their order within a group.
 pub fn groups<'t, 'a>(told: &'t [Told<'a>]) -> Vec<Vec<&'t Told<'a>>> {
     let mut groups: Vec<(Gist, Vec<&Told<'_>>)> = Vec::new();
     for one in told {
@@ -31,10 +31,11 @@ pub fn groups<'t, 'a>(told: &'t [Told<'a>]) -> Vec<Vec<&'t Told<'a>>> {
     groups.into_iter().map(|(_, group)| group).collect()
 }
 
-/// What a plan says, and the names by which it says so.
+/// A plan in the form that is used to compare it with other plans.
 struct Gist {
     text: String,
-    /// Its file, namespace and stack: a later one may be a part of an earlier one.
+    /// The file name, namespace and stack name. They are matched in this order, because the first two may contain
+    /// the later ones.
     names: [String; 3],
 }
 
@@ -54,7 +55,7 @@ impl Gist {
         Gist { text, names }
     }
 
-    /// Whether the texts are equal, except where each has its own name as a whole word.
+    /// Compares the two texts, treating the stacks' respective names as equal where they appear as whole words.
     fn is_like(&self, other: &Gist) -> bool {
         let (mut one, mut two, mut begins_word) = (self.text.as_str(), other.text.as_str(), true);
         loop {
@@ -74,12 +75,12 @@ impl Gist {
     }
 }
 
-/// The rest of a text that begins with this word.
+/// Strips `word` from the start of `text`. Returns `None` unless it matches a whole, non-empty word.
 fn after<'t>(text: &'t str, word: &str) -> Option<&'t str> {
     text.strip_prefix(word).filter(|rest| !word.is_empty() && !rest.starts_with(char::is_alphanumeric))
 }
 
-/// What the stack asks for, whether or not the text shows it. This is only compared.
+/// Concatenates the values that the stack changes, including masked ones. The result must never be displayed.
 fn unseen(plan: &Plan) -> String {
     let of_change = |change: &Change| match change.verb {
         Verb::Create => change.wanted.to_string(),
@@ -98,7 +99,7 @@ fn without_differences(plan: &mut Plan) {
     plan.against.iter_mut().for_each(|against| against.file.clear());
     plan.checks.retain(|check| check.outcome != Outcome::Pass);
     plan.foreign.retain(|field| field.lost || !plan.blocked.is_empty());
-    // The leader restarts last.
+    // The leader restarts last, so the restart order varies between otherwise identical plans.
     for step in &mut plan.steps {
         if let [Cost::Restart { member }] = step.costs.as_slice() {
             step.title = step.title.replace(member, "a member");

@@ -1,5 +1,6 @@
-//! What differs, as a diff that GitHub and GitLab colour: they look at the first
-//! column, where `!` has a colour and `~` does not.
+//! Renders an object's changes as a diff.
+//!
+//! GitHub and GitLab colour each line by its first character. Modified fields use `!`, because `~` gets no colour.
 
 use serde_json::Value;
 
@@ -14,12 +15,12 @@ use crate::{
     plan::{Change, FieldChange, Source, Verb},
 };
 
-/// Columns after which a line is cut.
+/// The number of characters at which lines are truncated in a shortened diff.
 const CUT: usize = 160;
-/// Columns that a value may have in one line.
+/// The line width above which a nested value is split across several lines.
 const WIDE: usize = 100;
 
-/// An object and what differs in it.
+/// Returns the diff for one object, starting with a header line that names the object.
 pub fn lines(change: &Change, level: Level) -> Vec<String> {
     let mut lines = vec![format!("@@ {} @@", change.key)];
     match level {
@@ -33,7 +34,7 @@ pub fn lines(change: &Change, level: Level) -> Vec<String> {
     lines
 }
 
-/// What the stack asks for.
+/// Returns the changed fields, except for those set by server defaults or admission control.
 fn asked(change: &Change) -> impl Iterator<Item = &FieldChange> {
     change.fields.iter().filter(|field| matches!(field.source, Source::Stack | Source::Other))
 }
@@ -59,7 +60,7 @@ fn whole(change: &Change) -> Vec<String> {
     lines
 }
 
-/// A new object, in the words that the terminal uses; one line per argument.
+/// Formats one fact about a new object as added lines. Each command-line flag gets its own line.
 fn fact(Fact { name, value }: &Fact) -> Vec<String> {
     match (*name, value.split(" --").collect::<Vec<_>>().as_slice()) {
         ("args", [first, more @ ..]) => {
@@ -83,7 +84,7 @@ fn one_line(field: &FieldChange) -> String {
     format!("{} {}", sign(field), difference(path, before, after))
 }
 
-/// A field in one line, or where its value is too wide for one, part by part.
+/// Formats a changed field as one line, or as several if its value is nested and too wide.
 fn field_lines(field: &FieldChange, remark: &str) -> Vec<String> {
     let field = &masked(field);
     let line = one_line(field);

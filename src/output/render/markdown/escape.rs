@@ -1,37 +1,37 @@
-//! Text of others in Markdown. Nothing in a stack file, a cluster or a
-//! server's error becomes a link, an image, HTML, a mention, a reference, a
-//! command or a heading: it is code, or words that mean nothing else.
+//! Escapes untrusted text for Markdown.
+//!
+//! Text from a stack file, a cluster or a server error must never turn into a link, image, HTML tag, mention,
+//! reference, quick action or heading. Anything that might do so is rendered as code.
 //!
 //! ```text
-//! words   prose: plain words stay, every other one becomes code
-//! code    a name in a line
-//! html    a name where Markdown is not read: within HTML
-//! fence   lines as they are
-//! link    our own, to an address that a CI system gave
+//! words   prose: harmless words are kept, and the rest become code spans
+//! code    a name, as a code span
+//! html    a name inside an HTML tag, where Markdown is not parsed
+//! fence   lines, as a fenced code block
+//! link    a link to a URL provided by the CI system
 //! ```
 //!
-//! Why code, and not backslashes: GitHub and GitLab look for mentions and
-//! references in the finished HTML, where a backslash is gone; in code they do
-//! not look. <https://github.com/github/cmark-gfm/issues/181>
+//! Backslash escapes are not enough. GitHub and GitLab look for mentions and references in the rendered HTML, where
+//! the backslashes are gone, but they skip code. <https://github.com/github/cmark-gfm/issues/181>
 //!
-//! What they look for:
-//! - `@name`, `@org/team`, `#123`, `GH-123`, `owner/name#123`, `name@commit`,
-//!   addresses, and prefixes of a repository's own such as `TICKET-123`:
+//! They recognize these patterns:
+//! - `@name`, `@org/team`, `#123`, `GH-123`, `owner/name#123`, `name@commit`, URLs, and custom autolinks such as
+//!   `TICKET-123`:
 //!   <https://docs.github.com/en/get-started/writing-on-github/working-with-advanced-formatting/autolinked-references-and-urls>
 //! - `!123`, `$123`, `&123`, `~label`, `%milestone`, `[vulnerability:123]`:
 //!   <https://docs.gitlab.com/user/markdown/#gitlab-specific-references>
-//! - `/close` at the beginning of a line, also within a fence of `~`: no line
-//!   begins with a slash, nor with what else may begin something. <https://docs.gitlab.com/user/project/quick_actions/>
-//! - addresses without brackets: <https://github.github.com/gfm/#autolinks-extension->
+//! - Quick actions such as `/close` at the start of a line, even inside a `~~~` block. We therefore indent lines
+//!   that start with a slash or other special character: <https://docs.gitlab.com/user/project/quick_actions/>
+//! - Bare URLs: <https://github.github.com/gfm/#autolinks-extension->
 
 use std::fmt::Write as _;
 
 use crate::value::shell::plain;
 
-/// The most characters of a name or a sentence in a line.
+/// The number of characters at which an inline name or sentence is truncated.
 const LINE: usize = 600;
 
-/// The beginning of a text that is too long, with a mark that it is.
+/// Truncates the text to the given number of characters, and appends `…` if anything was removed.
 pub fn clipped(text: &str, most: usize) -> String {
     match text.char_indices().nth(most) {
         None => text.to_owned(),
@@ -39,15 +39,15 @@ pub fn clipped(text: &str, most: usize) -> String {
     }
 }
 
-/// As one line.
+/// Joins the text into one line, escapes control characters, and limits the length.
 fn line(text: &str) -> String {
     let lines: Vec<String> = text.lines().map(str::trim).filter(|line| !line.is_empty()).map(plain).collect();
     clipped(&lines.join(" "), LINE)
 }
 
-/// A name, as code in a line.
+/// Formats the text as a code span.
 ///
-/// The backticks around it are one more than any run of them in it.
+/// The delimiter has one more backtick than the longest run of backticks in the text.
 /// <https://github.github.com/gfm/#code-spans>
 pub fn code(text: &str) -> String {
     let text = without_long_runs(&line(text), '`');
@@ -60,7 +60,7 @@ pub fn code(text: &str) -> String {
     format!("{ticks}{space}{text}{space}{ticks}")
 }
 
-/// A name, as code within HTML.
+/// Formats the text as an HTML `<code>` element.
 pub fn html(text: &str) -> String {
     let mut escaped = String::new();
     for c in line(text).chars() {
@@ -72,19 +72,17 @@ pub fn html(text: &str) -> String {
     format!("<code>{escaped}</code>")
 }
 
-/// Prose of others. What stands between backticks is code already; of the rest
-/// a word stays what it is if it can mean nothing but itself, and is code
-/// otherwise.
+/// Escapes untrusted prose. Existing code spans and harmless words are kept, and all other words become code spans.
 pub fn words(text: &str) -> String {
     let mut text = line(text);
-    // A cut may have left one backtick of two.
+    // Truncation may have removed a closing backtick.
     if text.ends_with('…') && text.matches('`').count() % 2 == 1 {
         text.push('`');
     }
     tokens(&text).into_iter().map(word).collect::<Vec<_>>().join(" ")
 }
 
-/// The words of a line; what stands between backticks is in one.
+/// Splits a line at spaces, except for spaces between a pair of backticks.
 fn tokens(text: &str) -> Vec<&str> {
     let (mut tokens, mut start, mut quoted) = (Vec::new(), 0, false);
     let last = text.rfind('`');
@@ -103,7 +101,7 @@ fn tokens(text: &str) -> Vec<&str> {
     tokens
 }
 
-/// Punctuation that may stand before and behind a word.
+/// Punctuation around a word, which stays outside the word's code span.
 const BEFORE: [char; 3] = ['(', '"', '\''];
 const BEHIND: [char; 8] = ['.', ',', ':', ';', '?', ')', '"', '\''];
 
@@ -123,7 +121,7 @@ fn word(token: &str) -> String {
         Some(quoted) if !quoted.trim().is_empty() => format!("{before}{}{behind}", code(quoted)),
         _ if core.is_empty() => code(token),
         _ if !is_plain(core) => format!("{before}{}{behind}", code(core)),
-        // `1.` at the beginning of a line is a list.
+        // Markdown reads `1.` at the start of a line as a list item.
         _ if core.chars().all(|c| c.is_ascii_digit()) && behind.starts_with(['.', ')']) => {
             format!("{before}{core}\\{behind}")
         }
@@ -131,15 +129,15 @@ fn word(token: &str) -> String {
     }
 }
 
-/// The word with the bracket behind it that closes one in it.
+/// Puts a trimmed `)` back on `core` if it closes a `(` in the word, as in `f(x)`. `inner` is the untrimmed word.
 fn closed<'a>(inner: &'a str, core: &'a str) -> &'a str {
     let opens = core.matches('(').count() > core.matches(')').count();
     let end = core.len() + usize::from(opens && inner[core.len()..].starts_with(')'));
     &inner[..end]
 }
 
-/// Whether a word can be nothing but a word: letters and digits, hyphens and
-/// points between them.
+/// Returns true if a word is safe without escaping: a number, a date, a time, or an ordinary word that does not
+/// look like a ticket or a commit hash.
 fn is_plain(core: &str) -> bool {
     let number = |core: &str| core.chars().all(|c| c.is_ascii_digit() || c == '.');
     let allowed = core.chars().all(|c| c.is_alphanumeric() || "-'’…".contains(c));
@@ -149,7 +147,7 @@ fn is_plain(core: &str) -> bool {
     number(core) || is_time(core) || allowed && inside && !doubled && !is_ticket(core) && !is_hash(core)
 }
 
-/// `2026-11-20`, `18:25`, `18:25:21`.
+/// Matches dates and times such as `2026-11-20`, `18:25` and `18:25:21`.
 fn is_time(core: &str) -> bool {
     let shaped = |by: char, widths: &[usize]| {
         let parts: Vec<&str> = core.split(by).collect();
@@ -159,19 +157,19 @@ fn is_time(core: &str) -> bool {
     shaped('-', &[4, 2, 2]) || shaped(':', &[2, 2]) || shaped(':', &[2, 2, 2])
 }
 
-/// `GH-123`, `TICKET-123`.
+/// Matches ticket references such as `GH-123` and `TICKET-123`.
 fn is_ticket(core: &str) -> bool {
     core.split('-').skip(1).any(|part| part.starts_with(|c: char| c.is_numeric()))
 }
 
-/// What may be taken for a commit.
+/// Matches words that could be mistaken for a commit hash.
 fn is_hash(core: &str) -> bool {
     core.len() >= 7
         && core.chars().all(|c| c.is_ascii_hexdigit())
         && core.contains(|c: char| c.is_ascii_digit())
 }
 
-/// Lines as they are. The fence is longer than any run of tildes in them.
+/// Formats lines as a fenced code block. The delimiter is longer than any run of tildes in the lines.
 /// <https://github.github.com/gfm/#fenced-code-blocks>
 pub fn fence(language: &str, lines: &[String]) -> String {
     let lines: Vec<String> = lines.iter().map(|line| without_long_runs(&plain(line), '~')).collect();
@@ -186,15 +184,15 @@ pub fn fence(language: &str, lines: &[String]) -> String {
     text + &fence + "\n"
 }
 
-/// A link; `None` where the address holds what no address of a CI system does.
+/// Formats a link. Returns `None` if the URL is not HTTP(S), is too long, or contains unexpected characters.
 pub fn link(label: &str, url: &str) -> Option<String> {
     let fine = |c: char| c.is_ascii_alphanumeric() || "-._~:/?#@!$&*+,;=%".contains(c);
     let web = url.starts_with("https://") || url.starts_with("http://");
     (web && url.len() <= 2000 && url.chars().all(fine)).then(|| format!("[{label}](<{url}>)"))
 }
 
-/// The text with no more than so many of a character in a row: parsers count
-/// those around code up to 80, and tildes of a fence up to 255.
+/// Shortens long runs of one character, which keeps our delimiters short too. Markdown parsers only count up to 80
+/// backticks around a code span, and up to 255 tildes around a code block.
 fn without_long_runs(text: &str, of: char) -> String {
     const LONGEST: usize = 16;
     let mut run = 0;

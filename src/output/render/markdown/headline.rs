@@ -1,4 +1,4 @@
-//! A plan in a line of numbers; and how dangerous it is, to sort several.
+//! Builds the parts of a plan's headline, and rates how dangerous the plan is so that plans can be sorted.
 
 use super::{
     Told,
@@ -13,7 +13,7 @@ use crate::{
     report::{command, reasons},
 };
 
-/// How dangerous a plan is, given what happened to it.
+/// Rates how dangerous a plan is. A failure to apply the plan takes precedence over its content.
 pub fn danger(told: &Told<'_>) -> Danger {
     match &told.saved.content {
         _ if told.news.as_ref().is_some_and(|news| news.stopped) => Danger::Stopped,
@@ -22,7 +22,7 @@ pub fn danger(told: &Told<'_>) -> Danger {
     }
 }
 
-/// The symbol of a plan: for what happened to it, or for how dangerous it is.
+/// Returns the emoji for a plan's status update or, if it has none, for its danger level.
 pub fn symbol(told: &Told<'_>) -> &'static str {
     match (&told.news, danger(told)) {
         (Some(news), _) => news.symbol,
@@ -33,12 +33,13 @@ pub fn symbol(told: &Told<'_>) -> &'static str {
     }
 }
 
-/// The stack, and where it is: `orders → prod-eu / etcd-orders`.
+/// Formats the stack's name, context and namespace: `orders → prod-eu / etcd-orders`.
 pub fn subject(saved: &Saved) -> String {
     subject_as(saved, code)
 }
 
-/// The same with names escaped in another way. A recording does not say in which cluster a stack is.
+/// Like `subject`, but with a custom escape function. Offline plans omit the context, because a recording does not
+/// identify its cluster.
 pub fn subject_as(saved: &Saved, name: fn(&str) -> String) -> String {
     let Some(Made { plan, .. }) = saved.made() else { return name(&saved.file) };
     let (stack, namespace) = (name(&plan.stack), name(&plan.namespace));
@@ -48,7 +49,7 @@ pub fn subject_as(saved: &Saved, name: fn(&str) -> String) -> String {
     }
 }
 
-/// What happened to the plan, and the plan in numbers.
+/// Formats the plan's status, such as "applied", followed by its change counts.
 pub fn outcome(told: &Told<'_>) -> String {
     let are_steps_counted = told.news.as_ref().is_some_and(|news| news.counts_steps);
     let numbers = match &told.saved.content {
@@ -62,7 +63,7 @@ pub fn outcome(told: &Told<'_>) -> String {
     }
 }
 
-/// A plan in numbers, without the zeros.
+/// Formats the plan's non-zero change counts, or says that the plan is blocked or empty.
 fn numbers(plan: &Plan, are_steps_counted: bool) -> String {
     let reasons = count(reasons(plan).len(), "reason");
     match plan {

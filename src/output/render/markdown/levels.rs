@@ -1,61 +1,61 @@
-//! How much of a plan is shown if not all of it fits: the values of the longest
-//! object are dropped first, then those of the next, until only what matters most
-//! is left.
+//! Decides what to leave out when a plan exceeds the length limit.
+//!
+//! The object diffs are shortened first, starting with the longest. After that, whole sections are dropped.
 
-/// How much of the changes of one object is shown.
+/// The level of detail for one object's diff.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// All of it.
+    /// The full diff.
     #[default]
     Whole,
-    /// What the stack changes, a line each, cut where it is long.
+    /// One truncated line per field, without fields set by server defaults or admission control.
     Lines,
-    /// The paths alone.
+    /// Field paths without values.
     Paths,
-    /// How many there are.
+    /// Only the number of changed fields.
     Counted,
 }
 
-/// How much of the rest is shown.
+/// Which sections of the plan are shown. Each variant also omits everything that the previous one omits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rest {
-    /// All of it.
+    /// Shows every section.
     #[default]
     Whole,
-    /// All but foreign fields and checks.
+    /// Omits foreign fields and checks.
     Counted,
-    /// The first steps.
+    /// Shows only the first steps.
     FewSteps,
-    /// No steps and no changes.
+    /// Omits the steps and the diffs.
     NoSteps,
-    /// The first rows and the first reasons.
+    /// Shows only the first table rows, errors and warnings.
     FewRows,
-    /// The headline, what to watch out for, and the footer.
+    /// Omits all table rows, but keeps the alerts.
     Bare,
-    /// The headline.
+    /// Omits the alerts too, leaving little more than the headline and the footer.
     Least,
 }
 
-/// How much of everything is shown.
+/// The level of detail for each part of a plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Levels {
-    /// Of each object that changes.
+    /// One level for each entry in `Plan::changes`.
     pub changes: Vec<Level>,
-    /// Of the rest.
+    /// Which sections are shown.
     pub rest: Rest,
 }
 
-/// How much text the changes of an object are, level by level.
+/// The size of an object's diff in bytes, indexed by `Level`.
 pub type Sizes = [usize; 4];
 
 impl Levels {
-    /// Whether all is shown.
+    /// Returns true if nothing has been shortened.
     pub fn are_whole(&self) -> bool {
         self.rest == Rest::Whole && self.changes.iter().all(|level| *level == Level::Whole)
     }
 
-    /// Drops about as much as is needed, and at least one thing; false if nothing is
-    /// left to drop.
+    /// Shortens the diffs until they have shrunk by the given amount. If they cannot shrink at all, reduces the
+    /// sections by one level instead. Returns false if there is nothing left to drop.
     pub fn shrink(&mut self, sizes: &[Sizes], over: usize) -> bool {
         let mut saved = 0;
         while saved < over {
@@ -72,8 +72,7 @@ impl Levels {
         true
     }
 
-    /// Of the objects that are shown in most detail the widest, and the next
-    /// level of it.
+    /// Picks the longest diff among those shown in the most detail. Returns its index and its next shorter level.
     fn widest(&self, sizes: &[Sizes]) -> Option<(usize, Level)> {
         let most = *self.changes.iter().min()?;
         let less = match most {
@@ -101,7 +100,7 @@ impl Levels {
     }
 }
 
-/// At most this many, in their order. Where there is no room for all, the important ones stay.
+/// Selects up to the given number of items, preferring the important ones. The items keep their original order.
 pub fn keeping<T>(all: &[T], most: usize, is_important: impl Fn(&T) -> bool) -> Vec<&T> {
     let mut shown: Vec<(usize, &T)> = all.iter().enumerate().collect();
     shown.sort_by_key(|(_, one)| !is_important(one));

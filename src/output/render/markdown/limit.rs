@@ -1,28 +1,24 @@
-//! How long a text may be where it goes, and in what that is counted.
+//! Length limits for the places where Markdown is posted.
 //!
-//! - A comment on GitHub: 65,536 characters, as its own error says. What was
-//!   measured is 262,144 bytes for a comment, and 65,536 code points for the
-//!   text of a pull request; so that many code points, of at most four bytes
-//!   each, are within both.
-//!   <https://github.com/dead-claudia/github-limits/pull/13>
-//! - A note on GitLab: 1,000,000 characters, and a description 1 MiB. A text
-//!   never has more characters than bytes, so the smaller number in bytes is
-//!   within both.
+//! - GitHub comments: GitHub's error message says 65,536 characters. The measured limits are 262,144 bytes for a
+//!   comment and 65,536 code points for a pull request description. A code point takes at most four bytes, so
+//!   65,536 code points satisfy both. <https://github.com/dead-claudia/github-limits/pull/13>
+//! - GitLab: 1,000,000 characters for a comment, and 1 MiB for a description. A text never has more characters than
+//!   bytes, so 1,000,000 bytes satisfy both.
 //!   <https://docs.gitlab.com/administration/instance_limits/#size-of-comments-and-descriptions-of-issues-merge-requests-and-epics>
-//! - The summary of a step on GitHub: 1 MiB. One that is larger is not cut,
-//!   it is dropped.
+//! - GitHub step summaries: 1 MiB. GitHub drops a larger summary instead of truncating it.
 //!   <https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands#step-isolation-and-limits>
 
-/// How long a text may be.
+/// A limit on the length of a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limit {
-    /// The most that it may be long.
+    /// The maximum length.
     pub most: usize,
-    /// In what.
+    /// The unit of `most`.
     pub unit: Unit,
 }
 
-/// What a length is counted in.
+/// The unit in which a text's length is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unit {
     /// Unicode code points.
@@ -32,17 +28,16 @@ pub enum Unit {
 }
 
 impl Limit {
-    /// A comment on GitHub, with room to spare.
+    /// The limit for a GitHub comment, with a safety margin.
     pub const GITHUB: Limit = Limit { most: 62_000, unit: Unit::Characters };
-    /// A comment on GitLab, with room to spare.
+    /// The limit for a GitLab comment, with a safety margin.
     pub const GITLAB: Limit = Limit { most: 950_000, unit: Unit::Bytes };
-    /// The summary of a step on GitHub, where other steps' text may stand
-    /// before it.
+    /// The limit for a GitHub step summary, with a margin for text that the summary already contains.
     pub const STEP_SUMMARY: Limit = Limit { most: 1_000_000, unit: Unit::Bytes };
-    /// Where nobody counts.
+    /// No limit.
     pub const NONE: Limit = Limit { most: usize::MAX, unit: Unit::Bytes };
 
-    /// How long a text is in this unit.
+    /// Measures the text in this limit's unit.
     pub fn length(self, text: &str) -> usize {
         match self.unit {
             Unit::Characters => text.chars().count(),
@@ -50,12 +45,12 @@ impl Limit {
         }
     }
 
-    /// Whether a text is no longer than this.
+    /// Returns true if the text fits within this limit.
     pub fn holds(self, text: &str) -> bool {
         self.length(text) <= self.most
     }
 
-    /// What is left of it behind a text.
+    /// Returns the limit that remains after subtracting the length of `text`.
     pub fn after(self, text: &str) -> Limit {
         Limit { most: self.most.saturating_sub(self.length(text)), ..self }
     }

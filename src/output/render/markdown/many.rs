@@ -1,5 +1,6 @@
-//! Several plans: a row for each, the most dangerous first, followed by each plan
-//! with its share of the space. Plans that are alike share one row, and one of them is shown.
+//! Renders several plans as an overview table, followed by a collapsible section for each plan.
+//!
+//! The most dangerous plans come first and get the most space. Equivalent plans share one row and one section.
 
 use std::collections::BTreeMap;
 
@@ -27,25 +28,24 @@ use crate::{
     report::reasons,
 };
 
-/// How many rows are shown before the rest is only counted: the first number that
-/// leaves enough space.
+/// The row limits to try for the overview table, in order, until the table fits.
 const ROWS: [usize; 4] = [50, 20, 5, 0];
 
-/// What a plan takes at the very least.
+/// The minimum space for a plan's section. A plan with less space is omitted.
 const LEAST: usize = 200;
 
-/// How many stacks of a group are named in its row.
+/// The maximum number of stacks named in a group's table row.
 const NAMED: usize = 3;
 
-/// Plans that are alike; never empty.
+/// A non-empty group of equivalent plans.
 type Group<'t, 'a> = Vec<&'t Told<'a>>;
 
-/// A text of several plans.
+/// Renders several plans as one text that fits within `limit`.
 pub fn many(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     let told = by_danger(told);
     let groups = groups(&told);
     let frame = |rows: usize, left_out: usize| frame(&told, &groups, links, rows, left_out);
-    // Space for the closing note is reserved at its longest.
+    // Assume that every plan is omitted, to reserve space for the longest possible "Shortened to fit" note.
     let rows = ROWS.into_iter().find(|rows| {
         let (before, after) = frame(*rows, told.len());
         limit.holds(&(before + &after))
@@ -61,7 +61,7 @@ pub fn many(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     Markdown { text: format!("{before}{details}{after}"), truncated }
 }
 
-/// What comes before and after the plans.
+/// Returns the text before the plan sections (headline and table) and after them (truncation note and footer).
 fn frame(
     told: &[Told<'_>],
     groups: &[Group<'_, '_>],
@@ -88,7 +88,7 @@ fn frame(
     (format!("{head}{table}\n"), format!("{note}{}", footer::footer_of_several(None, links)))
 }
 
-/// How many of each there are.
+/// Formats the number of plans at each danger level.
 fn in_numbers(told: &[Told<'_>]) -> String {
     let dangers: Vec<Danger> = told.iter().map(danger).collect();
     let parts = counted(&dangers).into_iter().map(|(danger, words)| match danger {
@@ -108,7 +108,7 @@ fn row(group: &[&Told<'_>]) -> String {
     cells(&[headline::symbol(told), &subject, &headline::outcome(told), &remark(told)])
 }
 
-/// Why there is no plan, why it is blocked, or what it costs.
+/// Fills the table's last column with a status update, an error, the first blocking reason, or the plan's cost.
 fn remark(told: &Told<'_>) -> String {
     const CELL: usize = 160;
     if let Some(detail) = told.news.as_ref().and_then(|news| news.detail.as_ref().or(news.lines.first())) {
@@ -131,13 +131,13 @@ fn remark(told: &Told<'_>) -> String {
     }
 }
 
-/// Each group that has something to show, with its share of the space; how many plans do
-/// not fit; and whether any of them is shortened.
+/// Renders a section for each group that has changes, errors or a status update. The available space is divided by
+/// weight, and any that a section does not use goes to the later ones.
 fn details(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> (String, usize, bool) {
     let shown: Vec<&Group<'_, '_>> =
         groups.iter().filter(|group| danger(group[0]) != Danger::None || has_news(group[0])).collect();
     let none = Links { head: None, base: None, run: None, plans: links.plans };
-    // The plan of a group is read for all of its stacks, and their names take space too.
+    // Larger groups get more space, because their plan represents more stacks and all of those must be listed.
     let weights: Vec<usize> =
         shown.iter().map(|group| weight(group[0]) * (1 + group.len().ilog2() as usize)).collect();
     let (mut text, mut left_out, mut cut) = (String::new(), 0, false);
@@ -156,7 +156,7 @@ fn details(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> (String
     (text, left_out, cut)
 }
 
-/// The first plan of a group, folded; `None` if there is no space for it.
+/// Renders a group's first plan as a collapsible section. Returns `None` if it does not fit.
 fn section(group: &[&Told<'_>], links: &Links<'_>, limit: Limit) -> Option<Markdown> {
     let summary = summary(group);
     let names = names(group);
@@ -174,7 +174,7 @@ fn section(group: &[&Told<'_>], links: &Links<'_>, limit: Limit) -> Option<Markd
     })
 }
 
-/// The stacks of a group, by context.
+/// Lists a group's stacks, with one line per context. Stacks that share a name are identified by their files.
 fn names(group: &[&Told<'_>]) -> String {
     let mut contexts: BTreeMap<Option<&str>, Vec<&Saved>> = BTreeMap::new();
     for Told { saved, .. } in group {
@@ -222,7 +222,7 @@ fn has_news(told: &Told<'_>) -> bool {
     told.news.is_some() && !matches!(told.saved, Saved { content: Content::NoPlan(_), .. })
 }
 
-/// How much of the space it gets, relative to the others.
+/// Returns a plan's relative share of the available space.
 fn weight(told: &Told<'_>) -> usize {
     match danger(told) {
         Danger::Stopped | Danger::Error | Danger::Blocked | Danger::Loss => 6,

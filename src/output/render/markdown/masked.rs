@@ -1,6 +1,7 @@
-//! Values that not everyone who can read a comment may see: those of environment
-//! variables, which may hold tokens. `stack::mask` hides the same values in error
-//! messages. The server of the bucket is shown, because all data is sent there.
+//! Masks the values of environment variables, which may hold tokens that readers of a comment must not see.
+//!
+//! `stack::mask` hides the same values in error messages. The backup bucket's endpoint is not masked, because
+//! reviewers need to see where the data is sent.
 
 use serde_json::{Value, json};
 
@@ -9,7 +10,7 @@ use crate::{
     value::object::{ENDPOINT_VARIABLES, NOT_SHOWN, items},
 };
 
-/// The field without such values.
+/// Returns a copy of the field change with the values of environment variables masked.
 pub fn masked(field: &FieldChange) -> FieldChange {
     let FieldChange { path, before, after, source } = field;
     let is_server = path.starts_with("spec.jobTemplate.")
@@ -25,7 +26,7 @@ pub fn masked(field: &FieldChange) -> FieldChange {
     FieldChange { path: path.clone(), before: seen(before), after: seen(after), source: *source }
 }
 
-/// A value without those of the variables in it.
+/// Masks every `env` list in `value`, at any depth.
 fn without(value: &Value) -> Value {
     match value {
         Value::Object(fields) => {
@@ -40,7 +41,7 @@ fn without(value: &Value) -> Value {
     }
 }
 
-/// A list of variables, with their names only.
+/// Masks the values in one `env` list, keeping the names.
 fn variables(list: &Value) -> Value {
     items(list).map(|variable| json!({ "name": variable["name"], "value": NOT_SHOWN })).collect()
 }

@@ -1,4 +1,4 @@
-//! The objects of a plan as a table: what happens to each, and what that costs.
+//! Renders the table of objects that a plan changes, with a summary and the cost of each change.
 
 use std::collections::BTreeSet;
 
@@ -20,23 +20,23 @@ use crate::{
     value::object::{Kind, ObjectKey},
 };
 
-/// How many rows are shown before the rest is only counted.
+/// The maximum number of rows shown before "and N more".
 pub const ROWS: usize = 50;
-/// How many fields are shown of one object.
+/// The maximum number of fields shown for one object.
 const FIELDS: usize = 3;
-/// Characters of a value, and of a text in a cell.
+/// The maximum length of a field's name or value, in characters.
 const VALUE: usize = 40;
 const CELL: usize = 240;
 
-/// How many rows there are.
+/// Returns the number of rows in the untruncated table.
 pub fn rows(plan: &Plan) -> usize {
     plan.changes.len() + deleted(plan).len()
 }
 
-/// The table, with as many rows as are asked for; empty without any.
+/// Renders the table with up to the given number of rows. Returns an empty string if there are no rows to show.
 pub fn table(plan: &Plan, most: usize) -> String {
     let gone: Vec<Row> = deleted(plan).iter().map(gone).collect();
-    // Deletions are never left out.
+    // If the rows do not all fit, deleted PVCs have priority, followed by other deletions.
     let room = most.saturating_sub(gone.len());
     let shown = keeping(&plan.changes, room, |change| change.verb == Verb::Delete);
     let changes = shown.into_iter().map(|change| row(plan, change));
@@ -55,10 +55,11 @@ pub fn table(plan: &Plan, most: usize) -> String {
     format!("{head}{}|\n{lines}\n", "|---".repeat(columns))
 }
 
-/// A symbol, the object, what happens to it, what that costs.
+/// The cells of a row: symbol, object, change and cost.
 type Row = [String; 4];
 
-/// A row; nothing in a cell can end it. <https://github.github.com/gfm/#tables-extension->
+/// Formats a table row, replacing any `|` in a cell so that it cannot end the cell.
+/// <https://github.github.com/gfm/#tables-extension->
 pub fn cells(cells: &[&str]) -> String {
     let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "¦")).collect();
     format!("| {} |\n", cells.join(" | "))
@@ -78,7 +79,7 @@ fn row(plan: &Plan, change: &Change) -> Row {
     [sign.to_owned(), object(&change.key), what(change), cost]
 }
 
-/// A claim whose data is deleted.
+/// Builds the row for a PVC whose data is deleted.
 fn gone(claim: &Deleted) -> Row {
     let (sign, change) =
         if claim.recreated { ("♻️", "recreated empty") } else { ("🗑️", "**deleted**") };
@@ -89,7 +90,7 @@ fn object(key: &ObjectKey) -> String {
     format!("{} {}", key.kind, code(&key.name))
 }
 
-/// What happens to an object, in a few words.
+/// Summarizes the change to an object for the "change" column.
 fn what(change: &Change) -> String {
     let verb = match change.verb {
         Verb::Create => return created(change),
@@ -103,7 +104,7 @@ fn what(change: &Change) -> String {
         Verb::Update => None,
     };
     let ours = |field: &&FieldChange| field.source != Source::Default;
-    // Only the last name of a field is shown, so the same field of two containers reads alike.
+    // Only the last path segment is shown, so the same change in two containers would appear twice.
     let mut seen = BTreeSet::new();
     let fields = change.fields.iter().filter(ours).map(field).filter(|text| seen.insert(text.clone()));
     let fields = first(fields.collect(), MaxItems(FIELDS));
@@ -111,12 +112,13 @@ fn what(change: &Change) -> String {
     in_a_cell(&told, change, "reapplied")
 }
 
-/// What there is to tell about an object; if nothing, its first note, or else this word.
+/// Joins the parts of a cell. If there are none, uses the change's first note, or else the fallback word.
 fn in_a_cell(told: &[String], change: &Change, word: &str) -> String {
     if told.is_empty() { first_note(change).unwrap_or_else(|| word.to_owned()) } else { told.join(" · ") }
 }
 
-/// Where data is sent and who is let in, if that changes. The fields are too long for a cell.
+/// Summarizes changes to a CronJob or NetworkPolicy, which control where backups go and who can connect. The raw
+/// field values would be too long for a cell.
 fn changed_destinations(change: &Change) -> Vec<String> {
     let kind = change.key.kind;
     let (Some(before), Kind::CronJob | Kind::NetworkPolicy) = (&change.before, kind) else {
@@ -131,7 +133,7 @@ fn first_note(change: &Change) -> Option<String> {
     change.notes.first().map(|note| words(&clipped(note, CELL)))
 }
 
-/// The most important facts about a new object.
+/// Summarizes a new object by its most important settings.
 fn created(change: &Change) -> String {
     let facts = describe(change.key.kind, &change.after, Detail::Counted);
     let telling = ["", "replicas", "image", "storage"];
@@ -147,7 +149,7 @@ fn created(change: &Change) -> String {
     in_a_cell(&told, change, "created")
 }
 
-/// A field: its last name, and its values where they are short.
+/// Describes a changed field by its last path segment, with the old and new values if they are short.
 fn field(field: &FieldChange) -> String {
     let field = &masked(field);
     let name = match field.path.strip_prefix("spec.") {
@@ -163,7 +165,7 @@ fn field(field: &FieldChange) -> String {
     }
 }
 
-/// The last name of a path, or what is in its last brackets.
+/// Returns the last segment of a field path: `b` for both `a.b` and `a[b]`.
 fn last_name(path: &str) -> &str {
     let end = path.strip_suffix(']').and_then(|path| path.rsplit_once('['));
     match end {

@@ -1,4 +1,4 @@
-//! One plan, section by section.
+//! Renders one plan as Markdown, and shortens it until it fits the length limit.
 
 use super::{
     Links, Markdown, Told,
@@ -24,22 +24,22 @@ use crate::{
     plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb, gives_root},
 };
 
-/// How many steps are shown where there is little space.
+/// The number of steps shown in a shortened plan.
 const STEPS: usize = 20;
-/// How many rows are shown where there is little space.
+/// The number of table rows shown in a shortened plan.
 const FEW: usize = 10;
 
-/// One plan within a text.
+/// The inputs for rendering one plan.
 pub struct Page<'a> {
-    /// The plan.
+    /// The plan and its status.
     pub told: &'a Told<'a>,
-    /// What the text links to.
+    /// The commits and CI pages to refer to.
     pub links: &'a Links<'a>,
-    /// Whether it begins with a headline: not if it is one of several.
+    /// Whether to start with a headline. False when the plan is a section in a text about several plans.
     pub headline: bool,
 }
 
-/// A text of one plan.
+/// Renders a single plan with its headline, or a short notice if the plan cannot be made to fit.
 pub fn alone(told: &Told<'_>, links: &Links<'_>, limit: Limit) -> Markdown {
     let page = Page { told, links, headline: true };
     fitting(&page, limit).unwrap_or_else(|| {
@@ -48,7 +48,7 @@ pub fn alone(told: &Told<'_>, links: &Links<'_>, limit: Limit) -> Markdown {
     })
 }
 
-/// As much of a text as fits; `None` if not even the shortest form does.
+/// Renders the plan in as much detail as `limit` allows. Returns `None` if even the shortest form is too long.
 pub fn fitting(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
     let mut levels = Levels { changes: vec![Level::Whole; page.objects()], rest: Rest::Whole };
     let mut sizes: Option<Vec<Sizes>> = None;
@@ -68,13 +68,13 @@ pub fn fitting(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
     }
 }
 
-/// Whether there is nothing to say except that there is nothing to do.
+/// Returns true if the plan has no changes, read errors or status update, so that one line describes it.
 fn is_one_line(told: &Told<'_>, plan: &Plan) -> bool {
     told.news.is_none() && plan.is_empty() && plan.unread.is_empty()
 }
 
 impl Page<'_> {
-    /// The text at these levels.
+    /// Renders the plan at the given levels of detail.
     fn text(&self, levels: &Levels) -> String {
         let text = match &self.told.saved.content {
             Content::NoPlan(diagnostics) => self.without_plan(diagnostics, levels),
@@ -84,18 +84,18 @@ impl Page<'_> {
         format!("{}\n", text.trim_end())
     }
 
-    /// How many objects change.
+    /// Returns the number of objects that the plan changes.
     fn objects(&self) -> usize {
         self.plan().map_or(0, |plan| plan.changes.len())
     }
 
-    /// How much text the changes of one are, at a level.
+    /// Returns the size in bytes of one object's diff at `level`.
     fn size(&self, object: usize, level: Level) -> usize {
         let change = self.plan().and_then(|plan| plan.changes.get(object));
         change.map_or(0, |change| lines(change, level).iter().map(|line| line.len() + 1).sum())
     }
 
-    /// Whether something is left out at any level.
+    /// Returns true if a list is so long that it is truncated even at full detail.
     fn folds(&self) -> bool {
         let many = |plan: &Plan| {
             let access = plan.access.iter().map(|one| one.detail.len()).fold(plan.access.len(), usize::max);
@@ -122,7 +122,7 @@ impl Page<'_> {
         if self.headline { Frame::Box } else { Frame::Folded }
     }
 
-    /// If it is one of several, the text around it has the links.
+    /// Renders the footer. When several plans are shown, the links appear only in their shared footer.
     fn footer(&self) -> String {
         let links = if self.headline { *self.links } else { Links::default() };
         footer::footer_of_one(self.told, &links)
@@ -163,7 +163,7 @@ impl Page<'_> {
         text
     }
 
-    /// The table, and what to watch out for: costs only until the plan is applied.
+    /// Renders the object table, access changes and alerts. Costs are only shown while the plan awaits approval.
     fn overview(&self, plan: &Plan, levels: &Levels) -> String {
         let rows = match levels.rest {
             Rest::Bare | Rest::Least => 0,
@@ -177,7 +177,7 @@ impl Page<'_> {
         [table, access, costs, blocked, alerts::warnings(plan, self.frame(), most(levels))].concat()
     }
 
-    /// The current state of etcd, and the run that the plan resumes.
+    /// Describes the current state of etcd, and any interrupted run that the plan resumes.
     fn running(&self, made: &Made) -> String {
         let etcd = made.plan.etcd.as_ref().map(|etcd| words(&running(&made.plan, etcd, PLAIN).join(" · ")));
         let unfinished = made.unfinished.as_ref().map(|unfinished| {
@@ -193,7 +193,7 @@ impl Page<'_> {
         alerts::news(news.detail.as_deref(), &news.lines, most)
     }
 
-    /// What was left out, and where to find it.
+    /// Renders a note that says what was omitted and where to find it. Empty if nothing was omitted.
     fn left_out(&self, levels: &Levels) -> String {
         let shrunk = levels.changes.iter().filter(|level| **level != Level::Whole).count();
         let rest = match levels.rest {
@@ -215,7 +215,7 @@ impl Page<'_> {
     }
 }
 
-/// What happens to etcd's roles and users, with as many lines as are asked for.
+/// Lists the changes to etcd's roles and users. If the list is truncated, grants of root access have priority.
 fn access(plan: &Plan, most: usize) -> String {
     let line = |AccessChange { of, verb, detail }: &AccessChange| {
         let sign = match verb {
@@ -236,7 +236,7 @@ fn access(plan: &Plan, most: usize) -> String {
     if lines.is_empty() { String::new() } else { format!("Access to etcd:\n\n{}\n", lines.concat()) }
 }
 
-/// Where the full plan is.
+/// Returns a phrase that tells the reader where to find the full plan.
 pub fn whole(links: &Links<'_>) -> &'static str {
     match (links.plans, links.run) {
         (Some(_), _) => "the saved plan",
@@ -245,7 +245,7 @@ pub fn whole(links: &Links<'_>) -> &'static str {
     }
 }
 
-/// The costs in a box, or in a line if there is nothing to warn about.
+/// Renders the plan's costs as an alert, or as a plain line if there is nothing to warn about.
 fn costs(plan: &Plan, frame: Frame) -> String {
     match alerts::costs(plan, frame) {
         none if none.is_empty() && plan.is_applicable() => format!("{}\n\n", in_total(plan)),
@@ -257,7 +257,7 @@ fn most(levels: &Levels) -> MaxItems {
     if levels.rest < Rest::FewRows { MaxItems::ALL } else { MaxItems::FEW }
 }
 
-/// What is folded: steps, changes, foreign fields, checks.
+/// Renders the collapsible sections for steps, diffs, foreign fields and checks.
 fn details(plan: &Plan, levels: &Levels) -> String {
     let all = levels.rest == Rest::Whole;
     let steps = match levels.rest {
@@ -270,7 +270,7 @@ fn details(plan: &Plan, levels: &Levels) -> String {
     [steps, changes, kept, checked].concat()
 }
 
-/// A folded section. The summary is inserted as it is.
+/// Wraps the text in a `<details>` element. The caller must escape `summary`.
 pub fn folded(summary: &str, text: &str) -> String {
     format!("<details><summary>{summary}</summary>\n\n{}\n\n</details>\n\n", text.trim_end())
 }
@@ -317,7 +317,7 @@ fn step_row(index: usize, step: &Step, counted: bool, lowest: bool) -> String {
 }
 
 fn changes(plan: &Plan, levels: &Levels) -> String {
-    // The table already says all there is to say about a deletion.
+    // Deleted objects need no diff, because the object table already describes them.
     let shown = plan.changes.iter().zip(&levels.changes).filter(|(change, _)| change.verb != Verb::Delete);
     let each: Vec<Vec<String>> = shown.map(|(change, level)| lines(change, *level)).collect();
     if each.is_empty() {
