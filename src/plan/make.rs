@@ -1,17 +1,17 @@
-//! Which kind of plan does a request need? This module picks one *path* to make the plan, and then runs the checks
-//! that every plan gets. The first path that applies is taken:
+//! Chooses the planner for a request, and then runs the checks that apply to every plan. The first planner that
+//! applies is used:
 //!
 //! ```text
-//! end_of_stack    a plan that is refused outright, or destroy or release
-//! move_in         a move that cannot begin or continue, or that is given up
+//! end_of_stack    a plan that is blocked outright, or destroy or release
+//! move_in         a `--move-in` that is blocked or abandoned
 //! starting_over   the recovery of a cluster whose members keep their data in their pods
 //! repairing       a guard's repair
-//! restoring       a restore, a recovery or a move, until the members use the other data
+//! restoring       a restore, a recovery or a `--move-in`, until the members switch to the new data
 //! changing        everything else
 //! ```
 //!
-//! For example, `apply --restore a.db` on a stack with volumes takes `restoring`. If that run is killed after the
-//! members were pointed at the restored folder, the restore is no longer pending, and `changing` plans the rest.
+//! For example, `restoring` plans `apply --restore a.db` on a stack with volumes. If that run is killed after the
+//! members have switched to the restored data directory, `changing` plans the remaining steps.
 
 use std::collections::BTreeSet;
 
@@ -54,12 +54,13 @@ mod starting_over;
 use request::Request;
 use starting_over::Recovery;
 
-/// Makes the plan that turns what was observed into what is desired.
+/// Plans the changes from the observed state to the desired state.
 ///
-/// `desired` has been through [`settle`](super::settle()), and `observed` holds an
-/// answer for each of [`questions`](super::questions()).
+/// `desired` must come from [`settle`](super::settle()), and `observed` must contain the result of each dry run
+/// listed by [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
-    // The claims that name this cluster without being the recorded ones, and that the user asks to adopt.
+    // The PVCs to adopt after a backup tool has restored them. They carry this cluster's ID, but are not the PVCs
+    // that the journal recorded.
     let claims =
         &restored::claims(desired, &observed.live) & &adopt::requested(desired, &observed.live, intent);
     let accepted = restored::accepted(desired, observed, &claims);
@@ -81,9 +82,9 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     plan
 }
 
-/// Picks the path that makes the plan, and decides whether the plan still owes a snapshot.
+/// Chooses the planner, and decides whether the plan still has to save a snapshot.
 ///
-/// `claims` are the restored claims that are adopted, which `observed` no longer shows as copies.
+/// `claims` lists the restored PVCs being adopted. `observed` already treats them as the members' own PVCs.
 fn plan_for_intent(
     desired: &Desired,
     observed: &Observed,
@@ -93,7 +94,7 @@ fn plan_for_intent(
 ) -> Plan {
     let live = &observed.live;
     let mut blocked = name_taken::occupied(desired, observed, intent);
-    // A release touches no data, and is the way out if the journal is wrong.
+    // Always allow `release` here: it touches no data, and it lets the user discard an incorrect journal.
     if intent.end != Some(Ending::Release) {
         blocked.extend(data_place::moved(desired, live));
     }
@@ -138,8 +139,8 @@ fn plan_for_intent(
     if intent.skip_snapshot {
         return plan_with(Snapshot::Skipped);
     }
-    // The snapshot of an interrupted run only covers the rest of that run. A plan that does anything more owes a
-    // new snapshot.
+    // An interrupted run's snapshot only covers that run's remaining steps. A plan that does more needs a new
+    // snapshot.
     if let Some(run) = snapshot::saved_by(live, intent, now)
         && !restore::saves_again(desired, live)
     {

@@ -1,4 +1,4 @@
-//! The parts of a plan, and what it is made from.
+//! The types that describe a plan and its inputs.
 
 pub mod admission_help;
 pub mod blocked;

@@ -1,7 +1,7 @@
 //! The steps of a plan: what to do, what must hold before, and what to wait for after.
 //!
-//! `execute` decides nothing: an action contains the full apply body, and a value that is
-//! only known when it runs is a named hole, a [`Fill`].
+//! The executor makes no planning decisions. Each action contains its full apply body, with a [`Fill`] as a
+//! placeholder for any value that is only known at run time.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -33,36 +33,36 @@ pub struct Step {
 }
 
 impl Step {
-    /// A step that needs nothing and costs nothing.
+    /// Creates a step without preconditions, waits or costs.
     pub fn new(title: impl Into<String>, actions: Vec<Action>) -> Self {
         let title = title.into();
         Step { title, actions, before: Vec::new(), after: Vec::new(), tally: None, costs: Vec::new() }
     }
 
-    /// The same step, with more that must hold when it begins.
+    /// Adds preconditions, which are checked before the step starts.
     pub(crate) fn requires(mut self, preconditions: impl IntoIterator<Item = Precondition>) -> Self {
         self.before.extend(preconditions);
         self
     }
 
-    /// The same step, with more that must hold for it to be done.
+    /// Adds conditions to wait for after the step's actions.
     pub(crate) fn waits_for(mut self, waits: impl IntoIterator<Item = Wait>) -> Self {
         self.after.extend(waits);
         self
     }
 
-    /// The same step, with more costs.
+    /// Adds costs, such as downtime or data loss.
     pub(crate) fn costing(mut self, costs: impl IntoIterator<Item = Cost>) -> Self {
         self.costs.extend(costs);
         self
     }
 
-    /// Saves a snapshot before any data is deleted.
+    /// Creates the step that saves a snapshot before any data is deleted.
     pub fn snapshot() -> Self {
         Step::new("save a snapshot and verify it", vec![Action::Snapshot])
     }
 
-    /// Whether it saves a snapshot, with or without a quorum.
+    /// Returns true if the step saves a snapshot, with or without a quorum.
     pub fn saves_snapshot(&self) -> bool {
         self.actions.iter().any(|action| {
             matches!(action, Action::Snapshot | Action::SaveSurvivors { .. } | Action::ReadVolumes { .. })

@@ -1,6 +1,5 @@
-//! Makes the plan for a cluster that is created, adopted or changed, and keeps its data. This is the usual path: it
-//! compares the objects, asks each subject (access, keys, members, upgrade, budget) for its steps, and puts the
-//! parts together.
+//! Plans the usual case: creating, adopting or changing a cluster without replacing its data. Compares the objects,
+//! and combines the steps for users and roles, keys, members, upgrades and the PodDisruptionBudget.
 
 use super::request::{Parts, Request};
 use crate::plan::{
@@ -23,8 +22,8 @@ use crate::plan::{
     trust::access,
 };
 
-/// Makes the plan. `snapshot` says whether a snapshot is owed; if so, the first part of the plan that needs a
-/// snapshot saves it, and later parts do not.
+/// Builds the plan. If `snapshot` is `Owed`, the first stage that needs a snapshot saves it for the later stages
+/// too.
 pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, intent, .. } = request;
     let live = &observed.live;
@@ -43,10 +42,10 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     comparison.warnings.extend(access.warnings.iter().cloned());
     let foreign = request.foreign_fields(&mut comparison);
     let (inputs, requested_snapshot) = (Inputs::of(given, &comparison, snapshot), snapshot);
-    // The snapshot is saved by the first of these that the plan has: an adoption, an upgrade, putting keys back, a
-    // move that deletes something.
+    // Only the first of these stages saves a snapshot: adoption, upgrade, key restore, destructive membership
+    // change.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
-    // Keys are put back at the point where access is granted: before any member changes, and before clients find a
+    // Keys are restored just before access is granted: before any member changes, and before clients can reach a
     // new cluster.
     let keys = keys::plan(given, snapshot.after(upgrade::is_saved_first(given)).is_owed());
     let for_moves =
@@ -72,7 +71,8 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     plan.sealed(desired, observed)
 }
 
-/// Whether a replacement only finds a node once the last of the members that leave has left.
+/// Returns true if a replacement member can only be scheduled after the scale-down has removed every surplus
+/// member.
 fn is_crowded(Given { desired, observed, .. }: Given<'_>, state: &State) -> bool {
     let has_room =
         |ordinal: usize, replicas| placement::room(desired, &observed.live, ordinal, replicas, true).is_ok();

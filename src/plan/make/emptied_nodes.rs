@@ -1,13 +1,13 @@
-//! Does a plan risk the data by stopping all members?
+//! Detects plans that could lose data because an autoscaler removes the nodes of stopped members.
 //!
 //! Stopping all members leaves their nodes empty. An autoscaler removes empty nodes without looking at volumes, and
 //! a local volume goes with its node. Every copy of the data can be lost within seconds.
 //! <https://karpenter.sh/docs/concepts/disruption/>
 //!
 //! For example, a stack hibernates, and its three members have local volumes on nodes that Karpenter manages. The
-//! step that stops them gets a `Cost::EmptiedNode` for each claim, which needs an allowance unless a snapshot is in
-//! a bucket by then. A warning gives the command that keeps the nodes. If the volumes cannot be read, the plan
-//! warns, but has no such cost.
+//! step that stops them gets a `Cost::EmptiedNode` for each PVC, which needs an allowance unless a snapshot has
+//! been saved to a bucket. A warning shows how to protect the nodes. If the PersistentVolumes cannot be read, the
+//! plan gets a warning but no cost.
 
 use std::collections::BTreeSet;
 
@@ -28,16 +28,16 @@ const KEEP: &str =
 /// The label of the nodes that Karpenter manages.
 const OF_KARPENTER: &str = "karpenter.sh/nodepool";
 
-/// A claim that the plan keeps, and the node of its member.
+/// A PVC that the plan keeps, and the node that its member runs on.
 struct Kept<'a> {
     claim: String,
     node: &'a str,
-    /// Whether the claim's volume is tied to that node; `None` if that is not known.
+    /// Whether the volume is tied to `node`, or `None` if unknown.
     is_local: Option<bool>,
 }
 
-/// Adds a check, warnings and costs to a plan that stops all members on nodes that an autoscaler may remove. Only a
-/// volume that is known to be local becomes a cost.
+/// Adds a check, warnings and costs to a plan that stops all members on autoscaled nodes. Costs are only added for
+/// volumes that are known to be local.
 pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(index) = plan.steps.iter().position(stops_all) else { return };
     let kept = kept(plan, &plan.steps[index], desired, live);
@@ -60,13 +60,12 @@ pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent
     plan.steps[index].costs.extend(costs);
 }
 
-/// Whether a step stops all members.
 fn stops_all(step: &Step) -> bool {
     step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. } | Action::EndPods { .. }))
 }
 
-/// The claims of the members that `step` takes off the nodes of an autoscaler. Claims that the plan deletes, or
-/// whose node is gone already, have nothing left to lose and are left out.
+/// Returns the PVCs of the members that `step` stops on autoscaled nodes. Skips PVCs that the plan deletes anyway
+/// or whose node is already gone.
 fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<Kept<'a>> {
     let (names, deleted) = (&desired.names, plan.needs().data_loss);
     let kept_claim = |wait: &Wait| {
@@ -94,10 +93,9 @@ fn is_autoscaled(desired: &Desired, live: &Live, name: &str) -> bool {
     desired.stack.placement.autoscaler || nodes.any(|node| node.name == name && is_managed(node))
 }
 
-/// Whether a snapshot in a bucket would outlive the nodes. Either this plan saves the snapshot, or the interrupted
-/// run that it resumes has saved it.
+/// Returns true if this plan saves a snapshot to a bucket, or resumes a run that already has.
 ///
-/// A plan that reads databases from volumes does not count, because those copies stay in the local folder.
+/// A snapshot read from the members' volumes does not count, because it is only saved to the local directory.
 fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Intent) -> bool {
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
     let Some(bucket) = desired.stack.bucket_for_pods() else { return false };
@@ -110,8 +108,8 @@ fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Inte
         && earlier.is_some_and(|snapshot| snapshot.path.starts_with(bucket.cloud.scheme()))
 }
 
-/// The check of whether other nodes can mount the kept volumes. The check is also added while the answer is
-/// unknown, because volumes are only read for a plan that has a check of this name.
+/// Builds the "volumes" check, which reports whether other nodes can mount the volumes. The check is needed even
+/// when the result is unknown, because its presence is what causes the PersistentVolumes to be fetched.
 fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
     let (outcome, detail) = match &live.volumes {
         _ if !local.is_empty() => {
@@ -127,7 +125,7 @@ fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
     Check::new(Check::VOLUMES, outcome, detail)
 }
 
-/// The part of a warning that states the risk, and gives the command that keeps the nodes of these claims.
+/// Describes the risk of data loss, with the command that protects these PVCs' nodes from the autoscaler.
 fn risk(kept: &[&Kept<'_>]) -> String {
     let nodes: BTreeSet<&str> = kept.iter().map(|claim| claim.node).collect();
     format!(

@@ -1,11 +1,11 @@
-//! May `--abandon`, `destroy` or `release` drop an unfinished run, and what must the user know if they do?
+//! Blocks or warns when `--abandon`, `destroy` or `release` would discard an unfinished run.
 //!
-//! Dropping a run undoes none of its steps. Usually a warning is enough, but in the middle of a restore or a move,
-//! the command may be refused.
+//! Discarding a run does not undo its steps. A warning is usually enough, but the command may be blocked during a
+//! restore or a `--move-in`.
 //!
-//! For example, a restore of `a.db` is killed after it has pointed the stopped members at the restored folder.
-//! `apply --abandon` sounds like a return to the old data, but would start the members on `a.db`. So it is refused,
-//! and the help names `--restore previous`.
+//! For example, a restore of `a.db` is killed after switching the stopped members to the restored data directory.
+//! `apply --abandon` sounds like a rollback, but would start the members on `a.db`. We block it and suggest
+//! `--restore previous` instead.
 
 use crate::{
     desired::Desired,
@@ -22,14 +22,13 @@ use crate::{
     },
 };
 
-/// The unfinished run, if it is a restore, a recovery or a move.
+/// Returns the unfinished run if it is a restore, a recovery or a `--move-in`.
 fn unfinished_restore(observed: &Observed) -> Option<&Run> {
     observed.live.journal.found()?.unfinished().filter(|run| run.intended.restore.is_some())
 }
 
-/// Why `--abandon` or `release` would not do what its name says, in the middle of a restore or a move; `None` if
-/// the command may go ahead. `--abandon` is not refused together with another restore, nor is `release` together
-/// with `--abandon`.
+/// Blocks `--abandon` or `release` if an unfinished restore or `--move-in` makes the command unsafe. Two
+/// combinations are always allowed: `--abandon` with a new restore, and `release --abandon`.
 pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let run = unfinished_restore(observed)?;
     match intent.end {
@@ -39,8 +38,8 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     }
 }
 
-/// Refuses `--abandon` once the members point at the restored data, because dropping the run would start that data
-/// all the same. `None` if a start would leave out no writes, or if there is no way back to advise.
+/// Blocks `--abandon` once the members have switched to the restored data, because they would start on that data
+/// anyway. Returns `None` if no writes would be lost, or if there is no rollback to suggest.
 fn cannot_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     if served::can_abandon(desired, &observed.live) {
         return None;
@@ -54,8 +53,8 @@ fn cannot_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     ))
 }
 
-/// Refuses a `release` that would leave behind an unfinished move or restore with a cluster that is not seen to
-/// serve. `None` if the cluster serves, or if the run is a move that has no unfinished stage on record.
+/// Blocks `release` during a restore or `--move-in`, unless the cluster is known to be serving clients. Also
+/// returns `None` for a `--move-in` that has no unfinished stage recorded.
 fn cannot_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<Blocked> {
     let anyway = Command::apply(Intent { end: Some(Ending::Release), abandon: true, ..Intent::default() });
     let (reason, way_on) = match Unfinished::of(desired, observed) {
@@ -82,9 +81,9 @@ fn cannot_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<B
     ))
 }
 
-/// Puts warnings before all others in a plan with `--abandon`, or that ends the stack: which unfinished run or move
-/// the plan gives up, that no member runs after a release, and which data the next start would serve. A blocked
-/// plan gives nothing up, and gets no such warning.
+/// Prepends the warnings for `--abandon`, `destroy` and `release`. They say which unfinished run is discarded,
+/// whether the cluster stays down, and whether its next start would use older data. Blocked plans get none of these
+/// warnings.
 pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
     let run = observed.live.journal.found().and_then(Journal::unfinished);
     let moving = Unfinished::of(desired, observed);
@@ -111,12 +110,12 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
 const NOTHING_TO_ABANDON: &str = "`--abandon` has nothing to give up: no unfinished run is recorded here. It lifts no \
                                   fence either, and the plan is the same as without it";
 
-/// The one-time operations that a run was asked for, each in words.
+/// Describes each one-time operation that `run` was asked to perform.
 fn requests(run: &Run) -> Vec<String> {
     OPERATIONS.iter().flat_map(|operation| (operation.describe)(&run.intended)).collect()
 }
 
-/// The warning that a plan drops this unfinished run: how far the run got, and what it was asked to do.
+/// Warns that the plan discards `run`, and says how far the run got and what it was asked to do.
 fn dropped(run: &Run) -> String {
     let (done, total) = (run.steps.done, run.steps.all);
     match requests(run).join("; ") {

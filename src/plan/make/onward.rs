@@ -1,8 +1,7 @@
-//! Adds the later stages to an upgrade over several releases of etcd.
+//! Adds the later stages of an upgrade that passes through several etcd versions.
 //!
-//! The plan itself is made for the first release, and `desired.onward` lists the releases that follow. The steps
-//! for each later release have the same actions as a plan that is made when its turn comes, so one approval covers
-//! a resumed run.
+//! The main plan upgrades to the first version, and `desired.onward` lists the rest. Each later stage has exactly
+//! the actions that a fresh plan would have at that point, so the original approval still covers a resumed run.
 
 use crate::{
     plan::{
@@ -20,12 +19,12 @@ use crate::{
     value::{object::Object, version::Version},
 };
 
-/// Appends the steps for each release in `desired.onward`: a snapshot unless it is skipped, the objects that
-/// change, and a restart of every member.
+/// Appends the steps for each version in `desired.onward`: save a snapshot unless skipped, apply the changed
+/// objects, and restart every member.
 ///
-/// `state` is the state of the members after the plan's own steps. The later steps are predicted from it, so the
-/// plan is blocked if `state` is `None` or has a sick member, or if the plan is incomplete, changes the number of
-/// voters or recreates an object.
+/// The new steps are predicted from `state`, the members' state after the existing steps. Blocks the plan if
+/// `state` is `None` or has an unhealthy member, or if the plan is incomplete, changes the number of voters or
+/// recreates an object.
 pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
     let Given { desired, observed, .. } = given;
     let Some(last) = desired.onward.last().filter(|_| plan.is_applicable()) else { return };

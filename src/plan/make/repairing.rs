@@ -1,13 +1,12 @@
-//! What is the plan for a guard's repair? It has the usual moves and steps, but only those within its *scope*: the
-//! repairs that the guard has asked for.
+//! Plans a guard's repair. The plan uses the usual steps, but is limited to its *scope*: the repairs that the guard
+//! requested.
 //!
-//! Only the objects that the repair depends on are compared, so an edited Service cannot hold up a member that
-//! joins again. Nothing restarts, grows or is pruned on the way.
+//! Only the objects that the repair depends on are compared, so an edited Service cannot prevent a member from
+//! rejoining. Unrelated restarts, volume expansion and pruning are left out.
 //!
 //! For example, the scope is `lost-node` for `orders-2`. The plan compares only the StatefulSet and the bootstrap
-//! ConfigMap, saves a snapshot, and replaces `orders-2`. The step that removes the member requires it to be still
-//! down, and every step requires the replicas to be as planned, so the run stops if the member comes back or a
-//! person scales the StatefulSet.
+//! ConfigMap, saves a snapshot, and replaces `orders-2`. Preconditions stop the run if the member comes back before
+//! it is removed, or if a user scales the StatefulSet.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,8 +34,8 @@ use crate::{
     world::{observed::journal::Replaced, roster::Known},
 };
 
-/// Makes the plan for the repairs in `scope`: a new pod for one member, changes of the members, or only the renewal
-/// of certificates. A repair prunes nothing, so the plan keeps the journal's inventory.
+/// Plans the repairs in `scope`: recreating a pod, changing members, or just renewing certificates. Repairs never
+/// prune objects, so the journal's inventory stays the same.
 pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, .. } = request;
     narrow_to_scope(&mut request, scope);
@@ -68,9 +67,9 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
         .sealed(desired, observed)
 }
 
-/// Rewrites `request.intended`, which includes what an unfinished repair had asked for, to what this run is to do
-/// and record. Of the unfinished repair, it keeps only what has been begun and what is still true, so that the
-/// guard does not act on a proof that no longer holds.
+/// Limits `request.intended` to the operations that this run should perform and record. Operations inherited from
+/// an unfinished repair are only kept if they have started or are still needed, so that the guard never acts on
+/// stale evidence.
 fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     let Request { desired, observed, intent, roster, intended, .. } = request;
     let begun = intent.unfinished_run(&observed.live).map(|run| run.intended.repairs.clone());
@@ -80,15 +79,15 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     if !scope.is_about_members() {
         return;
     }
-    // A member that was not removed yet needs a new proof. For a member that kept its data in
-    // its pod, the lost pod is proof enough.
+    // A member that has not been removed yet is only replaced on fresh evidence. If its data was in its pod, the
+    // loss of the pod is enough.
     let is_untouched = |old: &Replaced| old.id.is_some_and(|id| roster.with_id(id).is_some());
     intended.replace.retain(|name, old| {
         desired.names.data_in_pods || intent.replace.contains(name) || !is_untouched(old)
     });
-    // Two kinds of repairs outside the scope stay on record, to be finished later. One is a repair that has removed
-    // a member. The other is a resize, unless its breaker is open: the journal has the new size already, so nothing
-    // else would prove that the resize is needed.
+    // Two kinds of out-of-scope repair stay in the journal to be finished later. One is a repair that has already
+    // removed a member. The other is a resize whose circuit breaker has not tripped: the journal already has the
+    // new size, so the guard would not detect the need again.
     let is_stopped = |repair| {
         observed.live.journal.found().is_some_and(|journal| journal.guard.breakers.contains_key(&repair))
     };
@@ -105,8 +104,8 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     }
 }
 
-/// Compares only the objects that the repair depends on: what is wrong with them, and what the repair changes in
-/// them. Differences in the StatefulSet and the bootstrap ConfigMap are not applied, but may block the plan.
+/// Compares only the objects that the repair depends on. Differences in the StatefulSet and the bootstrap ConfigMap
+/// are not applied, but may block the plan.
 fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison {
     let Given { desired, observed, now, .. } = given;
     let mut leaves = due_leaves(desired, &observed.live, now);
@@ -125,20 +124,19 @@ fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison
     let (kept, applied): (Vec<Change>, Vec<Change>) =
         changes.partition(|change| of_members.contains(&change.key));
     comparison.blocked.extend(kept.iter().filter_map(removed_by_others));
-    // An object that was deleted stays deleted.
+    // The guard does not recreate deleted objects.
     comparison.changes = applied.into_iter().filter(|change| change.verb != Verb::Create).collect();
     comparison.template = Default::default();
-    // Only the certificates that are due are issued. Their authority may be due as well, but a guard never renews
-    // it.
+    // Only issue the leaf certificates that are due for renewal. The guard never renews a CA.
     let reason = |(key, leaf): (&ObjectKey, _)| (key.clone(), IssueReason::Expiring(days_left(leaf, now)));
     comparison.issues = leaves.into_iter().map(reason).collect();
     comparison
 }
 
-/// Blocks the repair if someone has deleted or replaced the object of `change`, or has removed a field from it.
+/// Blocks the repair if `change` shows that someone deleted or recreated the object, or removed one of its fields.
 ///
-/// `None` if only values differ. A value that someone has changed is reported as a conflict already, and any other
-/// value that differs comes from admission.
+/// Returns `None` if only values differ. Edited values are already reported as conflicts, and any other difference
+/// comes from admission control.
 fn removed_by_others(change: &Change) -> Option<Blocked> {
     let key = &change.key;
     let reason = match change.verb {
@@ -151,8 +149,8 @@ fn removed_by_others(change: &Change) -> Option<Blocked> {
     Some(Blocked::because(Code::ChangedByOthers, reason, "`apply` puts it back"))
 }
 
-/// Fills `plan` with the steps and checks of a repair that concerns the members. The usual procedures choose the
-/// moves, within a `RepairBounds`: whether the number of members may change, and which members may not join yet.
+/// Fills in the steps and checks for a repair that involves members. The usual procedures choose the steps, while
+/// `RepairBounds` limits whether the cluster may be resized and which members may join.
 fn plan_members(
     plan: &mut Plan,
     given: Given<'_>,
@@ -177,7 +175,7 @@ fn plan_members(
     let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut comparison.warnings);
     let Moves { moves, voters, can_lose, complete, .. } = members;
     let complete = complete && unplaced(given).is_empty();
-    // Failed checks do not block a member without a volume, because that member has its new pod already.
+    // Without volumes, the member's replacement pod already exists, so failed checks need not block the repair.
     if !given.desired.names.data_in_pods {
         comparison.blocked.extend(failed);
     }
@@ -203,10 +201,10 @@ fn plan_members(
         (steps, checks, voters, can_lose, complete);
 }
 
-/// The ordinals whose claims hold no data, so that new members can join on those claims as they are.
+/// Returns the ordinals whose PVCs hold no data, so that new members can reuse them.
 fn unused_claims(given: Given<'_>) -> BTreeSet<usize> {
-    // A growth only begins once the content of each new claim is known. So if the journal has the new size, an
-    // unmarked claim is unused, even if someone has since scaled away the pod that showed this.
+    // A scale-up only starts once the contents of each new PVC are known. If the journal already has the new size,
+    // a PVC without a cluster ID is therefore unused, even if the pod that reported this is gone.
     let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
     let was_unused = |known: &Known<'_>| {
         let is_bare = known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
@@ -216,8 +214,8 @@ fn unused_claims(given: Given<'_>) -> BTreeSet<usize> {
     given.ordinals(|known| is_unused(known) || was_unused(known))
 }
 
-/// The members without volumes that are to join again, but whose new pods do not run yet. Such a member is not
-/// added yet, because a learner that cannot start would keep every other member from joining.
+/// In a stack without volumes, returns the members that should rejoin but whose new pods are not running yet.
+/// Adding them has to wait, because a learner that cannot start prevents every other member from joining.
 fn unplaced(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
     let replica_count = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
     let waits = |known: &Known<'_>| {
@@ -230,8 +228,8 @@ fn unplaced(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTr
     given.ordinals(|known| known.ordinal < replica_count && waits(known))
 }
 
-/// Makes a step that removes a member for replacement check first that the member is still down. The snapshot
-/// before that step takes a while, and the member may have come back by then.
+/// Adds a `StillDown` precondition if `step` removes a member in order to replace it. The member may have recovered
+/// while the preceding snapshot was being saved.
 fn require_still_down(given: Given<'_>, step: &mut Step) {
     let replaced = step.actions.iter().filter_map(|action| match action {
         Action::RemoveMember { name, .. } if given.intended.replace.contains_key(name) => {
@@ -242,10 +240,10 @@ fn require_still_down(given: Given<'_>, step: &mut Step) {
     step.before.extend(replaced.map(|ordinal| Precondition::StillDown { ordinal }));
 }
 
-/// Makes a step that removes a learner in a shrink first mark the learner's claim with the cluster's ID.
+/// If `step` removes a learner during a scale-down, first annotates the learner's PVC with the cluster ID.
 ///
-/// A claim normally only names its cluster once its member votes. But the claim of a learner has data too, and
-/// without the mark the guard could neither use nor delete that claim when the cluster grows again.
+/// A PVC normally gets that annotation when its member becomes a voter. A learner's PVC holds data too, and without
+/// the annotation the guard could neither reuse nor delete it in a later scale-up.
 fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     let mark = |action: &Action| {
         let Action::RemoveMember { name, .. } = action else { return None };
@@ -263,8 +261,8 @@ fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     }
 }
 
-/// Makes each step require the replicas that it expects to find, or that it sets itself. A person who scales the
-/// StatefulSet comes before the guard, so such a scale must stop the run.
+/// Adds a precondition on the StatefulSet's replica count to every step. A user's scaling takes priority over the
+/// guard, so an unexpected count must stop the run. The counts that the step itself sets are also accepted.
 fn require_expected_replicas(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step]) {
     let key = desired.names.stateful_set();
     let Some(mut expected) = observed.live.object(&key).map(replicas) else { return };
@@ -285,8 +283,8 @@ fn require_expected_replicas(Given { desired, observed, .. }: Given<'_>, steps: 
     }
 }
 
-/// The step that recreates a member's pod and keeps its claim. The step does not wait for the member, because
-/// whether the member starts is what the guard wants to find out.
+/// Builds a step that recreates a member's pod and keeps its PVC. The step does not wait for the member, because
+/// the guard is only testing whether it can start.
 fn recreate(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
     let title = format!("recreate the pod of {name} and keep its PVC: a failed mount looks empty too");

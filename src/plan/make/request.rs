@@ -1,5 +1,5 @@
-//! What the paths of `make` share. Each path begins with a `Request`, which resolves what the user typed against
-//! what was observed. `changing` and `restoring` end with `Parts`, which turns their decisions into a plan.
+//! Code shared by the planners in `make`. Each starts with a `Request`, which resolves the user's flags against the
+//! observed state. `changing` and `restoring` then use `Parts` to assemble the plan.
 //!
 //! A *foreign field* is a field that someone else has set in an object of this stack.
 
@@ -30,26 +30,27 @@ use crate::{
     },
 };
 
-/// What was observed and what was asked for, both as typed (`intent`) and by identity (`intended`).
+/// The input to a planner. `intent` holds the operations as the user typed them, and `intended` holds them resolved
+/// to member IDs and object UIDs.
 pub struct Request<'a> {
     pub desired: &'a Desired,
     pub observed: &'a Observed,
     pub intent: &'a Intent,
     pub roster: Roster<'a>,
     pub intended: Intended,
-    /// Why parts of the intent could not be resolved to identities. Each reason blocks the plan.
+    /// Errors from resolving `intent`. Each one blocks the plan.
     unresolved: Vec<Blocked>,
-    /// A warning from resolving the intent, for the plan.
+    /// A warning from resolving `intent`.
     warning: Option<String>,
     /// The foreign fields that the user has asked to remove.
     removals: Vec<Removal>,
-    /// The foreign fields that stay.
+    /// The foreign fields that the plan leaves in place.
     foreign: Vec<Foreign>,
     now: Timestamp,
 }
 
 impl<'a> Request<'a> {
-    /// Resolves the intent to identities, and splits the foreign fields into those to remove and those that stay.
+    /// Resolves the names in `intent` to IDs and UIDs, and decides which foreign fields to remove.
     pub fn resolve(desired: &'a Desired, observed: &'a Observed, intent: &'a Intent, now: Timestamp) -> Self {
         let roster = Roster::of(&desired.names, observed);
         let foreign = foreign::foreign(desired, &observed.live);
@@ -59,14 +60,14 @@ impl<'a> Request<'a> {
         Request { desired, observed, intent, roster, intended, unresolved, warning, removals, foreign, now }
     }
 
-    /// What a plan is made from, as if no cluster were recorded.
+    /// Returns the planning inputs. The caller must fill in `bootstrapped`, `recorded` and `restore`.
     pub fn given(&self) -> Given<'_> {
         let Request { desired, observed, roster, intended, removals, now, .. } = self;
         Given { removals, ..Given::new(desired, observed, roster, intended, *now) }
     }
 
-    /// Compares the desired objects with the live objects. Adds the findings from resolving the intent, the reasons
-    /// why this tool would be locked out, and a failure to read another tool's objects.
+    /// Compares the desired objects with the live objects. Also reports problems with resolving `intent`,
+    /// certificates that would lock this tool out, and any failure to read another tool's objects.
     pub fn compare(&self, given: Given<'_>) -> Comparison {
         let mut comparison = compare::compare(given);
         comparison.warnings.extend(self.warning.clone());
@@ -76,8 +77,8 @@ impl<'a> Request<'a> {
         comparison
     }
 
-    /// What blocks a plan that only depends on the objects in `keys`, apart from their comparison: an unresolved
-    /// intent, a journal that was copied from another namespace, and dangerous foreign fields in those objects.
+    /// Returns the reasons to block a repair that `compare::only` does not find: an unresolved intent, a journal
+    /// copied from another namespace, and dangerous foreign fields in the objects in `keys`.
     pub fn obstacles(&self, keys: &[ObjectKey]) -> Vec<Blocked> {
         let in_objects: Vec<Foreign> =
             self.foreign.iter().filter(|field| keys.contains(&field.key)).cloned().collect();
@@ -85,15 +86,16 @@ impl<'a> Request<'a> {
         self.unresolved.iter().cloned().chain(copied).chain(foreign::dangerous(&in_objects)).collect()
     }
 
-    /// Returns the foreign fields that the plan shows. Adds to `comparison` the reasons and warnings about
-    /// dangerous foreign fields, objects of other stacks, and kinds that Kubernetes does not know.
+    /// Returns the foreign fields to show in the plan. Also records problems in `comparison`: dangerous foreign
+    /// fields, objects of other stacks, and kinds that the API server does not know.
     pub fn foreign_fields(&self, comparison: &mut Comparison) -> Vec<Foreign> {
         let Request { desired, observed: Observed { live, .. }, intended, .. } = self;
         let mut foreign = self.foreign.clone();
-        // An object that belongs to others, or is adopted, is reported as a whole.
+        // Objects that belong to others or are being adopted are reported as a whole, not field by field.
         foreign.retain(|field| !adopt::is_of_others(desired, live, &intended.adopt, &field.key));
         foreign.iter_mut().for_each(|field| field.lost = comparison.recreated.contains_key(&field.key));
-        // A restore starts a cluster of its own here, and records only this namespace from then on.
+        // A journal copied from another namespace does not block a restore, which starts a new cluster and records
+        // only this namespace.
         let starts_here = restore::pending(desired, live, intended).is_some();
         comparison.blocked.extend(inventory::foreign(desired, live).filter(|_| !starts_here));
         comparison.warnings.extend(inventory::ignored(desired, live));
@@ -105,7 +107,7 @@ impl<'a> Request<'a> {
     }
 }
 
-/// What a path has decided, before its steps are put in order.
+/// A planner's results, before the steps are put in order.
 pub struct Parts<'a> {
     pub given: Given<'a>,
     pub inputs: Inputs<'a>,
@@ -117,8 +119,8 @@ pub struct Parts<'a> {
 }
 
 impl Parts<'_> {
-    /// Orders the steps, checks what they need, and adds the warnings that both paths share. A plan with nothing to
-    /// do skips the checks. The plan has no digest until the caller seals it.
+    /// Orders the steps, runs the checks unless there is nothing to do, and adds the common warnings. The caller
+    /// must call `sealed` to add the digest.
     pub fn into_plan(self) -> Plan {
         let Parts { given, inputs, found, foreign, access, members, around } = self;
         let Given { desired, observed, roster, intended, .. } = given;

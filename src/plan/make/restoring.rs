@@ -1,11 +1,12 @@
-//! What is the plan for a cluster that continues with other data? That data is a snapshot, the folder of a dormant
-//! cluster, the database of a survivor, or the source of a move.
+//! Plans the replacement of a cluster's data. The new data comes from a snapshot, an earlier data directory, a
+//! surviving member's database, or the source cluster of `--move-in`.
 //!
-//! The present state of the members hardly matters: nothing is upgraded, and no peer URL or user is changed.
+//! The members' current state hardly matters: the plan has no steps to upgrade them or to change peer URLs or
+//! users.
 //!
-//! For example, `apply --restore a.db` on a healthy cluster first saves a snapshot of the current data, then stops
-//! the members and starts them on a new folder with the data of `a.db`. If the pods are Ready but no member can be
-//! asked for that snapshot, the plan is blocked, unless `--skip-snapshot` is given.
+//! For example, `apply --restore a.db` on a healthy cluster saves a snapshot of the current data, stops the
+//! members, and starts them on a new data directory restored from `a.db`. If the pods are Ready but we cannot reach
+//! a member to save that snapshot, the plan is blocked unless `--skip-snapshot` is given.
 
 use std::collections::BTreeSet;
 
@@ -38,7 +39,7 @@ use crate::{
     },
 };
 
-/// Makes the plan that continues with the data in `restored`. Changes of users and roles are left to the next plan.
+/// Plans the switch to the data in `restored`. Changes to users and roles are left to the next plan.
 pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, intended, intent, .. } = request;
     let recorded = restore::cluster_id(&observed.live, restored);
@@ -58,8 +59,8 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
         state.and_then(|state| restore::lacks_room(given, intent).map_or(Ok(state), |why| Err(vec![why])));
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
     let (mut members, findings) = members(given, intent, &state, &inputs, &comparison);
-    // The restore stops a cluster that serves, so these members must find a node to end the outage: all members for
-    // a return to an earlier folder, and otherwise only the first member.
+    // The restore stops a working cluster, so the members needed to end the outage must be schedulable. Returning
+    // to an earlier data directory needs all members. Other restores only need the first.
     if given.roster.has_quorum() {
         members.to_return = if matches!(restored.source, Source::Folder(_)) { 0..ORDINALS } else { 0..1 };
     }
@@ -70,13 +71,13 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::onward::add(&mut plan, given, None, snapshot);
     plan.saved = restore::already_saved(given).cloned();
-    // A restore replaces no authority, so a requested rotation is left to the next plan.
+    // A restore does not rotate CAs, so a requested rotation is left to the next plan.
     plan.complete &= intended.rotate.is_empty();
     plan.sealed(desired, observed)
 }
 
-/// The moves of the restore, and the warnings about them. The health of the present members is not judged, because
-/// it does not matter to the members that will run on the other data.
+/// Returns the restore's membership changes and their warnings. The current members' health is not checked, because
+/// their data is about to be replaced.
 fn members(
     given: Given<'_>,
     intent: &Intent,
@@ -84,7 +85,7 @@ fn members(
     inputs: &Inputs<'_>,
     comparison: &Comparison,
 ) -> (Moves, MemberFindings) {
-    // A user who is told that the data is gone must also learn why the remaining members cannot be asked.
+    // When reporting that the data is gone, also explain why the remaining members are unreachable.
     let gives_up = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
     let draft = DraftMoves::new(given, state, inputs, comparison, gives_up);
     let has_new_authority = lost_authority::creates_client_authority(given.desired, &comparison.issues)
@@ -94,7 +95,7 @@ fn members(
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
     });
     let warnings = [
-        // A move compares the CA with that of its source.
+        // `--move-in` has its own check, which compares the CA with the source cluster's.
         (has_new_authority && given.desired.uses_tls() && given.intended.moves_in().is_none())
             .then(|| lost_authority::what_clients_need(given.desired)),
         restore::room_needed(given, intent).filter(|_| state.known().is_some()),
@@ -109,8 +110,8 @@ fn members(
     draft.finish(given.roster.voters(), warnings, Vec::new())
 }
 
-/// The state from which the procedures plan the restore: what to save first, how the data reaches the first member,
-/// and which claims to replace. `Err` has the reasons why the restore cannot be made.
+/// Builds the input for the restore procedure: what to save first, how the data reaches the first member, and which
+/// PVCs to replace. Returns `Err` if the restore is blocked.
 ///
 /// `recreate` says whether the plan recreates the StatefulSet.
 fn state(
@@ -135,13 +136,13 @@ fn state(
             .and_then(|journal| journal.set_aside.get(folder))
             .cloned()
             .unwrap_or_default();
-        // An unfinished run may have asked for this folder long ago.
+        // Check the data directory again, because an unfinished run may have chosen it long ago.
         if let Some(why) = previous::obstacle(desired, live, &cluster) {
             let help = format!("{} keeps the current data", Command::abandon());
             return Err(vec![Blocked::because(Code::NothingToRestore, why, help)]);
         }
         let voters = previous::Voters::of(desired, live, &cluster);
-        // A cluster without an ID was never seen to serve, so it has no recorded voters.
+        // A cluster without a recorded ID was never seen running, so it has no recorded voters.
         earlier = Some(if cluster.cluster_id.is_some() { voters.all } else { BTreeSet::new() });
         lost = voters.lost;
     }
@@ -176,7 +177,7 @@ fn state(
     })
 }
 
-/// Why a run could not save a snapshot of members that serve; `None` if it could, or if none serves.
+/// Blocks the restore if the cluster is serving clients but the run would be unable to save a snapshot of it.
 fn cannot_be_saved(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
     if roster.serves_unseen() {
         return Some(Blocked::because(

@@ -1,12 +1,12 @@
-//! May a cluster whose members keep their data in their pods be given up, and how does it start over? The data
-//! comes from its *survivors*, the members that still have their data, or from a backup.
+//! Plans the recovery of a cluster without volumes, by discarding it and creating a new cluster. The keys come from
+//! a backup or from the *survivors*, the members that still have their data.
 //!
 //! ```text
-//! save the survivors · take the Service away · stop · forget the cluster · create one with the keys
+//! snapshot the survivors -> delete the Service -> stop the members -> reset the journal -> create a new cluster
 //! ```
 //!
-//! There is no volume to restore onto, so the last part is the plan for a new stack with `--restore`. That plan is
-//! made for the world as the first parts leave it.
+//! There is no volume to restore onto, so the last stage is an ordinary plan for a new stack with `--restore`. It
+//! is planned against the state that the earlier stages will leave.
 //!
 //! For example, two of three members have lost their pods, and `orders-0` still answers at revision 900.
 //! `--recover` saves a snapshot of `orders-0`, stops all members, and puts the keys into a new cluster. If a backup
@@ -36,19 +36,19 @@ use crate::{
     },
 };
 
-/// How much is left to do of the recovery of a cluster without volumes.
+/// The progress of a recovery of a cluster without volumes.
 pub enum Recovery {
-    /// The old cluster is not forgotten yet, so this module plans the recovery, with data from this source.
+    /// The old cluster is still in the journal. This module plans the recovery from the given source.
     Due(Source),
-    /// Only the new cluster is left to finish, and an ordinary plan resumes that.
+    /// The old cluster is gone, and an ordinary plan can finish creating the new cluster.
     Begun,
 }
 
-/// Whether the intent or the unfinished run asks for the cluster to start over. `None` if the stack has volumes,
-/// the plan is a guard's repair, or the cluster is not to be replaced.
+/// Returns the recovery that `intent` or the unfinished run requests, if any. Always returns `None` for a stack
+/// with volumes and for a guard's repair.
 ///
-/// Restoring a snapshot only starts over if the whole snapshot is asked for, and the cluster has no quorum and may
-/// be given up.
+/// Restoring a snapshot only counts as a recovery if there is no `--prefix`, and the cluster has lost its quorum
+/// and may be discarded.
 pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Option<Recovery> {
     if !desired.names.data_in_pods || intent.scope.is_some() {
         return None;
@@ -69,8 +69,8 @@ pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Times
         Some(Restore::Survivors) => {}
         Some(_) => return None,
     }
-    // Whether the unfinished run is already filling the new cluster. Once it has the keys, the new cluster can be
-    // lost like any other, and then needs a recovery of its own.
+    // Check whether the unfinished run is already filling the new cluster. If that cluster loses its quorum after
+    // receiving the keys, it needs another recovery.
     let is_new = |run: &Intended| {
         run.restore.is_none()
             && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none())
@@ -79,8 +79,7 @@ pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Times
     Some(if run.is_some_and(is_new) { Recovery::Begun } else { Recovery::Due(Source::Survivors) })
 }
 
-/// Makes the plan for a new stack with the keys from `source`, and puts the steps that save and remove the old
-/// cluster before it.
+/// Plans a new stack with the keys from `source`, and prepends the steps that save and remove the old cluster.
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Source, now: Timestamp) -> Plan {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
     let emptied = emptied(desired, observed);
@@ -109,13 +108,13 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Sou
 const WHAT_IS_LOST: &str = "only keys come back, at most 256 MiB of them: no leases, and no users but those of the stack \
                             file. The snapshot has those too, and can also be restored into a stack with volumes";
 
-/// The objects that are deleted and created again. Without its Service, no client finds the new cluster empty.
+/// Returns the objects to recreate. Deleting the client Service keeps clients out while the new cluster is empty.
 fn recreated_objects(desired: &Desired) -> [ObjectKey; 3] {
     [desired.names.client_service(), desired.names.stateful_set(), desired.names.bootstrap()]
 }
 
-/// What would be observed once the old cluster is forgotten: no members, pods or claims, none of the objects that
-/// are created again, and a journal without a cluster.
+/// Predicts the observed state after the old cluster is removed. Its members, pods, PVCs and `recreated_objects`
+/// are gone, and the journal records no cluster.
 fn emptied(desired: &Desired, observed: &Observed) -> Observed {
     let mut emptied = Observed { members: Members::NotRunning, handshakes: [].into(), ..observed.clone() };
     let live = &mut emptied.live;
@@ -132,8 +131,8 @@ fn emptied(desired: &Desired, observed: &Observed) -> Observed {
     emptied
 }
 
-/// Why the cluster may not be given up: it has a quorum, it may still regain a quorum, or a member that does not
-/// answer may have the newest data. `None` if it may be given up. Stopping the members deletes their data for good.
+/// Blocks the recovery if the cluster has a quorum or may regain it, or if an unresponsive member may have the
+/// newest data. Stopping the members would delete their data permanently.
 fn refused(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     let cannot = |reason: &str, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     if roster.has_quorum() {
@@ -147,8 +146,8 @@ fn refused(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     lost_in_pods::unsaved(given)
 }
 
-/// Whether too few voters have data to ever form a quorum again, or the members have been down for long enough that
-/// a person may stop waiting for them.
+/// Returns true if too few voters have data to ever form a quorum again, or if the members have been down long
+/// enough for the user to stop waiting.
 fn may_be_given_up(given: Given<'_>) -> bool {
     let live = &given.observed.live;
     // Without any pod there is no data left, even if nothing records who the members were.
@@ -159,9 +158,8 @@ fn may_be_given_up(given: Given<'_>) -> bool {
         || stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now)
 }
 
-/// Why a recovery from the survivors will not do: no voter answers and nothing was saved, a backup has more writes,
-/// or the database may be too large for a cluster without volumes. `None` if the recovery will do, or if the data
-/// comes from a backup.
+/// Blocks a recovery from the survivors if there is no data to recover, a backup has more writes, or the database
+/// may be too large for a cluster without volumes. Returns `None` when restoring a backup.
 ///
 /// `saved` is the revision of the snapshot that an interrupted run has saved.
 fn loses_more(given @ Given { roster, intended, .. }: Given<'_>, saved: Option<i64>) -> Option<Blocked> {
@@ -185,9 +183,9 @@ fn loses_more(given @ Given { roster, intended, .. }: Given<'_>, saved: Option<i
     })
 }
 
-/// The steps that end the old cluster: save a snapshot of each voter that has more than the revision `saved`,
-/// delete the client Service and stop the members, and forget the cluster. The first two steps are left out if
-/// there is nothing to save or to stop, as after an interrupted run.
+/// Returns the steps that remove the old cluster. The first saves a snapshot of each voter that is ahead of
+/// revision `saved`. The second deletes the client Service and stops the members. The third removes the cluster
+/// from the journal. The first two are omitted if there is nothing left to save or stop.
 fn first_steps(
     given @ Given { desired, observed, roster, intended, .. }: Given<'_>,
     saved: Option<i64>,

@@ -1,18 +1,19 @@
-//! What helps when admission rejects a pod or a claim, judging by its message.
+//! Suggests a fix when admission control rejects a pod or a PVC, based on the error message.
 
 use crate::{
     plan::{Blocked, Code},
     value::object::{Kind, ObjectKey},
 };
 
-/// Blocks a plan because a pod or a claim is rejected.
+/// Blocks a plan because the API server rejected a pod or a PVC.
 pub fn refused(key: &ObjectKey, message: &str) -> Blocked {
     let reason = format!("the API server would reject `{key}`: {message}");
     let code = if key.kind == Kind::Pod { Code::PodRefused } else { Code::ClaimRefused };
     of_platform(code, &reason, message).unwrap_or_else(|| Blocked::because(code, reason, help(message)))
 }
 
-/// The same for a rule of a managed platform, which may also reject the StatefulSet.
+/// Blocks a plan with specific advice if `message` is a known rejection by OpenShift or GKE Autopilot. Such
+/// platforms may also reject the StatefulSet itself.
 pub fn of_platform(code: Code, reason: &str, message: &str) -> Option<Blocked> {
     let says = |words: &str| message.contains(words);
     let (key, help) = if says("security context constraint")
@@ -35,31 +36,30 @@ pub fn of_platform(code: Code, reason: &str, message: &str) -> Option<Blocked> {
     Some(Blocked::because(code, reason.to_owned(), help).about(key))
 }
 
-/// Whether a quota is the reason.
+/// Returns true if the error message reports an exceeded ResourceQuota.
 pub fn is_quota_exceeded(message: &str) -> bool {
     message.contains("exceeded quota: ")
 }
 
-/// Whether a quota or a LimitRange is the reason.
+/// Returns true if the error message reports an exceeded ResourceQuota or a violated LimitRange.
 pub fn is_about_room(message: &str) -> bool {
     is_quota_exceeded(message) || is_out_of_range(message) || message.contains("per PersistentVolumeClaim")
 }
 
 fn is_out_of_range(message: &str) -> bool {
     let says = |words: &str| message.contains(words);
-    // The stack file cannot set requests above its own limits: this limit is a default.
+    // A valid stack file never requests more than its own limits, so this limit must be a LimitRange default.
     says("must be less than or equal to") && says(" limit of ")
         || says("usage per Container")
         || says("usage per Pod")
         || says("limit to request ratio")
 }
 
-/// Whether a missing service account is the reason.
+/// Returns true if the error message mentions a ServiceAccount, which we take to mean that it is missing.
 pub fn is_missing_service_account(message: &str) -> bool {
     message.contains("serviceaccount") || message.contains("service account")
 }
 
-/// What to do about it.
 fn help(message: &str) -> &'static str {
     let says = |words: &str| message.contains(words);
     if says("violates PodSecurity") && says("runAsUser=0") {

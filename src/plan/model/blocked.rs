@@ -1,4 +1,4 @@
-//! What was checked, and why a plan is blocked.
+//! The results of a plan's checks, and the reasons why a plan can be blocked.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,7 @@ pub const DATA_GONE: &str = Code::DataGone.as_str();
 /// The code for missing permissions.
 pub const MISSING_RIGHTS: &str = Code::MissingPermissions.as_str();
 
-/// Why a check could not be made.
+/// The reason shown for a check that was skipped because no request was sent to the API server.
 pub const NOBODY_ASKED: &str = "no API server was contacted";
 
 /// Why the plan cannot be applied.
@@ -26,39 +26,39 @@ pub struct Blocked {
     pub code: String,
     /// The reason, with names and numbers.
     pub reason: String,
-    /// More facts about it, each with a label.
+    /// Labelled details that accompany the reason.
     #[serde(default)]
     pub facts: Vec<Fact>,
     /// What the user can do.
     pub help: Option<String>,
-    /// The stack file key that it is about, such as `storage.size`.
+    /// The stack file key that causes the problem, such as `storage.size`.
     #[serde(default)]
     pub key: Option<Box<str>>,
-    /// The field that others own, if it is about one.
+    /// The conflicting field, if the problem is a field ownership conflict.
     #[serde(default)]
     pub contested: Option<Box<Contested>>,
 }
 
-/// A field that others own and that the plan would change.
+/// A field that the plan would change but another field manager owns.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contested {
-    /// The object.
+    /// The object that contains the field.
     pub object: ObjectKey,
-    /// The field, as the server shows it.
+    /// The field's path, as the API server prints it.
     pub field: String,
-    /// The keys that lead there, one by one; empty if no owner is recorded.
+    /// The field's path as a list of keys. Empty if no owner is recorded.
     pub path: Vec<Value>,
-    /// What the stack wants; `None` if that is nothing, or may be secret.
+    /// The desired value, or `None` if it is unset or may be secret.
     pub yours: Option<Value>,
-    /// What is there; `None` likewise.
+    /// The live value, or `None` if it is unset or may be secret.
     pub theirs: Option<Value>,
-    /// Who owns it.
+    /// The field manager that owns the field.
     pub manager: String,
-    /// Through which subresource, such as `scale`.
+    /// The subresource that the manager wrote to, such as `scale`.
     pub subresource: Option<String>,
-    /// When they last changed something, in the server's format.
+    /// The time of the manager's last write, in the API server's format.
     pub time: Option<String>,
-    /// What it means for the members.
+    /// How the conflict affects the members.
     pub meaning: Option<String>,
 }
 
@@ -72,7 +72,7 @@ pub struct Fact {
 }
 
 impl Fact {
-    /// The label of a command, which is never broken into lines.
+    /// The label for a fact that is a shell command. Such facts are never line-wrapped.
     pub const COMMAND: &str = "run";
 
     pub(crate) fn new(label: &str, text: String) -> Self {
@@ -81,8 +81,8 @@ impl Fact {
 }
 
 impl Blocked {
-    /// Appends a step that needs a condition to a help text. Saved plans store the help as one string, so it always has
-    /// this wording, which `split_last_resort` takes apart when advice quotes it.
+    /// Appends a last resort to a help text: a `step` that is only safe if `condition` holds. Saved plans store the
+    /// help as one string, so the format must stay parseable by `split_last_resort`.
     pub(crate) fn with_last_resort(help: &str, condition: &str, step: &str) -> String {
         format!("{help}{LAST_RESORT}{condition}: {step}")
     }
@@ -94,28 +94,27 @@ impl Blocked {
         Some([help, condition, step])
     }
 
-    /// Creates a reason with its code and what helps.
+    /// Creates a reason to block a plan, with a diagnostic code and a help text.
     pub fn new(code: &str, reason: String, help: impl Into<String>) -> Self {
         let (code, help) = (code.to_owned(), Some(help.into()));
         Blocked { code, reason, facts: Vec::new(), help, key: None, contested: None }
     }
 
-    /// The same with one of the planner's own codes.
+    /// Like `new`, but takes a typed `Code`.
     pub(crate) fn because(code: Code, reason: impl Into<String>, help: impl Into<String>) -> Self {
         Blocked::new(code.as_str(), reason.into(), help)
     }
 
-    /// The same reason, as one about this key of the stack file.
+    /// Sets the stack file key that causes the problem.
     pub(crate) fn about(self, key: &str) -> Self {
         Blocked { key: Some(key.into()), ..self }
     }
 
-    /// The same reason, with these facts.
     pub(crate) fn with_facts(self, facts: impl IntoIterator<Item = Fact>) -> Self {
         Blocked { facts: facts.into_iter().collect(), ..self }
     }
 
-    /// The reason and its help in one line, for a plan that it does not block.
+    /// Joins the reason and its help into one line, for use as a warning.
     pub(crate) fn into_warning(self) -> String {
         format!("{}; {}", self.reason, self.help.unwrap_or_default())
     }
@@ -125,33 +124,33 @@ impl Blocked {
     }
 }
 
-/// How to save one member's data, which needs no quorum.
+/// Returns the command that saves a snapshot of one member. The command works without a quorum.
 pub fn saves(member: &str) -> String {
     format!("`etcdctl-stack connect FILE --member {member} -- etcdctl snapshot save {member}.db`")
 }
 
-/// One thing that was checked.
+/// The result of one of a plan's preflight checks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Check {
-    /// Which check, such as `rights`, `storage_class` or `nodes`.
+    /// The check's name, such as `rights`, `storage_class` or `nodes`.
     pub name: String,
     /// The result.
     pub outcome: Outcome,
-    /// In words: `StorageClass fast-ssd (expandable, WaitForFirstConsumer)`.
+    /// A description for the user, such as `StorageClass fast-ssd (expandable, WaitForFirstConsumer)`.
     pub detail: String,
 }
 
 impl Check {
-    /// The name of the check that counts volumes.
+    /// The name of the checks that depend on the cluster's PersistentVolumes.
     pub(crate) const VOLUMES: &str = "volumes";
-    /// The name of the check that a plan only has if this tool could not reach enough members to judge the quorum.
+    /// The name of the check that is added when too few members are reachable to tell whether there is a quorum.
     pub(crate) const QUORUM: &str = "quorum";
-    /// The name of the check that nodes can run the members.
+    /// The name of the check that the members' pods can be scheduled.
     pub(crate) const NODES: &str = "nodes";
-    /// The names of the checks of admission: for the next pod, and for the next claim.
+    /// The names of the checks that dry-run a new pod and a new PVC.
     pub(crate) const DRY_RUNS: [&str; 2] = ["pod", "claim"];
 
-    /// A name for people. Programs and digests know the checks by their own names.
+    /// Returns a check's display name. JSON output and digests use the original name.
     pub(crate) fn in_words(name: &str) -> &str {
         match name {
             "rights" => "permissions",
@@ -172,8 +171,8 @@ impl Check {
 pub enum Outcome {
     /// Nothing is wrong.
     Pass,
-    /// Something is wrong; a [`Blocked`] or, for nodes and volumes, a warning says what.
+    /// The check found a problem. A [`Blocked`] describes it, or a warning for the node and volume checks.
     Fail,
-    /// It could not be checked; the detail says why.
+    /// The check could not run. `Check::detail` says why.
     Unchecked,
 }

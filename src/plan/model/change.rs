@@ -1,8 +1,7 @@
-//! Compares a live object with the server's answer, field by field.
+//! Compares a live object with a dry-run result, field by field.
 //!
-//! Both sides come from the API server with the same defaults and spelling, so whatever
-//! is left is a real difference. List items are matched by the key that names them,
-//! command line arguments by their flag.
+//! The API server has defaulted and normalized both objects, so every difference is real. List items are matched by
+//! their merge key, and command line arguments by their flag.
 
 use std::{
     borrow::Cow,
@@ -16,11 +15,11 @@ use crate::value::{
     object::words,
 };
 
-/// Fields that the server writes by itself, with each write or all the time.
+/// Metadata fields that the API server maintains.
 const VOLATILE: [&str; 6] =
     ["managedFields", "resourceVersion", "generation", "creationTimestamp", "uid", "selfLink"];
 
-/// The object as a person thinks of it: without what changes by itself.
+/// Returns the object without its status and the metadata that the API server maintains.
 pub fn stable(body: &Value) -> Value {
     let mut body = body.clone();
     if let Some(object) = body.as_object_mut() {
@@ -34,28 +33,27 @@ pub fn stable(body: &Value) -> Value {
     body
 }
 
-/// A field that differs, with its place on either side as a JSON pointer.
+/// A field that differs between two versions of an object.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Difference {
-    /// Where, with list items named by their key.
+    /// The field's path, with list items identified by their merge key: `spec.ports[client].port`.
     pub path: String,
-    /// The value now, with its place.
+    /// The field in the old object, or `None` if it is added.
     pub before: Option<Part>,
-    /// The value after, with its place.
+    /// The field in the new object, or `None` if it is removed.
     pub after: Option<Part>,
 }
 
-/// A part of an object.
+/// A value inside an object, and its location.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Part {
-    /// Its place in the object. For a command line argument, this is the whole argument,
-    /// but the value is only that of its flag.
+    /// The JSON pointer to the value. For an argument such as `--flag=1`, this points to the whole argument.
     pub pointer: String,
-    /// Its value.
+    /// The value. For an argument such as `--flag=1`, this is only the text after `=`.
     pub value: Value,
 }
 
-/// Every field that differs, sorted by path.
+/// Returns every field that differs, sorted by path.
 pub fn differences(before: &Value, after: &Value) -> Vec<Difference> {
     if before == after {
         return Vec::new();
@@ -67,13 +65,13 @@ pub fn differences(before: &Value, after: &Value) -> Vec<Difference> {
     found
 }
 
-/// Whether two pointers are equal, or one contains the other.
+/// Returns true if two JSON pointers are equal, or one is an ancestor of the other.
 pub fn is_around(one: &str, other: &str) -> bool {
     let is_below = |one: &str, other: &str| one.strip_prefix(other).is_some_and(|rest| rest.starts_with('/'));
     one == other || is_below(one, other) || is_below(other, one)
 }
 
-/// The value at a path of [`differences`].
+/// Looks up a value by a path in the format that [`differences`] returns.
 pub fn value_at(body: &Value, path: &str) -> Option<Value> {
     let mut part = Part { pointer: String::new(), value: body.clone() };
     let mut at = String::new();
@@ -83,9 +81,8 @@ pub fn value_at(body: &Value, path: &str) -> Option<Value> {
     Some(part.value)
 }
 
-/// A path of [`differences`] as the keys that lead there, one by one; `None` if the body
-/// has no such place. A list item is given as an object with its naming key, which still
-/// matches when the order changes.
+/// Splits a path from [`differences`] into a list of keys, or returns `None` if `body` has no such field. A list
+/// item is represented by its merge key, as in `{"name": "etcd"}`, so it still matches if the list is reordered.
 pub fn keys(body: &Value, path: &str) -> Option<Vec<Value>> {
     let mut part = Part { pointer: String::new(), value: body.clone() };
     let (mut at, mut keys) = (String::new(), Vec::new());
@@ -101,13 +98,13 @@ pub fn keys(body: &Value, path: &str) -> Option<Vec<Value>> {
     Some(keys)
 }
 
-/// The first field of `owned` that `stored` lacks or has with another value; `None` if
-/// all are equal. What the server adds does not matter.
+/// Returns the path of the first field of `owned` that is missing or different in `stored`. Extra fields in
+/// `stored` are ignored.
 pub fn broken_at(owned: &Value, stored: &Value) -> Option<String> {
     missing("", &stable(owned), stored)
 }
 
-/// Whether everything that was sent is stored.
+/// Returns true if `stored` contains every field of `sent` with the same value.
 pub fn is_kept(sent: &Value, stored: &Value) -> bool {
     missing("", sent, stored).is_none()
 }
@@ -151,7 +148,7 @@ fn compare(path: &str, before: Option<Part>, after: Option<Part>, found: &mut Ve
     }
 }
 
-/// The named parts of a value by full path; `None` if it has none.
+/// Like `children`, but returns owned values with their JSON pointers.
 fn named(path: &str, whole: &Part) -> Option<BTreeMap<String, Part>> {
     let part = |(name, (at, value)): (String, Child<'_>)| {
         (name, Part { pointer: format!("{}/{}", whole.pointer, token(&at)), value: value.into_owned() })
@@ -159,10 +156,11 @@ fn named(path: &str, whole: &Part) -> Option<BTreeMap<String, Part>> {
     Some(children(path, &whole.value)?.into_iter().map(part).collect())
 }
 
-/// The key or the position of a part, and its value.
+/// A child's map key or list index, and its value.
 type Child<'a> = (Cow<'a, str>, Cow<'a, Value>);
 
-/// The same without copies.
+/// Returns the entries of a map or list, keyed by their full paths. Returns `None` for scalars, empty collections,
+/// and lists whose items have no unique names.
 fn children<'a>(path: &str, whole: &'a Value) -> Option<BTreeMap<String, Child<'a>>> {
     match whole {
         Value::Object(fields) if !fields.is_empty() => Some(
@@ -190,8 +188,8 @@ fn join(path: &str, key: &str) -> String {
     }
 }
 
-/// What names a list item: the merge key in Kubernetes' own lists, or the flag of a
-/// command line argument, whose value is then the item.
+/// Returns a list item's name and value. The name is the value of its merge key. An argument such as `--flag=1` is
+/// split into the flag and its value.
 /// <https://kubernetes.io/docs/reference/using-api/server-side-apply/#merge-strategy>
 fn item_name(item: &Value) -> Option<(String, Cow<'_, Value>)> {
     if let Some(flag) = item.as_str() {
@@ -202,10 +200,10 @@ fn item_name(item: &Value) -> Option<(String, Cow<'_, Value>)> {
     Some((words(key), Cow::Borrowed(item)))
 }
 
-/// Keys that name items in Kubernetes' own lists, the most telling first.
+/// The merge keys of Kubernetes' built-in lists, in order of preference.
 const KEYS: [&str; 7] = ["mountPath", "name", "containerPort", "port", "topologyKey", "ip", "type"];
 
-/// What names a list item, as an object that it matches.
+/// Returns an object that identifies a list item, such as `{"name": "etcd"}` or `{"flag": "--name"}`.
 fn item_keys(item: &Value) -> Option<Value> {
     if item.is_string() {
         return Some(json!({ "flag": item_name(item)?.0 }));

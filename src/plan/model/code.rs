@@ -1,15 +1,15 @@
-//! Why a plan can be blocked, as a type. Programs know the strings, so those never change.
+//! The diagnostic codes of blocked plans. Scripts match on these strings, so they must never change.
 
 macro_rules! codes {
     ($($code:ident: $text:literal,)*) => {
-        /// The kind of a reason.
+        /// Identifies why a plan is blocked.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Code {
             $($code,)*
         }
 
         impl Code {
-            /// As JSON shows it.
+            /// Returns the code as it appears in JSON output.
             pub const fn as_str(self) -> &'static str {
                 match self { $(Code::$code => $text,)* }
             }

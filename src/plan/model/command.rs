@@ -1,4 +1,4 @@
-//! A command that advice tells someone to type.
+//! Builds the commands that messages suggest to the user.
 
 use std::fmt;
 
@@ -8,8 +8,9 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-/// Prints as `` `etcdctl-stack apply FILE --replace orders-1` ``, with its backquotes. That spelling later gets
-/// the stack, the connection and the allowances. Any other text in backquotes stays as it is.
+/// A suggested command. It is displayed with backquotes, as in `` `etcdctl-stack apply FILE --replace orders-1` ``.
+/// The CLI recognizes this exact format, and fills in the stack, the connection flags and the allowances before
+/// printing it.
 #[derive(Clone, Debug)]
 pub struct Command {
     verb: Verb,
@@ -21,7 +22,7 @@ pub struct Command {
 #[derive(Clone, Copy, Debug)]
 enum Verb {
     Plan,
-    /// `destroy` or `release`, if the intent ends the stack.
+    /// Printed as `destroy` or `release` instead if `Intent::end` is set.
     Apply,
 }
 
@@ -54,17 +55,18 @@ impl Command {
         Command::apply(Intent { restore: Some(Restore::Survivors), ..Intent::default() })
     }
 
-    /// Restores the whole cluster.
+    /// Returns the command that restores the whole cluster from `snapshot`.
     pub fn restore(snapshot: &str) -> Self {
         Command::apply(Intent { restore: Some(Restore::unread(snapshot.to_owned())), ..Intent::default() })
     }
 
-    /// The same with a snapshot that the reader has to choose.
+    /// Returns a restore command with the placeholder `SNAPSHOT` for the user to fill in.
     pub fn restore_any() -> Self {
         Command::restore("SNAPSHOT")
     }
 
-    /// With the allowance to delete the data of this PVC. Only for Events, whose commands nobody plans.
+    /// Adds `--allow-data-loss` for this PVC. Only use this in Events, where allowances are not filled in
+    /// automatically.
     pub fn losing(self, claim: Option<String>) -> Self {
         Command { loses: claim, ..self }
     }

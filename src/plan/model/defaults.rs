@@ -1,8 +1,8 @@
-//! What the API server fills in by itself, as a table.
+//! A table of the API server's default field values.
 //!
-//! The API cannot tell a default from what admission added: neither has an owner.
-//! `defaults.json` holds what a server without policies filled in, by minor version and
-//! kind of object; a ring-2 test writes it.
+//! Neither defaults nor fields added by admission control have a field manager, so we need a table to tell them
+//! apart. `defaults.json` lists the values set by an API server without admission policies, by minor version and
+//! kind. `tests/kubernetes_api/defaults.rs` generates the file.
 //!
 //! ```text
 //! 1.36  StatefulSet  spec.template.spec.containers[].terminationMessagePath  "/dev/termination-log"
@@ -15,14 +15,13 @@ use serde_json::Value;
 use super::change::Part;
 use crate::value::object::Kind;
 
-/// Every value seen, by minor version, kind and path.
+/// The observed default values, by Kubernetes minor version, kind and field path.
 type Table = BTreeMap<String, BTreeMap<Kind, BTreeMap<String, Vec<Value>>>>;
 
 static TABLE: LazyLock<Table> =
     LazyLock::new(|| serde_json::from_str(include_str!("defaults.json")).expect("a test writes the table"));
 
-/// Fields that the server fills in with a value of its choice, or with a copy of another
-/// field.
+/// Fields that have no fixed default, because the API server allocates them or copies them from another field.
 const CHOSEN: [(Kind, &str); 5] = [
     (Kind::Service, "spec.clusterIP"),
     (Kind::Service, "spec.clusterIPs"),
@@ -31,19 +30,18 @@ const CHOSEN: [(Kind, &str); 5] = [
     (Kind::Service, "spec.ports[].nodePort"),
 ];
 
-/// The defaults of one server.
+/// The default field values of one Kubernetes minor version.
 #[derive(Clone, Copy)]
 pub struct Defaults(Option<&'static BTreeMap<Kind, BTreeMap<String, Vec<Value>>>>);
 
 impl Defaults {
-    /// The defaults of this minor version, such as `1.36`; those of the newest one in the
-    /// table if it is missing there.
+    /// Returns the defaults for a minor version such as `1.36`. Falls back to the newest version in the table.
     pub fn of(minor: Option<&str>) -> Self {
         let newest = || TABLE.iter().max_by_key(|(minor, _)| number(minor)).map(|(_, table)| table);
         Defaults(minor.and_then(|minor| TABLE.get(minor)).or_else(newest))
     }
 
-    /// Whether a part of a body is what the server fills in by itself.
+    /// Returns true if `part`, a field of `body`, has a value that the API server sets by default.
     pub fn have(&self, kind: Kind, body: &Value, part: &Part) -> bool {
         let table = self.0.and_then(|table| table.get(&kind));
         let path = generalised(body, &part.pointer);
@@ -51,14 +49,13 @@ impl Defaults {
         chosen || table.is_some_and(|table| knows(table, &path, &part.value))
     }
 
-    /// What the server fills in at a place in a body, if that is always the same.
+    /// Returns the default for the field at `pointer`, if the table has exactly one value for it.
     pub fn value(&self, kind: Kind, body: &Value, pointer: &str) -> Option<&'static Value> {
         let [only] = self.0?.get(&kind)?.get(&generalised(body, pointer))?.as_slice() else { return None };
         Some(only)
     }
 
-    /// Fills the server's defaults into a new part of an object, found in the table at
-    /// `path`.
+    /// Adds the missing defaults to `part`. `path` is its location in the object, in the table's format.
     pub fn fill(&self, kind: Kind, path: &str, part: &mut Value) {
         for (full, values) in self.0.and_then(|table| table.get(&kind)).into_iter().flatten() {
             let below = full.strip_prefix(path).filter(|rest| rest.starts_with(['.', '[']));
@@ -70,7 +67,7 @@ impl Defaults {
     }
 }
 
-/// Puts a value at the end of a path, if everything before it exists and it does not.
+/// Sets the field at `path` if the field is missing and its parent exists.
 fn put(part: &mut Value, path: &str, value: &Value) {
     if let Some(rest) = path.strip_prefix("[]") {
         let items = part.as_array_mut().into_iter().flatten();
@@ -86,7 +83,7 @@ fn put(part: &mut Value, path: &str, value: &Value) {
     }
 }
 
-/// Whether the table has this value there, or all of its parts.
+/// Returns true if `value` is a default for `path`, or is a map or list that contains only defaults.
 fn knows(table: &BTreeMap<String, Vec<Value>>, path: &str, value: &Value) -> bool {
     if table.get(path).is_some_and(|values| values.contains(value)) {
         return true;
@@ -102,7 +99,7 @@ fn knows(table: &BTreeMap<String, Vec<Value>>, path: &str, value: &Value) -> boo
     }
 }
 
-/// A JSON pointer as the table writes it: with dots, and all list items alike.
+/// Converts a JSON pointer to the table's format: `/spec/ports/1/protocol` becomes `spec.ports[].protocol`.
 fn generalised(body: &Value, pointer: &str) -> String {
     let mut path = String::new();
     let mut value = Some(body);
@@ -123,7 +120,7 @@ fn generalised(body: &Value, pointer: &str) -> String {
     path
 }
 
-/// A version as numbers: `1.9` comes before `1.36`.
+/// Splits a version into numbers, so that `1.9` sorts before `1.36`.
 fn number(minor: &str) -> Vec<u32> {
     minor.split('.').filter_map(|part| part.parse().ok()).collect()
 }

@@ -1,4 +1,4 @@
-//! Facts about a stack that one live object or member reveals, each read in one place.
+//! Helpers that read a stack's current settings from its live objects and members.
 
 use serde_json::json;
 
@@ -16,8 +16,9 @@ use crate::{
     world::observed::{Live, Members, Observed},
 };
 
-/// The folder that members look for their data in. A restore may have changed it, and the
-/// journal may have been deleted since, and with `destroy` the bootstrap list too.
+/// Returns the members' active data directory, which a restore may have changed. The journal records it. If the
+/// journal was deleted, we use the bootstrap ConfigMap. `destroy` deletes that too, so we fall back to the PVC
+/// annotations, and finally to the stack file.
 pub fn data_folder(desired: &Desired, live: &Live) -> String {
     let in_use = || live.object(&desired.names.bootstrap()).and_then(desired::data_folder);
     let of_claims = || live.claims.found()?.iter().find_map(|claim| claim.folder.as_deref());
@@ -28,9 +29,8 @@ pub fn data_folder(desired: &Desired, live: &Live) -> String {
     known.or_else(of_claims).unwrap_or(desired.names.data_folder()).to_owned()
 }
 
-/// The ID of the cluster that was bootstrapped here, from the journal, the StatefulSet's
-/// annotation and the claims: one is enough, and two different ones block the plan. Dormant
-/// clusters do not count.
+/// Returns the cluster ID recorded in the journal, on the StatefulSet or on the PVCs. Any one source is enough, but
+/// conflicting IDs block the plan. IDs of clusters that a restore has replaced are ignored.
 pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Blocked> {
     let is_old = |id: &Id| live.journal.found().is_some_and(|journal| journal.is_dormant(*id));
     let journal = live.journal.found().and_then(|journal| journal.cluster_id);
@@ -65,8 +65,8 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
     }
 }
 
-/// Whether members with auth enabled would know this tool: by its certificate, or without TLS by
-/// the password of `root`.
+/// Returns true if this tool could authenticate with auth enabled, using either its client certificate or the
+/// `root` password.
 pub fn can_log_in(desired: &Desired) -> bool {
     let accepted = desired::accepted_clients(&desired.stateful_set).unwrap_or_default();
     if accepted.contains(&Shows::Certificate) {
@@ -76,40 +76,41 @@ pub fn can_log_in(desired: &Desired) -> bool {
     }
 }
 
-/// The certificate in a Secret, if it has one that can be read.
+/// Returns the certificate in a Secret, or `None` if it is missing or unreadable.
 pub fn certificate_in<'a>(live: &'a Live, key: &ObjectKey) -> Option<&'a Facts> {
     live.secrets.get(key)?.certificate.as_ref()?.as_ref().ok()
 }
 
-/// Whether the namespace is being deleted.
+/// Returns true if the namespace is being deleted.
 pub fn namespace_goes(desired: &Desired, live: &Live) -> bool {
     let found = live.object(&desired.namespace.key);
     found.is_some_and(|found| found.body.pointer("/status/phase") == Some(&json!("Terminating")))
 }
 
-/// The port with this name that members start with now.
+/// Returns the number of a named etcd container port in the live StatefulSet.
 pub fn live_port(desired: &Desired, live: &Live, name: &str) -> Option<u64> {
     let found = live.object(&desired.names.stateful_set())?;
     let ports = found.etcd()?.get("ports")?.as_array()?;
     ports.iter().find(|port| port["name"] == name)?["containerPort"].as_u64()
 }
 
-/// The replicas of a StatefulSet; 1 is the server's default.
+/// Returns a StatefulSet's replica count, which the API server defaults to 1.
 pub fn replicas(stateful_set: &Object) -> usize {
     stateful_set.replicas().unwrap_or(1)
 }
 
-/// The claims of others on the replicas of a StatefulSet: whoever has scaled it.
+/// Returns an entry for each other field manager that owns `spec.replicas`, and so has scaled the StatefulSet.
 pub fn scalers(stateful_set: &Object) -> Vec<Owned> {
     owned_by_others(stateful_set, &Path::of(&["spec", "replicas"]))
 }
 
-/// The fields of the bootstrap ConfigMap that a switch to another data directory changes.
+/// Returns the fields of the bootstrap ConfigMap that change when the members switch data directories.
 pub fn folder_fields() -> [Path; 2] {
     ["data-folder", desired::LOG_FOLDER].map(|key| Path::of(&["data", key]))
 }
 
-/// The claims of others on those fields: whoever has edited the bootstrap ConfigMap, or put back a copy of it.
+/// Returns an entry for each of the `folder_fields` that another field manager owns. This happens when someone
+/// edits the bootstrap ConfigMap or restores a copy of it.
 pub fn folder_editors(bootstrap: &Object) -> Vec<Owned> {
     folder_fields().iter().flat_map(|field| owned_by_others(bootstrap, field)).collect()
 }
@@ -127,20 +128,21 @@ fn owned_by_others(object: &Object, path: &Path) -> Vec<Owned> {
     others.map(owned).collect()
 }
 
-/// Whether someone has scaled a StatefulSet to zero. A Scale leaves a zero out, so then nobody owns the field.
+/// Returns true if the StatefulSet was scaled to zero through the `scale` subresource. A Scale object omits a zero,
+/// which leaves `spec.replicas` without a field manager.
 pub fn was_scaled_to_zero(stateful_set: &Object) -> bool {
     let path = Path::of(&["spec", "replicas"]);
     replicas(stateful_set) == 0
         && !field::owners(&stateful_set.body).iter().any(|owner| owner.fields.contains(&path))
 }
 
-/// Whether the StatefulSet is gone, or starts no member.
+/// Returns true if the StatefulSet is missing or has zero replicas.
 pub fn is_scaled_to_zero(desired: &Desired, live: &Live) -> bool {
     live.object(&desired.names.stateful_set()).map_or(0, replicas) == 0
 }
 
-/// The newest version that a member reports: a tag may stand for anything. `None` if
-/// members run two minor versions, which blocks the plan for its own reason.
+/// Returns the newest etcd version that the members report, which is more reliable than an image tag. Returns
+/// `None` if no member responded, or if the members run different minor versions (a separate check blocks that).
 pub fn reported_version(observed: &Observed) -> Option<Version> {
     let Members::Read(reading) = &observed.members else { return None };
     let all = reading.versions();
@@ -149,9 +151,9 @@ pub fn reported_version(observed: &Observed) -> Option<Version> {
         .filter(|newest| all.iter().all(|one| (one.major, one.minor) == (newest.major, newest.minor)))
 }
 
-/// The version that members start with, which is known before any of them has answered:
-/// the tag of the live template's image. If someone else wrote that, or it is gone, the
-/// newest version that pods run; without any, the one in the journal.
+/// Returns the etcd version from the live StatefulSet's image tag, without querying etcd. If someone else set the
+/// image or the StatefulSet is missing, uses the newest tag among the pods. If the StatefulSet is missing and no
+/// pod shows a version, uses the journal.
 pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     let Some(stateful_set) = live.object(&desired.names.stateful_set()) else {
         return version_of_pods(live).or_else(|| recorded_version(live));
@@ -167,12 +169,12 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     Version::of_image(container.get("image")?.as_str()?)
 }
 
-/// The version that members are set to run, even if the image tag does not say.
+/// Like `running_version`, but falls back to the journal whenever the image tags do not show a version.
 pub fn configured_version(desired: &Desired, live: &Live) -> Option<Version> {
     running_version(desired, live).or_else(|| recorded_version(live))
 }
 
-/// Before a cluster is bootstrapped, nothing runs the version in the journal.
+/// Returns the etcd version in the journal. Returns `None` before bootstrap, because no member has run it yet.
 fn recorded_version(live: &Live) -> Option<Version> {
     live.journal.found().filter(|journal| journal.cluster_id.is_some())?.version.as_deref()?.parse().ok()
 }
@@ -184,14 +186,14 @@ fn version_of_pods(live: &Live) -> Option<Version> {
 
 const IMAGE: &str = "spec.template.spec.containers[name=\"etcd\"].image";
 
-/// The quota that a member runs with: as it reports it, or before etcd 3.6, which
-/// does not, the argument in its StatefulSet.
+/// Returns a member's backend quota in bytes. Before 3.6, etcd does not report the quota, so we read it from the
+/// StatefulSet.
 pub fn running_quota(status: &Status, stateful_set: Option<&Object>) -> Option<u64> {
     let argument = || live_quota(stateful_set?);
     u64::try_from(status.db_size_quota).ok().filter(|quota| *quota > 0).or_else(argument)
 }
 
-/// The quota that a StatefulSet starts its members with.
+/// Returns the StatefulSet's `quota-backend-bytes` setting.
 pub fn live_quota(stateful_set: &Object) -> Option<u64> {
     let etcd = stateful_set.etcd()?;
     option(etcd, "quota-backend-bytes")?.parse().ok()

@@ -1,4 +1,4 @@
-//! What a plan is made from.
+//! The inputs to planning.
 
 use std::collections::BTreeSet;
 
@@ -17,12 +17,12 @@ use crate::{
     },
 };
 
-/// What is wanted, what is there, and what was asked for.
+/// The inputs to planning: the desired state, the observed state and the requested operations.
 #[derive(Clone, Copy)]
 pub struct Given<'a> {
-    /// The wanted objects.
+    /// The objects that the stack file describes.
     pub desired: &'a Desired,
-    /// The live ones, and what the API server says about the wanted ones.
+    /// The live objects, etcd's status and the dry-run results.
     pub observed: &'a Observed,
     /// The members, with everything known about them.
     pub roster: &'a Roster<'a>,
@@ -32,16 +32,15 @@ pub struct Given<'a> {
     pub removals: &'a [Removal],
     /// Whether a cluster is recorded.
     pub bootstrapped: bool,
-    /// Its ID, if that is clear.
+    /// The recorded cluster ID, or `None` if it is missing or ambiguous.
     pub recorded: Option<Id>,
-    /// Other data that the cluster is to continue with.
+    /// The data that will replace the cluster's current data, if this is a restore.
     pub restore: Option<&'a Restored>,
-    /// The current time.
     pub now: Timestamp,
 }
 
 impl<'a> Given<'a> {
-    /// As if no cluster were recorded, and nothing were to be removed or restored.
+    /// Creates inputs with no recorded cluster, no fields to remove and no restore.
     pub fn new(
         desired: &'a Desired,
         observed: &'a Observed,
@@ -53,17 +52,17 @@ impl<'a> Given<'a> {
         Given { desired, observed, roster, intended, removals, bootstrapped, recorded, restore, now }
     }
 
-    /// The ordinals of the members that pass a test.
+    /// Returns the ordinals of the members for which `test` is true.
     pub fn ordinals(self, test: impl Fn(&Known<'a>) -> bool) -> BTreeSet<usize> {
         self.roster.members().filter(|known| test(known)).map(|known| known.ordinal).collect()
     }
 
-    /// Whether members have run here, whatever data they continue with.
+    /// Returns true if this stack has had a running cluster, even if a restore is about to replace its data.
     pub fn has_run(self) -> bool {
         self.bootstrapped || self.restore.is_some_and(|one| one.instead_of.is_some())
     }
 
-    /// The peer URLs in the data that members continue with. A restored snapshot gets new ones.
+    /// Returns the members' peer URLs from the journal. Empty when restoring a snapshot, which assigns new URLs.
     pub fn recorded_urls(self) -> impl Iterator<Item = &'a str> {
         let is_snapshot = self.restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
         let journal = if is_snapshot { None } else { self.observed.live.journal.found() };
@@ -73,15 +72,15 @@ impl<'a> Given<'a> {
             .map(|member| member.peer_url.as_str())
     }
 
-    /// The members' peer port, if it differs from the wanted one; changing it would make them
-    /// unreachable. The journal records it even without a StatefulSet.
+    /// Returns the members' current peer port if it differs from the stack file's. Changing the port would make the
+    /// members unreachable. The journal has the port even if the StatefulSet is missing.
     pub fn other_peer_port(self) -> Option<u64> {
         let recorded = self.recorded_urls().find_map(port_of).map(u64::from);
         let port = recorded.or_else(|| facts::live_port(self.desired, &self.observed.live, "peer"));
         port.filter(|port| *port != u64::from(self.desired.stack.ports.peer))
     }
 
-    /// The folder that members will look for their data in; `None` if the run has yet to make it.
+    /// Returns the data directory that the members will use, or `None` if the run has yet to create it.
     pub fn data_folder(self) -> Option<String> {
         match self.restore.map(|restored| &restored.source) {
             None => Some(facts::data_folder(self.desired, &self.observed.live)),
@@ -90,7 +89,7 @@ impl<'a> Given<'a> {
         }
     }
 
-    /// Whether the first member has yet to bootstrap a cluster without data.
+    /// Returns true if the first member will bootstrap a new, empty cluster.
     pub fn starts_empty(self) -> bool {
         self.recorded.is_none() && self.restore.is_none() && !self.observed.live.is_restored()
     }

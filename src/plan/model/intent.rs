@@ -1,4 +1,4 @@
-//! One-time operations, as they were requested: by name.
+//! One-time operations as the user typed them, before names are resolved to IDs and UIDs.
 
 use std::collections::BTreeSet;
 
@@ -21,76 +21,76 @@ use crate::{
     },
 };
 
-/// What is requested besides the stack file.
+/// The one-time operations and options that the user requests in addition to the stack file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Intent {
-    /// Members to remove, empty and let rejoin, by name.
+    /// The names of the members to replace. Each is removed, loses its data, and rejoins.
     pub replace: BTreeSet<String>,
-    /// Whether every member is to be restarted.
+    /// Whether to restart every member.
     pub restart: bool,
-    /// Authorities to replace.
+    /// The CAs to rotate.
     pub rotate: BTreeSet<Side>,
-    /// Whether no client needs the former client authority any more.
+    /// Whether to stop trusting the old client CA.
     pub retire: bool,
-    /// Whether to give up lost authorities for new ones.
+    /// Whether to create new CAs in place of lost ones.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub allow_new_certificates: bool,
     /// Unknown members to remove, by ID.
     pub remove: BTreeSet<Id>,
     /// Fields to take from other managers.
     pub take: BTreeSet<Owned>,
-    /// Objects of others to adopt.
+    /// Existing objects to adopt.
     pub adopt: BTreeSet<Named>,
-    /// Whether to adopt the objects and claims that a backup tool has restored.
+    /// Whether to adopt the objects and PVCs that a backup tool has restored.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub adopt_restored: bool,
     /// Whether to delete or release the stack as a whole.
     pub end: Option<Ending>,
-    /// What to delete with it that would otherwise stay.
+    /// Objects to delete that would otherwise be kept.
     pub delete: BTreeSet<Named>,
     /// Whether to compact and defragment the databases.
     pub maintain: bool,
-    /// The data to continue with, instead of the cluster's own.
+    /// The data to restore.
     pub restore: Option<Restore>,
-    /// Limits that to the keys with this prefix, which are put back while the cluster serves.
+    /// Limits the restore to keys with this prefix. The cluster stays available while they are written.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub prefix: Option<Key>,
-    /// Whether that also resets changed keys, and deletes newer ones.
+    /// Whether restoring keys also reverts modified keys and deletes newer keys.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub overwrite: bool,
-    /// The revision that those keys are compared with; by default, the current one.
+    /// The revision that the restored keys are compared with. Defaults to the current revision.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub planned_at: Option<i64>,
-    /// Whether the plan of a whole restore says which keys it changes.
+    /// Whether the plan for a full restore lists the keys that would change.
     #[serde(skip)]
     pub show_keys: bool,
-    /// Whether to save no snapshot before a restore, or before members or data are deleted.
+    /// Whether to skip the snapshot that is normally saved before restoring or deleting members or data.
     pub skip_snapshot: bool,
     /// Whether a restore stops the members before it sends the snapshot.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub stop_first: bool,
-    /// Whether to give up what an unfinished run was asked to do.
+    /// Whether to discard the operations of an unfinished run instead of resuming them.
     pub abandon: bool,
-    /// Whether to ask the API server even about objects that an apply would not change.
+    /// Whether to dry-run every object, including those that appear unchanged.
     pub verify: bool,
-    /// What the plan is limited to, if it is the guard's.
+    /// The repairs that a guard's plan is limited to. `None` for other plans.
     #[serde(skip)]
     pub scope: Option<Scope>,
 }
 
-/// The repairs that a plan is for. It leaves out every difference that they do not depend on.
+/// Limits a guard's plan to certain repairs. The plan ignores unrelated differences.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Scope {
-    /// Each with its proof.
+    /// The repairs to make, each with the evidence that it is needed.
     pub repairs: Proofs,
-    /// The member whose pod is only recreated, to find out whether its volume is really lost.
+    /// The ordinal of a member whose pod should be recreated to test whether its volume is really lost.
     pub recreate: Option<usize>,
 }
 
 impl Scope {
-    /// Whether one of the repairs is like this.
+    /// Returns true if any repair matches the predicate.
     pub(crate) fn any(&self, is: impl Fn(Repair) -> bool) -> bool {
         self.repairs.keys().copied().any(is)
     }
@@ -99,7 +99,7 @@ impl Scope {
         self.repairs.contains_key(&repair)
     }
 
-    /// Whether more than Secrets are needed to plan it.
+    /// Returns true if there is any repair other than certificate renewal, which only involves Secrets.
     pub(crate) fn is_about_members(&self) -> bool {
         self.any(|repair| repair != Repair::Certificates)
     }
@@ -109,50 +109,52 @@ impl Scope {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Restore {
-    /// What the members had before the last restore.
+    /// The data that the members had before the last restore.
     Previous,
-    /// What members and their volumes still have, after most members were lost.
+    /// The data left on surviving members and volumes after a majority of members was lost.
     Survivors,
     /// A snapshot on this machine, or in the stack's bucket.
     Snapshot {
-        /// The file, or its address.
+        /// The snapshot's file path or bucket URL.
         path: String,
-        /// The SHA-256 of its database. That of a file was verified; a pod verifies one in a bucket.
+        /// The SHA-256 of the database. A local file has already been verified. A snapshot in a bucket is verified
+        /// later, by a pod.
         sha256: String,
-        /// Its size.
+        /// The snapshot's size in bytes.
         #[serde(default)]
         bytes: u64,
-        /// What it says about its cluster.
+        /// Information about the original cluster, read from the snapshot.
         #[serde(default)]
         contents: Contents,
     },
-    /// A revision of the cluster, for keys that are put back.
+    /// An earlier revision of the running cluster to restore keys from.
     Revision(i64),
-    /// The etcd that etcdctl's variables name, which moves in.
+    /// The source cluster of `--move-in`, as given by the `ETCDCTL_*` environment variables.
     Moved,
 }
 
 impl Intent {
-    /// Makes later plans compare keys with the same revision as this one, although clients write.
+    /// Makes later plans compare keys at the same revision as `planned`, even if clients keep writing. Also turns
+    /// off `show_keys`.
     pub(crate) fn pin(&mut self, planned: &Intended) {
         let keys =
             self.restore.as_ref().and(planned.put_back.as_ref()).filter(|keys| keys.cluster_id.is_some());
         (self.planned_at, self.show_keys) = (self.planned_at.or(keys.map(|keys| keys.planned_at)), false);
     }
 
-    /// The interrupted run that this resumes, unless it is given up.
+    /// Returns the interrupted run to resume. Returns `None` if there is none, or with `--abandon`.
     pub fn unfinished_run<'a>(&self, live: &'a Live) -> Option<&'a Run> {
         live.journal.found().and_then(Journal::unfinished).filter(|_| !self.abandon)
     }
 }
 
 impl Restore {
-    /// A snapshot of which only the place is known.
+    /// Refers to a snapshot that has not been read, so only its path is known.
     pub(crate) fn unread(path: String) -> Self {
         Restore::Snapshot { path, sha256: String::new(), bytes: 0, contents: Contents::default() }
     }
 
-    /// The same as the origin of keys that are put back, if it can be one.
+    /// Returns the source for restoring individual keys, or `None` if this data only supports a full restore.
     pub(crate) fn origin(&self) -> Option<Origin> {
         match self.clone() {
             Restore::Snapshot { path, sha256, .. } => Some(Origin::Snapshot { sha256, path }),
@@ -161,7 +163,7 @@ impl Restore {
         }
     }
 
-    /// Whether a run restores this. A snapshot is the same wherever its file is.
+    /// Returns true if `source` refers to the same data. Snapshots are compared by hash, not by path.
     pub fn is(&self, source: &Source) -> bool {
         match (self, source) {
             (Restore::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,

@@ -1,4 +1,4 @@
-//! What is known about an object only once the steps have run.
+//! Finds the fields whose values are only known after the plan is applied.
 
 use serde_json::{Value, json};
 
@@ -8,8 +8,8 @@ use crate::{
     value::object::ObjectKey,
 };
 
-/// `true` at each place in an object whose value is generated when the plan is applied,
-/// in the object's own shape.
+/// Returns a JSON mask shaped like the object, with `true` for each field whose value is generated during the
+/// apply.
 pub fn unknown(plan: &Plan, key: &ObjectKey) -> Value {
     let mut unknown = json!({});
     for action in plan.steps.iter().flat_map(|step| &step.actions) {

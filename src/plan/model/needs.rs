@@ -1,4 +1,4 @@
-//! What a plan adds up to: its costs, and what must be allowed for it.
+//! Summarizes a plan: its object counts, its costs and the allowances that it needs.
 
 use std::collections::BTreeSet;
 
@@ -30,22 +30,22 @@ pub struct Needs {
     pub at_risk: BTreeSet<String>,
 }
 
-/// The same as [`Needs`], but in the order of the steps, as people are shown it.
+/// The allowances that a plan needs. Like [`Needs`], but listed in step order for display.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Consent {
-    /// Claims whose data is deleted.
+    /// PVCs whose data is deleted.
     pub data_loss: Vec<String>,
     /// Objects that are deleted and cannot be created again as they are.
     pub delete: Vec<Named>,
     /// Members whose restart makes the cluster unavailable.
     pub downtime: Vec<String>,
-    /// Whether clients go back to older data.
+    /// Whether the cluster is rolled back to older data.
     pub rollback: bool,
-    /// Claims whose data is lost if an autoscaler removes their nodes.
+    /// PVCs whose data is lost if an autoscaler removes their nodes.
     pub at_risk: Vec<String>,
 }
 
-/// What must be allowed by name before a plan is applied, in the order of the steps.
+/// Returns the allowances needed to apply the plan, in step order.
 pub fn needed(plan: &Plan) -> Consent {
     let mut needed = Consent::default();
     for cost in plan.steps.iter().flat_map(|step| &step.costs) {
@@ -68,17 +68,17 @@ fn once<T: PartialEq + Clone>(list: &mut Vec<T>, one: &T) {
 }
 
 impl Consent {
-    /// Whether it is empty.
+    /// Returns true if no allowance is needed.
     pub fn is_empty(&self) -> bool {
         *self == Consent::default()
     }
 
-    /// The claims that `--allow-data-loss` has to name.
+    /// Returns the PVCs that `--allow-data-loss` must list.
     pub(crate) fn claims(&self) -> Vec<String> {
         self.data_loss.iter().chain(&self.at_risk).cloned().collect()
     }
 
-    /// The flags that allow exactly this.
+    /// Returns the `--allow-*` flags that grant exactly these allowances.
     pub fn flags(&self) -> Vec<String> {
         let claims = self.claims();
         let claims = (!claims.is_empty()).then(|| format!("--allow-data-loss {}", claims.join(",")));
@@ -90,19 +90,18 @@ impl Consent {
     }
 }
 
-/// How many objects are created, changed and so on. Every summary of a plan uses these
-/// numbers.
+/// The number of objects for each kind of change. Every plan summary uses these counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Created.
+    /// Objects to create.
     pub create: usize,
-    /// Changed in place, including those that are adopted.
+    /// Objects to update in place, including adopted objects.
     pub change: usize,
-    /// Deleted and created again.
+    /// Objects to delete and create again.
     pub recreate: usize,
-    /// Released.
+    /// Objects to stop managing.
     pub release: usize,
-    /// Deleted, including claims whose data is deleted.
+    /// Objects to delete, including PVCs whose data is deleted.
     pub delete: usize,
 }
 
@@ -128,18 +127,18 @@ impl Plan {
         self.is_empty() && self.warnings.is_empty() && self.unread.is_empty()
     }
 
-    /// How many objects this happens to.
+    /// Counts the changes with this verb.
     pub fn with(&self, verb: Verb) -> usize {
         self.changes.iter().filter(|change| change.verb == verb).count()
     }
 
-    /// How many of etcd's roles and users are created, changed or deleted. Auth itself counts
-    /// as one.
+    /// Counts the etcd roles and users that are created, changed or deleted. Enabling or disabling auth counts as
+    /// one change.
     pub fn access_changes(&self) -> usize {
         self.access.iter().filter(|one| one.verb.is_some()).count()
     }
 
-    /// What must be allowed by name before the plan is applied.
+    /// Returns the allowances needed to apply the plan.
     pub fn needs(&self) -> Needs {
         let Consent { data_loss, delete, downtime, rollback, at_risk } = needed(self);
         Needs {
@@ -151,7 +150,7 @@ impl Plan {
         }
     }
 
-    /// The claims whose nodes it leaves empty under an autoscaler, with or without an allowance.
+    /// Returns the PVCs on autoscaled nodes that the plan leaves empty, whether or not they need an allowance.
     pub(crate) fn on_emptied_nodes(&self) -> Vec<String> {
         let claim = |cost: &Cost| match cost {
             Cost::EmptiedNode { claim, .. } => Some(claim.clone()),
@@ -160,12 +159,13 @@ impl Plan {
         self.steps.iter().flat_map(|step| &step.costs).filter_map(claim).collect()
     }
 
-    /// Whether it only needs no allowance for those because its snapshot goes to a bucket.
+    /// Returns true if the plan empties autoscaled nodes, and would need an allowance without its snapshot in a
+    /// bucket.
     pub(crate) fn relies_on_bucket(&self) -> bool {
         !self.on_emptied_nodes().is_empty() && self.needs().at_risk.is_empty()
     }
 
-    /// Notes that its snapshot goes to a folder, although the stack has a bucket.
+    /// Updates the costs for a snapshot that is saved to a local directory instead of the stack's bucket.
     pub(crate) fn saves_to_folder(&mut self) {
         for cost in self.steps.iter_mut().flat_map(|step| &mut step.costs) {
             if let Cost::EmptiedNode { in_bucket, .. } = cost {
@@ -174,7 +174,7 @@ impl Plan {
         }
     }
 
-    /// The members that restart, in the order of their first restarts.
+    /// Returns the members that restart, ordered by their first restart.
     pub fn restarts(&self) -> Vec<&str> {
         let mut all = Vec::new();
         for cost in
@@ -190,7 +190,7 @@ impl Plan {
         all
     }
 
-    /// Whether it destroys a stack whose cluster is still there.
+    /// Returns true if this is a `destroy` plan that stops members or deletes the StatefulSet.
     pub fn shuts_down(&self) -> bool {
         let mut actions = self.steps.iter().flat_map(|step| &step.actions);
         let stops =
@@ -199,8 +199,7 @@ impl Plan {
         self.intended.end == Some(Ending::Destroy) && (stops || deletes)
     }
 
-    /// When the cluster is unavailable for another reason than a restart, in words that follow
-    /// "unavailable".
+    /// Describes any downtime that is not caused by a restart. The text completes "the cluster is unavailable ...".
     pub fn pause(&self) -> Option<&'static str> {
         self.steps.iter().find_map(|step| self.pause_in(step))
     }
@@ -214,16 +213,17 @@ impl Plan {
         })
     }
 
-    /// The step after which the fewest members can be lost: its number, counting from 1,
-    /// and the tally then. `None` if no step touches membership.
+    /// Returns the 1-based number and the voter counts of the step that leaves the lowest fault tolerance. Returns
+    /// `None` if no step affects the voters.
     pub fn lowest(&self) -> Option<(usize, Tally)> {
         let numbered = self.steps.iter().enumerate();
         let tallies = numbered.filter_map(|(index, step)| Some((index + 1, step.tally?)));
-        // A single voter is worse than two: it has the only copy.
+        // Neither one voter nor two can tolerate a failure, but a single voter also holds the only copy of the
+        // data.
         tallies.min_by_key(|(number, tally)| (tally.can_lose, tally.voters > 1, *number))
     }
 
-    /// Whether it can be applied: everything was read and nothing blocks it.
+    /// Returns true if all of the plan's inputs could be read and nothing blocks it.
     pub fn is_applicable(&self) -> bool {
         self.blocked.is_empty() && self.unread.is_empty()
     }

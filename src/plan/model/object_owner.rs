@@ -1,5 +1,4 @@
-//! Who an object belongs to, and why one is not deleted, in the words that every plan and
-//! run uses.
+//! Decides whether an object belongs to the stack and may be deleted. Plans and runs share these explanations.
 //!
 //! A label can be copied and a name can be reused. So an object is deleted only if a run
 //! recorded its UID, it carries the stack's labels, and no other object owns it.
@@ -17,7 +16,7 @@ use crate::{
     world::observed::Inventory,
 };
 
-/// Who an object belongs to, if it is not the stack's.
+/// Explains why an object's labels do not match this stack. Returns `None` if they match.
 pub fn others(found: &Object, stack: &str) -> Option<String> {
     let none = |label: &str| Some(format!("it has no label `{label}`"));
     match (found.label(STACK_LABEL), found.label(MANAGED_BY)) {
@@ -29,8 +28,8 @@ pub fn others(found: &Object, stack: &str) -> Option<String> {
     }
 }
 
-/// Why an object does not count as created by a run. If nothing is recorded, the labels
-/// are enough for one that the stack file names.
+/// Explains why we cannot be sure that this stack created the object. Returns `None` if we can. If no UID is
+/// recorded, matching labels are only enough for an object that is `named` in the stack file.
 pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str) -> Option<String> {
     match known.uid(&object.key) {
         Some(uid) if object.uid() != Some(uid) => Some("someone recreated it".to_owned()),
@@ -39,28 +38,27 @@ pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str
     }
 }
 
-/// Why an object is not deleted, whatever was planned; `None` if it may be. Namespaces
-/// and claims have no such labels: what is planned for them is decided by their names.
+/// Explains why an object must not be deleted, or returns `None` if it may be. Namespaces and PVCs lack the stack's
+/// labels and are selected by name, so only their owner references are checked.
 pub fn stays_because(object: &Object, stack: &str) -> Option<String> {
     let labelled = !matches!(object.key.kind, Kind::PersistentVolumeClaim | Kind::Namespace);
     let alien = if labelled { others(object, stack) } else { None };
     alien.or_else(|| Some(format!("it belongs to {}", owner(object)?)))
 }
 
-/// The object that owns this one, such as `Deployment/web`.
+/// Returns the object's first owner reference, such as `Deployment/web`.
 pub fn owner(object: &Object) -> Option<String> {
     let owner = object.body.pointer("/metadata/ownerReferences/0")?;
     let text = |field: &str| owner[field].as_str().unwrap_or_default();
     Some(format!("{}/{}", text("kind"), text("name")))
 }
 
-/// The Flux or Argo CD object that applies an object from a Git repository.
+/// Names the Flux or Argo CD resource that applies `object` from Git, if any.
 pub fn from_git(object: &Object) -> Option<String> {
     Mark::of(object).filter(|mark| mark.name.is_some()).map(|mark| mark.to_string())
 }
 
-/// Other managers that set fields of an object, not counting controllers that write its
-/// status.
+/// Returns the object's other field managers, ignoring controllers that only write its status.
 pub fn set_by_others(object: &Object) -> Vec<String> {
     let names: BTreeSet<String> =
         takeover::others(&object.body).into_iter().map(|other| inert(&other.manager)).collect();

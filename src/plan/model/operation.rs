@@ -1,4 +1,4 @@
-//! The one-time operations, as one table: how each is typed, recorded and described.
+//! A table of the one-time operations, which defines how each is requested, recorded and described.
 
 use std::collections::BTreeSet;
 
@@ -12,32 +12,31 @@ use crate::{
     world::observed::{Intended, journal::Source},
 };
 
-/// Something that is requested by a flag, and happens once.
+/// A one-time operation that is requested with a flag, such as `--restart`.
 pub struct Operation {
-    /// Its flag, as a field is named: `rotate_ca`.
+    /// The flag's name in snake case, such as `rotate_ca`.
     pub name: &'static str,
-    /// Whether it names something that only one stack has.
+    /// Whether the flag is rejected when a command targets several stacks.
     pub is_for_one_stack: bool,
-    /// Whether it has to wait until a restore is over. A restore does the others too, or makes them
-    /// needless.
+    /// Whether the operation has to wait until a restore has finished.
     pub waits_for_restore: bool,
-    /// The value of each flag that requests it.
+    /// Returns each occurrence of the flag in an intent.
     pub typed: fn(&Intent) -> Vec<Typed>,
-    /// What a run has recorded of it, as in [`Typed::identity`].
+    /// Returns the occurrences that a run has recorded, in the format of [`Typed::identity`].
     recorded: fn(&Intended) -> Vec<String>,
-    /// The same for people.
+    /// Describes the operation for the user, if the run has recorded it.
     pub describe: fn(&Intended) -> Vec<String>,
 }
 
 /// One flag as it was typed.
 pub struct Typed {
-    /// Its value, if it takes one.
+    /// The flag's value, if it takes one.
     pub value: Option<String>,
-    /// What makes two requests the same.
+    /// The string used to compare requests, such as a member's name or a snapshot's hash.
     identity: String,
 }
 
-/// In the order of `--help`.
+/// All one-time operations, in the order that `--help` lists them.
 pub const OPERATIONS: &[Operation] = &[
     Operation {
         name: "replace",
@@ -195,23 +194,24 @@ pub const OPERATIONS: &[Operation] = &[
 ];
 
 impl Operation {
-    /// Its flag: `--rotate-ca`.
+    /// Returns the command line flag, such as `--rotate-ca`.
     pub fn flag(&self) -> String {
         format!("--{}", self.name.replace('_', "-"))
     }
 
-    /// Whether it was typed.
+    /// Returns true if `intent` requests this operation.
     pub fn is_in(&self, intent: &Intent) -> bool {
         !(self.typed)(intent).is_empty()
     }
 }
 
 impl Intent {
-    /// The flags that request it, ready to copy. Ending the stack is not among them: that is a command of its own.
+    /// Returns the shell-quoted flags that reproduce this intent. `end` is left out, because `destroy` and
+    /// `release` are subcommands.
     pub(crate) fn flags(&self) -> Vec<String> {
         let Intent { delete, skip_snapshot, stop_first, abandon, verify, .. } = self;
         let mut flags = self.operation_flags();
-        // The plan says that it needs `--allow-delete` for users and roles of etcd.
+        // etcd users and roles need no `--delete`. The plan asks for `--allow-delete` instead.
         let delete: Vec<String> =
             delete.iter().filter(|named| !named.is_of_etcd()).map(ToString::to_string).collect();
         flags.extend((!delete.is_empty()).then(|| format!("--delete {}", quoted(&delete.join(",")))));
@@ -234,8 +234,8 @@ impl Intent {
         OPERATIONS.iter().flat_map(flags).collect()
     }
 
-    /// Whether this requests only operations that the run already has. With `--abandon` it must
-    /// request all of them, or some would be dropped.
+    /// Returns true if `run` already includes every operation in this intent. With `--abandon`, the operations must
+    /// match exactly, because any that are not repeated would be dropped.
     pub fn repeats(&self, run: &Intended) -> bool {
         let deletes_all = run.delete.keys().all(|key| self.delete.contains(&key.into()));
         let ends_alike = !self.abandon || (self.end == run.end && deletes_all);
@@ -282,7 +282,7 @@ mod tests {
 
     #[test]
     fn every_field_of_an_intent_is_an_operation_or_known_not_to_be_one() {
-        // A new field does not compile here until it is listed: before the `;` if it is an operation.
+        // Adding a field to `Intent` breaks this test until it is listed below. Operations go before the `;`.
         macro_rules! names {
             ($($operation:ident),*; $($other:ident),*) => {{
                 let Intent { $($operation: _,)* $($other: _),* } = Intent::default();

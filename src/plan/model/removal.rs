@@ -12,20 +12,20 @@ use crate::{
 /// A foreign field to remove.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Removal {
-    /// The object.
+    /// The object that contains the field.
     pub key: ObjectKey,
     /// The object's UID.
     pub uid: String,
-    /// The field, as the server shows it.
+    /// The field's path, as the API server prints it.
     pub field: String,
-    /// Everyone who set it.
+    /// The field managers that own the field.
     pub managers: BTreeSet<String>,
-    /// Its value, if it may be shown.
+    /// The field's value, or `None` if it must not be shown.
     pub value: Option<Value>,
 }
 
 impl Removal {
-    /// How it appears among the differences of its object.
+    /// Returns the entry that shows this removal in the object's diff.
     pub fn change(&self) -> FieldChange {
         let before = self.value.clone().unwrap_or_else(|| json!(NOT_SHOWN));
         FieldChange { path: self.field.clone(), before: Some(before), after: None, source: Source::Other }

@@ -1,8 +1,8 @@
-//! Who caused a difference: the stack, the API server's defaults, the cluster's
-//! admission, or someone else.
+//! Attributes each changed field to the stack file, an API server default, admission control or another field
+//! manager.
 //!
-//! The server's answer says who owns each field. What admission adds and what the server
-//! fills in have no owner; a table of defaults tells them apart.
+//! The dry-run result lists each field's managers. Defaults and fields added by admission control have no manager,
+//! so a table of defaults tells them apart.
 
 use std::cell::LazyCell;
 
@@ -23,13 +23,13 @@ use crate::value::{
 /// One field that differs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FieldChange {
-    /// Where, with list items named by their key: `spec.ports[client].port`.
+    /// The field's path, with list items identified by their merge key: `spec.ports[client].port`.
     pub path: String,
-    /// The value now; `None` if there is none.
+    /// The current value, or `None` if the field is added.
     pub before: Option<Value>,
-    /// The value after; `None` if the field is removed.
+    /// The new value, or `None` if the field is removed.
     pub after: Option<Value>,
-    /// Who caused it.
+    /// The cause of the change.
     pub source: Source,
 }
 
@@ -47,21 +47,21 @@ pub enum Source {
     Other,
 }
 
-/// What a difference is judged by.
+/// The versions of an object that are needed to attribute its changes.
 pub struct Sides<'a> {
     /// The kind of object.
     pub kind: Kind,
-    /// The object as it is, or as it is sent if it does not exist yet.
+    /// The live object, or the apply body if the object does not exist yet.
     pub before: &'a Value,
-    /// The server's answer, or what is sent if it could not be asked.
+    /// The dry-run result, or the apply body if no dry run was possible.
     pub after: &'a Value,
-    /// What is sent.
+    /// The apply body.
     pub sent: &'a Value,
-    /// What the server fills in.
+    /// The API server's default values.
     pub defaults: Defaults,
 }
 
-/// Every field that differs, with who caused it.
+/// Returns every field that differs, with the cause of each change.
 pub fn differences(sides: &Sides<'_>) -> Vec<FieldChange> {
     let Sides { before, after, .. } = sides;
     let owners = LazyCell::new(|| (Owned::of(before), Owned::of(after)));
@@ -69,7 +69,7 @@ pub fn differences(sides: &Sides<'_>) -> Vec<FieldChange> {
     found.map(|one| sides.with_source(one, &owners)).collect()
 }
 
-/// The places in an object that we own, and those that others own.
+/// JSON pointers to an object's fields, grouped by whether this tool or another field manager owns them.
 struct Owned {
     ours: Vec<String>,
     others: Vec<String>,
@@ -100,7 +100,7 @@ impl Sides<'_> {
     }
 
     fn source(&self, one: &Difference, (before, after): &(Owned, Owned)) -> Source {
-        // An answer names us as the owner of what was sent; this is not one.
+        // A dry-run result always lists us as a field manager, so here `after` is only the apply body.
         if after.ours.is_empty() {
             let theirs = |part: &Part| before.ours.is_empty() && has(&before.others, part);
             let goes = one.after.is_none() && one.before.as_ref().is_some_and(theirs);
@@ -125,13 +125,13 @@ impl Sides<'_> {
         }
     }
 
-    /// The body that a difference is judged in.
+    /// Returns the version of the object that contains the field: `after`, unless the field is removed.
     fn side(&self, one: &Difference) -> &Value {
         if one.after.is_some() { self.after } else { self.before }
     }
 
-    /// Whether a field that we own came out as it was sent. A webhook may change it after
-    /// that, and it stays ours.
+    /// Returns true if a field that we own still has the value that we sent. A mutating webhook can change the
+    /// value without taking ownership.
     fn is_sent(&self, one: &Difference) -> bool {
         let Some(after) = &one.after else { return true };
         let sent = change::value_at(self.sent, &one.path);
@@ -141,7 +141,7 @@ impl Sides<'_> {
     }
 }
 
-/// Whether a part is owned, or something in it, or something that contains it.
+/// Returns true if `owned` contains the field, one of its ancestors or one of its descendants.
 fn has(owned: &[String], part: &Part) -> bool {
     owned.iter().any(|one| change::is_around(one, &part.pointer))
 }

@@ -1,4 +1,4 @@
-//! What a step does.
+//! The actions that a step can perform.
 
 use std::collections::{BTreeMap, BTreeSet};
 

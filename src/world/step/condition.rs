@@ -1,4 +1,4 @@
-//! What must hold before a step, and what must hold after it.
+//! The preconditions that are checked before a step, and the conditions that are awaited after it.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
