@@ -1,4 +1,4 @@
-//! The command line: arguments, dispatch, exit codes. It is the only module that prints or asks.
+//! The command line: argument parsing, dispatch and exit codes. No other module prints or prompts.
 
 use std::{future::Future, io, process::ExitCode};
 
@@ -58,8 +58,9 @@ pub fn main() -> ExitCode {
     ExitCode::from(exit.code())
 }
 
-/// Help and version are answers; anything else is an error with code 1, not
-/// clap's 2, which would read as "there are changes".
+/// Prints a clap error, with a tip if we have one. clap also reports `--help` and `--version` as errors.
+///
+/// Usage errors exit with 1 instead of clap's usual 2, because our exit code 2 means that a plan has changes.
 fn usage(mut error: clap::Error) -> ExitCode {
     advise(&mut error, Arguments::command());
     printed(&error)
@@ -68,21 +69,20 @@ fn usage(mut error: clap::Error) -> ExitCode {
 fn printed(error: &clap::Error) -> ExitCode {
     match error.print() {
         _ if error.use_stderr() => ExitCode::FAILURE,
-        // There is nowhere left to report this.
+        // Printing the help failed, so we cannot print an error message either.
         Err(failed) if failed.kind() != io::ErrorKind::BrokenPipe => ExitCode::FAILURE,
         _ => ExitCode::SUCCESS,
     }
 }
 
-/// Whether a program runs this: nobody can answer questions or read what to do
-/// next.
+/// Returns true in CI or other automation, where nobody can answer prompts or follow suggestions.
 fn automated() -> bool {
     let set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
     set("CI") || set("ESTACK_IN_AUTOMATION")
 }
 
-/// A command returns its exit code, and can do so early with `?`: `Err` does not have to
-/// mean that it failed.
+/// Runs the subcommand. Both `Ok` and `Err` hold an exit code. `Err` lets a command return early with `?`, and does
+/// not always mean failure.
 fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
     let Arguments { global, command } = arguments;
     if global.namespace.is_some() && !command.takes_namespace() {
@@ -131,8 +131,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
     }
 }
 
-/// The commands that talk to a cluster need a runtime; the others start
-/// without one.
+/// Runs an async command on a new Tokio runtime.
 fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -> Result<Exit, Exit> {
     screen_files_of_libraries(output)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
@@ -148,12 +147,13 @@ fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -
             "make the kubeconfig a writable file, and log in again if the next command is refused",
         );
     }
-    // A credential plugin that hangs must not keep us.
+    // Do not wait for blocking tasks, because a hung credential plugin would keep the process from exiting.
     runtime.shutdown_background();
     ended
 }
 
-/// Libraries read the files that these variables name: without a limit, and more than once.
+/// Rejects credential files named in the environment that are too large or are pipes. Our dependencies read these
+/// files without a size limit, and more than once.
 fn screen_files_of_libraries(output: &Output) -> Result<(), Exit> {
     let of_buckets = [
         "AWS_WEB_IDENTITY_TOKEN_FILE",

@@ -1,4 +1,4 @@
-//! How a plan is approved on the command line, and what is said if it is not.
+//! Obtains approval for a plan on the command line, and reports why a plan is not approved.
 
 use std::io::{self, IsTerminal};
 
@@ -18,44 +18,44 @@ use crate::{
     value::canonical::sha256,
 };
 
-/// The code for programs when nothing is done.
+/// The diagnostic code in JSON events when the approval does not cover the plan.
 const NOT_APPROVED: &str = "apply::not_approved";
 
-/// Whether someone is there to answer.
+/// Returns true if we can prompt the user: standard input is a terminal, and this is not CI or other automation.
 pub fn can_ask() -> bool {
     io::stdin().is_terminal() && !automated()
 }
 
-/// A hash of what a plan is about: the stack as its file describes it, and the Kubernetes cluster.
+/// Hashes the stack's settings and the identity of its Kubernetes cluster, to detect changes during a rollout.
 pub fn subject(loaded: &StackFile, plan: &Plan) -> String {
     sha256(&json!([loaded.checked.stack, plan.target.context, plan.target.cluster_uid.found()]))
 }
 
-/// How a plan is approved: by a person who is asked, by its digest, or because it
-/// is a saved plan.
+/// The arguments that determine how a plan is approved: at a prompt, with `--expect` or `--auto-approve`, or by
+/// applying a saved plan.
 #[derive(Clone, Copy, Debug)]
 pub struct Approving<'a> {
-    /// What was typed.
+    /// The command-line arguments.
     pub arguments: &'a Arguments,
-    /// The saved plan that was named.
+    /// The saved plan, if the user passed one instead of a stack file.
     pub saved: Option<&'a Made>,
 }
 
 impl Approving<'_> {
-    /// Whether a person answers for this apply.
+    /// Returns true if the user will be prompted for approval.
     pub fn asks(&self) -> bool {
         let how = &self.arguments.how;
         can_ask() && !how.auto_approve && how.expect.is_none() && self.saved.is_none()
     }
 
-    /// Whether any plan is approved, and not only the one that was shown.
+    /// Returns true if the approval still holds when the plan changes after it was shown.
     pub fn takes_any_plan(&self) -> bool {
         let how = &self.arguments.how;
         how.auto_approve && how.expect.is_none() && self.saved.is_none()
     }
 
-    /// Refuses a file that was edited during a rollout, which earlier waves have not tried, and a current
-    /// context that was switched meanwhile.
+    /// Fails if the stack file or the Kubernetes context has changed since a multi-stack apply began. Earlier waves
+    /// have not tested such a change.
     pub fn check_subject(&self, loaded: &StackFile, plan: &Plan, output: &Output) -> Result<(), Exit> {
         if self.arguments.how.subject.as_ref().is_none_or(|shown| *shown == subject(loaded, plan)) {
             return Ok(());
@@ -70,7 +70,7 @@ impl Approving<'_> {
         Err(Exit::Mismatch)
     }
 
-    /// The approval that was given beforehand, if any.
+    /// Returns the approval from `--expect` or a saved plan, or `None` if there is neither.
     pub fn given(&self, output: &Output) -> Result<Option<Approval>, Exit> {
         self.is_possible(output)?;
         let saved = self
@@ -79,8 +79,8 @@ impl Approving<'_> {
         Ok(self.wanted(output)?.map(|digest| Approval { digest, saved }))
     }
 
-    /// Refuses early what can never be approved: without a terminal nobody can
-    /// answer and a short digest is not enough, and a saved plan takes no operations.
+    /// Fails early if no plan could be approved with these arguments, for example if a prompt is needed but there
+    /// is no terminal.
     fn is_possible(&self, output: &Output) -> Result<(), Exit> {
         let Approving { arguments, saved } = self;
         let (what, help) = match &arguments.how.expect {
@@ -105,7 +105,7 @@ impl Approving<'_> {
         Err(output.error(&what, Some(help)))
     }
 
-    /// A saved plan contains its operations; only allowances are given on top.
+    /// Rejects flags that conflict with a saved plan. Allowances may be added, but one-time operations may not.
     fn check_flags_for_saved_plan(&self, output: &Output) -> Result<(), Exit> {
         if self.saved.is_none() {
             return Ok(());
@@ -122,7 +122,7 @@ impl Approving<'_> {
         Err(output.error(&what, Some(&help)))
     }
 
-    /// Says why the approval does not cover a plan.
+    /// Prints why the approval does not cover the plan, and returns the exit code.
     pub fn refuse(&self, why: &NotApproved, planned: &Planned, output: &Output) -> Exit {
         let plan = &planned.plan;
         let (what, help) = match why {
@@ -151,13 +151,14 @@ impl Approving<'_> {
         Exit::Mismatch
     }
 
-    /// What was allowed by flags, and what a person can still be asked for.
+    /// Returns the allowances given as flags, plus those that the user could still grant at a prompt.
     pub fn possible_allowances(&self) -> Allowances {
         let given = self.arguments.intents.allowances();
         if self.asks() { consent::left_to_prompt(&given) } else { given }
     }
 
-    /// The digits that the plan's digest must begin with, if any.
+    /// Returns the digest, or digest prefix, that the plan must match. Fails if a saved plan has no digest or
+    /// disagrees with `--expect`.
     fn wanted(&self, output: &Output) -> Result<Option<String>, Exit> {
         let typed = self.arguments.how.expect.as_deref().map(digits);
         let Some(made) = self.saved else { return Ok(typed) };
@@ -181,7 +182,8 @@ impl Approving<'_> {
         }
     }
 
-    /// What was allowed: by flags, or by a person who is asked now.
+    /// Returns the granted allowances, after prompting the user if needed. Fails if the plan needs more, or if the
+    /// user declines.
     pub fn allowances(&self, plan: &Plan, output: &Output) -> Result<Allowances, Exit> {
         let allowances = self.arguments.intents.allowances();
         if plan.is_empty() || !self.asks() {
@@ -215,7 +217,7 @@ impl Approving<'_> {
     }
 }
 
-/// A digest as it is compared: dashes are for people, and one from a file ends with a line break.
+/// Lowercases a digest, and strips its dashes and any surrounding whitespace, such as a file's final newline.
 fn digits(typed: &str) -> String {
     typed.trim().chars().filter(|c| *c != '-').map(|c| c.to_ascii_lowercase()).collect()
 }

@@ -1,4 +1,4 @@
-//! What can be typed.
+//! The commands and flags. Doc comments on the clap types become the `--help` text.
 
 use std::path::PathBuf;
 
@@ -113,12 +113,12 @@ pub struct Global {
 }
 
 impl Global {
-    /// The cluster that the options name.
+    /// Connects to the Kubernetes cluster selected by `--context` and `--kubeconfig`.
     pub async fn cluster(&self) -> Result<Handle, kubernetes::Error> {
         self.connect(None).await
     }
 
-    /// The cluster of a stack. An error if the options name another one.
+    /// Connects to a stack's Kubernetes cluster. Fails if the context in use conflicts with `stack.context`.
     pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, kubernetes::Error> {
         let named = file.checked.stack.context.as_deref();
         let cluster = self.connect(self.connection.chosen(named)).await?;
@@ -130,7 +130,7 @@ impl Global {
         }
     }
 
-    /// How to connect to the context that the options name, or else to this one.
+    /// Returns the connection options. `--context` takes precedence over the `context` argument.
     pub fn options(&self, context: Option<&str>) -> kubernetes::Connect {
         let context = self.context.as_deref().or(context).map(str::to_owned);
         kubernetes::Connect { context, kubeconfig: self.kubeconfig.clone(), heard: None }
@@ -143,7 +143,7 @@ impl Global {
 }
 
 impl Command {
-    /// Whether `--namespace` means anything to it.
+    /// Returns true if the command accepts `--namespace`.
     pub fn takes_namespace(&self) -> bool {
         use Command::{Approved, Check, Comment, Completions, Image, Man, Schema, Show};
         !matches!(

@@ -1,4 +1,4 @@
-//! The commands, a file each.
+//! The implementations of the subcommands.
 
 pub mod apply;
 pub mod approved;

@@ -1,4 +1,4 @@
-//! The Kubernetes clusters that a command works on.
+//! Caches the connections to Kubernetes, one per kubeconfig context.
 
 use std::{
     collections::BTreeMap,
@@ -18,30 +18,30 @@ use crate::{
 
 type Connected = Arc<OnceCell<Result<Handle, Error>>>;
 
-/// All stacks of a context share the connection, or the failure: a credential plugin takes about a
-/// second, and may ask a person to log in.
+/// Connects to each context at most once, and shares the result between its stacks, even if it is an error. A
+/// credential plugin takes about a second to run, and may ask the user to log in.
 #[derive(Clone)]
 pub struct Connection {
-    /// The time of the first API server, once it has answered. Each other one has a clock of its own.
+    /// Follows the time of the first API server that we connect to. Each other context gets its own clock.
     pub clock: Clock,
-    /// By the context that was asked for; `None` is the current one.
+    /// The connections by context name. `None` is the kubeconfig's current context.
     handles: Arc<Mutex<BTreeMap<Option<String>, Connected>>>,
-    /// Whether stack files cannot choose their context.
+    /// Whether `stack.context` is ignored when choosing a context.
     stays: Arc<AtomicBool>,
 }
 
 impl Connection {
-    /// Keeps all stacks in the context of the command. One that names another is then an error.
+    /// Pins all stacks to `--context` or the current context. A stack with a different `stack.context` then fails.
     pub fn stay(&self) {
         self.stays.store(true, Ordering::Relaxed);
     }
 
-    /// The context that a stack file names, if it may choose one.
+    /// Returns `named`, a stack file's context, or `None` if `stay` has pinned the context.
     pub fn chosen<'a>(&self, named: Option<&'a str>) -> Option<&'a str> {
         if self.stays.load(Ordering::Relaxed) { None } else { named }
     }
 
-    /// Connects, the first time.
+    /// Returns the connection to a context, connecting on first use.
     pub async fn handle(&self, options: &Connect) -> Result<Handle, Error> {
         let (connected, clock) = {
             let mut all = self.handles.lock().unwrap_or_else(PoisonError::into_inner);
@@ -64,7 +64,7 @@ impl std::fmt::Debug for Connection {
     }
 }
 
-/// What this machine's clock says.
+/// Returns the time on the local clock, which may differ from the API server's.
 #[expect(clippy::disallowed_methods, reason = "this is where the clock is asked")]
 pub fn machine_time() -> Timestamp {
     Timestamp::now()

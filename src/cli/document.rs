@@ -1,5 +1,5 @@
-//! Plans as JSON and as Markdown. Adds what is only known from the stack file: its
-//! hash, the time, its warnings, and which line requests a field.
+//! Renders plans as JSON and Markdown, adding details from the stack file: its hash, its warnings, and the line
+//! that sets each field.
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -15,7 +15,7 @@ use crate::{
     value::{canonical::sha256_of_text, object::Kind},
 };
 
-/// The JSON of a plan, with the warnings of its file.
+/// Renders a plan as JSON, including the stack file's warnings.
 pub fn json(plan: &Plan, about: About<'_>, text: &str, checked: &Checked, made_at: Timestamp) -> Value {
     let mut plan = render::json(plan, about);
     complete(&mut plan, text, &checked.places, made_at);
@@ -25,13 +25,13 @@ pub fn json(plan: &Plan, about: About<'_>, text: &str, checked: &Checked, made_a
     plan
 }
 
-/// Plans as Markdown that fits into a job summary.
+/// Renders plans as Markdown, within the size limit of a GitHub job summary.
 pub fn markdown(plans: &[Saved]) -> String {
     let told: Vec<Told<'_>> = plans.iter().map(|saved| Told { saved, news: None }).collect();
     render::markdown(&told, &Links::default(), Limit::STEP_SUMMARY).text
 }
 
-/// Completes the JSON of a plan.
+/// Adds the stack file's hash, the timestamp, and the source positions of fields and diagnostics.
 fn complete(plan: &mut Value, text: &str, places: &Places, made_at: Timestamp) {
     plan["stack"]["sha256"] = json!(sha256_of_text(text));
     plan["timestamp"] = json!(made_at);
@@ -51,7 +51,7 @@ fn complete(plan: &mut Value, text: &str, places: &Places, made_at: Timestamp) {
     }
 }
 
-/// The key in the file that requests a field; `None` if it could be one of several.
+/// Returns the stack file key that sets an object's field, or `None` unless the file has exactly one candidate.
 fn asked(kind: Kind, field: &str, places: &Places) -> Option<&'static str> {
     let mut typed = keys(kind, field).iter().filter(|key| places.keys.contains_key(**key));
     let (Some(only), None) = (typed.next(), typed.next()) else { return None };
@@ -87,7 +87,7 @@ mod tests {
         let span = json!({ "file": "orders.toml", "line": 5, "column": 11 });
         let fields = &plan["resource_changes"][0]["change"]["fields"];
         assert_eq!((&fields[0]["key"], &fields[0]["span"]), (&json!("cluster.members"), &span));
-        // Two keys in the file could have requested it.
+        // The image has no span, because both `image.repository` and `image.tag` contribute to it.
         assert_eq!((&fields[1]["span"], &fields[2]["span"]), (&Value::Null, &Value::Null));
         assert_eq!(
             plan["diagnostics"],

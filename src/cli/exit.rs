@@ -1,14 +1,13 @@
-//! Exit codes. The README and `--help` have the same table.
+//! Exit codes. Keep them in sync with `--help` and the table in `docs/commands.md`.
 
-/// How a command ended.
+/// The outcome of a command, which determines its exit code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
-    /// Everything was done.
+    /// The command succeeded.
     Success,
-    /// Usage, the stack file, the connection, or anything unexpected.
+    /// A usage error, an invalid stack file, a failed connection, or any unexpected error.
     Error,
-    /// `plan --detailed-exitcode`: there are changes. `plan --drift`: there is
-    /// drift.
+    /// A requested check found something, such as changes with `plan --detailed-exitcode` or drift with `--drift`.
     Changes,
     /// The plan was made but cannot be applied.
     Blocked,
@@ -18,14 +17,14 @@ pub enum Exit {
     Stopped,
     /// Another run holds the lock.
     Locked,
-    /// A signal of this number, after a clean stop.
+    /// The command stopped cleanly after receiving the signal with this number.
     Signal(u8),
-    /// What the command of `connect` ended with.
+    /// The exit code of the command that `connect` ran.
     Command(u8),
 }
 
 impl Exit {
-    /// The number.
+    /// Returns the process exit code.
     pub fn code(self) -> u8 {
         match self {
             Exit::Success => 0,
@@ -40,7 +39,8 @@ impl Exit {
         }
     }
 
-    /// The worse of two results: error, then blocked, then changes.
+    /// Returns the more severe outcome. In rising order: success, changes, blocked, anything else. Ties keep
+    /// `self`.
     pub fn worse(self, other: Exit) -> Exit {
         let rank = |exit: Exit| match exit {
             Exit::Success => 0,

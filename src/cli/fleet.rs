@@ -1,11 +1,11 @@
-//! Several stacks in one command: which of them it is about, and each of them in its own context.
+//! Support for commands that work on several stacks, possibly in different Kubernetes clusters.
 //!
 //! ```text
-//! clashes   stacks that cannot both be right
-//! contexts  those of one context, and work on all of them at once
-//! changed   those that a branch changes
-//! running   those that a cluster has
-//! git       what the repository held earlier
+//! clashes   detects conflicting stack files
+//! contexts  selects stacks by context, and works on them concurrently
+//! changed   finds the stacks that a branch changes
+//! running   finds the stacks in a Kubernetes cluster
+//! git       reads files from the merge base
 //! ```
 
 use serde_json::Value;
@@ -27,11 +27,11 @@ pub mod contexts;
 mod git;
 pub mod running;
 
-/// One file of a command.
+/// One of the stack files that a command works on.
 pub struct Entry {
-    /// Where it is.
+    /// The file's location.
     pub found: Found,
-    /// Its stack, or its findings for programs. People were told already.
+    /// The loaded file, or its diagnostics as JSON. The diagnostics have already been printed for the user.
     pub loaded: Result<StackFile, Vec<Value>>,
 }
 
@@ -42,28 +42,28 @@ impl AsRef<Entry> for Entry {
 }
 
 impl Entry {
-    /// Its stack, if the file can be used.
+    /// Returns the stack, or `None` if the file failed to load.
     pub fn stack(&self) -> Option<&Stack> {
         self.loaded.as_ref().ok().map(|loaded| &loaded.checked.stack)
     }
 
-    /// The context that it names.
+    /// Returns the file's `stack.context`, if set.
     pub fn context(&self) -> Option<&str> {
         self.stack()?.context.as_deref()
     }
 }
 
-/// Why nothing is done for any of the files.
+/// An error that stops the whole command, not just one stack.
 #[derive(Debug)]
 pub struct Refusal {
-    /// What is wrong.
+    /// The error message.
     pub what: String,
-    /// What to do.
+    /// How to fix the error.
     pub help: &'static str,
 }
 
 impl Refusal {
-    /// Prints it.
+    /// Prints the error and returns its exit code.
     pub fn print(&self, output: &Output) -> Exit {
         output.error(&self.what, Some(self.help))
     }
@@ -79,8 +79,8 @@ fn read(files: Vec<Found>, mut reported: Reported, output: &Output) -> Vec<Entry
     files.into_iter().map(entry).collect()
 }
 
-/// The same for a command that only asks the clusters: without warnings, and without the stacks that
-/// `--context` leaves out.
+/// Loads stack files for `status` and `plan --drift`. Prints no file warnings, and skips the stacks that
+/// `--context` excludes.
 pub fn of_contexts(files: Vec<Found>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
     let mut entries = read(files, Reported::without_warnings(true), output);
     let checked = contexts::check(&entries, global, output);

@@ -1,4 +1,4 @@
-//! `/metrics` and `/readyz` of a guard or a streamer, over plain HTTP as for the members.
+//! Serves `/metrics` and `/readyz` for a guard or a streamer. Like the members' metrics port, it uses plain HTTP.
 
 use std::{
     convert::Infallible,
@@ -18,21 +18,21 @@ use crate::{
     world::observed::guard::{OBSTACLES, Obstacle},
 };
 
-/// How long a connection may last. Each serves one request, so that none is kept by a client that is gone.
+/// The maximum lifetime of a connection, so that a vanished client cannot hold one open. Keep-alive is off.
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// What there is to say at a moment.
+/// The current state that the endpoints report.
 pub struct Served {
     pub samples: Vec<Sample>,
-    /// Why it is not ready.
+    /// Why the process is not ready, or `None` if it is.
     pub trouble: Option<&'static str>,
-    /// Those of a guard, for `status`.
+    /// The guard's obstacles, which `status` fetches through a port-forward.
     pub obstacles: Vec<Obstacle>,
 }
 
-/// Serves until the program ends.
+/// Binds the port, and serves requests in the background until the process exits.
 pub async fn serve(port: u16, now: impl Fn() -> Served + Clone + Send + 'static) -> io::Result<()> {
-    // This one accepts both families, where the pod has IPv6 at all.
+    // The IPv6 wildcard also accepts IPv4 connections. Fall back to IPv4 if the pod has no IPv6.
     let listener = match TcpListener::bind((Ipv6Addr::UNSPECIFIED, port)).await {
         Ok(listener) => listener,
         Err(_) => TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).await?,
@@ -60,7 +60,7 @@ fn answer(
     from: IpAddr,
     Served { samples, trouble, obstacles }: Served,
 ) -> Response<String> {
-    // Obstacles quote servers, so they are only for whoever may forward this port.
+    // Obstacles quote servers' error messages, so only serve them over loopback, which is how port-forwards arrive.
     let is_forwarded = from.to_canonical() == Ipv4Addr::LOCALHOST || from == Ipv6Addr::LOCALHOST;
     let (code, text) = match (request.uri().path(), trouble) {
         ("/metrics", _) => (StatusCode::OK, render::prometheus(&samples)),

@@ -1,31 +1,30 @@
-//! Other processes: signals for them, and what only lives as long as this one.
+//! Process helpers: sending signals, and tying files and child processes to the lifetime of this process.
 
 use std::{fs::File, path::PathBuf};
 
 use rustix::process::{Pid, Signal, getpgrp, kill_process};
 
-/// The signal of a terminal that closes.
+/// The number of SIGHUP.
 pub const HANG_UP: u8 = 1;
 
-/// Sends a signal by its number. It fails only when the process has ended.
+/// Sends a signal to a process. Ignores errors, because the process may already have exited.
 pub fn send(id: u32, number: u8) {
     if let (Some(id), Some(signal)) = (pid(id), Signal::from_named_raw(i32::from(number))) {
         let _gone = kill_process(id, signal);
     }
 }
 
-/// The signals that a terminal sends when keys are pressed, Ctrl-C and Ctrl-\.
+/// SIGINT and SIGQUIT, which a terminal sends for Ctrl-C and Ctrl-\.
 pub const BY_KEYS: [u8; 2] = [2, 3];
 
-/// Passes a signal on to a process that we started, unless it has already received it.
+/// Forwards a signal to a child process, unless the terminal has already sent it to the child.
 pub fn forward_signal(id: u32, number: u8) {
     if !(BY_KEYS.contains(&number) && in_foreground()) {
         send(id, number);
     }
 }
 
-/// Whether we are in the foreground. Then Ctrl-C reaches not only us, but also every
-/// command that we run.
+/// Returns true if we are in the terminal's foreground process group, where Ctrl-C also reaches our children.
 fn in_foreground() -> bool {
     File::open("/dev/tty").is_ok_and(|terminal| rustix::termios::tcgetpgrp(terminal) == Ok(getpgrp()))
 }
@@ -34,9 +33,8 @@ fn pid(id: u32) -> Option<Pid> {
     Pid::from_raw(i32::try_from(id).ok()?)
 }
 
-/// A file in memory with this text, and its path, which is good for other
-/// processes of the same user as long as the file is open here. `None` where the
-/// system has no such thing.
+/// Creates an in-memory file containing `text`. Other processes of the same user can read it at the returned path
+/// until the `File` is dropped. Returns `None` if the system does not support this.
 #[cfg(target_os = "linux")]
 pub fn file_in_memory(text: &str) -> Option<(File, PathBuf)> {
     use std::{
@@ -47,48 +45,48 @@ pub fn file_in_memory(text: &str) -> Option<(File, PathBuf)> {
     let mut file = File::from(rustix::fs::memfd_create("etcdctl-stack", flags).ok()?);
     file.write_all(text.as_bytes()).ok()?;
     let folder = PathBuf::from(format!("/proc/{}/fd", std::process::id()));
-    // Of a program that may be run and not read, the files are root's.
+    // If our binary is executable but not readable, root owns this directory, and children cannot open the path.
     let is_ours = std::fs::metadata(&folder).ok()?.uid() == file.metadata().ok()?.uid();
     let path = folder.join(file.as_raw_fd().to_string());
     (is_ours && path.exists()).then_some((file, path))
 }
 
-/// See above: there is none.
+/// Returns `None`, because in-memory files need Linux.
 #[cfg(not(target_os = "linux"))]
 pub fn file_in_memory(_: &str) -> Option<(File, PathBuf)> {
     None
 }
 
-/// The path by which this program can be started again, also when another
-/// version has been put in its place; `None` where [`end_with`] does nothing.
+/// Returns a path that runs this same binary, even if it has since been replaced on disk. Returns `None` except on
+/// Linux with `/proc` mounted.
 pub fn this_program() -> Option<PathBuf> {
     Some(PathBuf::from("/proc/self/exe")).filter(|path| cfg!(target_os = "linux") && path.exists())
 }
 
-/// What this program is called in the list of processes.
+/// The process name that `ps` should show.
 pub const NAME: &str = "etcdctl-stack";
 
-/// Gives this process that name. Linux calls one that was started as [`this_program`] `exe`.
+/// Sets the process name to `NAME`. Otherwise a process started through `/proc/self/exe` is listed as `exe`.
 pub fn take_name() {
     drop(std::fs::write("/proc/self/comm", NAME));
 }
 
-/// Lets this process, and what it becomes, be hung up on when its parent ends.
-/// Says whether the parent is still the one of this id.
+/// Asks the kernel to send us SIGHUP when our parent exits, even after an `exec`. Returns false if the request
+/// failed or `parent` has already exited.
 #[cfg(target_os = "linux")]
 pub fn end_with(parent: u32) -> bool {
     let asked = rustix::process::set_parent_process_death_signal(Some(Signal::HUP));
     asked.is_ok() && rustix::process::getppid() == pid(parent)
 }
 
-/// See above: the system does not do that.
+/// Does nothing, because parent-death signals need Linux.
 #[cfg(not(target_os = "linux"))]
 pub fn end_with(_: u32) -> bool {
     true
 }
 
-/// For pods that write to `backup.claim`, which others may mount. The volume's group can still read, because the
-/// pods of a stack may run as different users.
+/// Sets the umask to 027, for pods that write to the PVC in `backup.claim`, which other workloads may mount. Files
+/// stay group-readable, because a stack's pods may run as different users.
 pub fn hide_files_from_others() {
     rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::RWXO);
 }

@@ -1,5 +1,4 @@
-//! Which pull request this is about, and on which forge: from flags, and from what
-//! GitHub Actions and GitLab CI tell a job.
+//! Identifies the pull request and its forge (GitHub or GitLab), from flags and the CI job's environment.
 //!
 //! <https://docs.github.com/en/actions/reference/workflows-and-actions/variables>
 //! <https://docs.gitlab.com/ci/variables/predefined_variables/>
@@ -24,57 +23,58 @@ mod write;
 
 pub use write::{Wanted, limit, write};
 
-/// What a job knows about its pull request.
+/// The details of a CI job and its pull request.
 #[derive(Debug)]
 pub struct CiJob {
-    /// The forge.
+    /// Whether the pull request is on GitHub or GitLab.
     pub on: On,
-    /// The repository, or the project.
+    /// The GitHub repository or GitLab project.
     repository: String,
-    /// The request, where it is known.
+    /// The pull request's number, if known.
     pub number: Option<u64>,
-    /// The commit at its tip, where it is known.
+    /// The pull request's head commit, if known.
     pub head: Option<String>,
-    /// The commit that it will be merged into.
+    /// The base commit that the pull request will be merged into.
     pub base: Option<String>,
-    /// The commit that the job is about.
+    /// The commit that the job runs on, which may be a merge commit.
     pub commit: Option<String>,
-    /// The page of the run.
+    /// The URL of the CI run's web page.
     pub run_url: Option<String>,
-    /// Which attempt it is.
+    /// The run's attempt number, starting at 1.
     pub attempt: u32,
-    /// Whether its token may only read by design: a fork's, or Dependabot's.
+    /// Whether the token is expected to be read-only, as on pull requests from forks or Dependabot.
     pub is_read_only: bool,
     token: Option<Token>,
-    /// The push that started the job, if it may have merged several requests.
+    /// The push that started the job, if it may have merged several pull requests.
     push: Option<Push>,
-    /// The request that `commit` was merged by, once that was asked.
+    /// Caches which pull request was merged as `commit`. `Some(None)` means that the lookup found no unique match.
     merged: Option<Option<u64>>,
 }
 
 type Environment<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// A variable that is set to something.
+/// Reads an environment variable, treating an empty value as unset.
 pub fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 impl CiJob {
-    /// Finds out, or prints what is missing.
+    /// Reads the job's details from the flags and the environment. Prints an error if any required ones are
+    /// missing.
     pub fn find(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
         let event = match variable("GITHUB_EVENT_PATH").map(|path| input::text(path, limit::CI_EVENT)) {
             Some(Err(error)) if error.kind() == ErrorKind::FileTooLarge => {
                 let what = format!("cannot read the file in GITHUB_EVENT_PATH: {error}");
                 return Err(output.error(&what, None));
             }
-            // Flags can stand in for an event that is missing.
+            // Ignore an unreadable event file, because flags can supply the same details.
             read => read.and_then(Result::ok),
         };
         let event = event.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or(Value::Null);
         CiJob::of(arguments, &variable, &event).map_err(|(what, help)| output.error(&what, Some(&help)))
     }
 
-    /// The same, as a function of all that it looks at.
+    /// Implements `find`, with the environment and the GitHub event passed in so that tests can set them.
     fn of(arguments: &Arguments, env: Environment<'_>, event: &Value) -> Result<Self, (String, String)> {
         let on = arguments.on.map_or_else(|| detected(env), Ok)?;
         let mut job = match on {
@@ -89,12 +89,12 @@ impl CiJob {
         Ok(job)
     }
 
-    /// Whether there is a token.
+    /// Returns true if the environment has an API token for the forge.
     pub fn has_token(&self) -> bool {
         self.token.is_some()
     }
 
-    /// The error that there is none.
+    /// Prints an error about the missing API token, and returns the exit code.
     pub fn without_token(&self, output: &Output) -> Exit {
         let (name, help) = match self.on {
             On::Github => ("GITHUB_TOKEN", "in a workflow, set `env: { GITHUB_TOKEN: ${{ github.token }} }`"),
@@ -106,7 +106,7 @@ impl CiJob {
         output.error(&format!("{name} is not set"), Some(help))
     }
 
-    /// Connects, for a request of any number.
+    /// Creates the forge client. If the pull request's number is not known yet, `resolve` sets it later.
     pub fn connect(&self, arguments: &Arguments) -> Result<Forge, Error> {
         let patience = Patience::new(arguments.patience, || machine_time().as_second());
         let (token, number) = (self.token.as_ref(), self.number.unwrap_or_default());
@@ -123,8 +123,10 @@ impl CiJob {
         })
     }
 
-    /// The number of the request: the one that is known, or else the last one in the job's push
-    /// that changed one of these files, or else the one that the job's commit was merged by.
+    /// Finds the pull request's number, and points `forge` at that pull request.
+    ///
+    /// A number from `--number` or the CI job takes precedence. Next comes the last pull request in the job's push
+    /// that changed one of `files`, and finally the pull request that was merged as the job's commit.
     pub async fn resolve(
         &mut self,
         forge: &mut Forge,
@@ -158,12 +160,12 @@ impl CiJob {
     }
 }
 
-/// Prints an error of a forge.
+/// Prints a GitHub or GitLab error, and returns the exit code.
 pub fn failed(error: &Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
 
-/// By the variables that each system sets.
+/// Detects the forge from the environment variables that each CI system sets.
 fn detected(env: Environment<'_>) -> Result<On, (String, String)> {
     let set = |name: &str| env(name).is_some();
     let other =
@@ -211,7 +213,7 @@ fn gitlab(env: Environment<'_>) -> Result<CiJob, (String, String)> {
         is_read_only: source.is_some() && source != target,
         repository: target.or_else(|| env("CI_PROJECT_ID")).unwrap_or_default(),
         number: env("CI_MERGE_REQUEST_IID").and_then(|text| text.parse().ok()),
-        // Only where the results are merged first; then CI_COMMIT_SHA is of the merge.
+        // The first variable is only set in merged results pipelines, where CI_COMMIT_SHA is the merge commit.
         head: env("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA").or_else(|| env("CI_COMMIT_SHA")),
         base: env("CI_MERGE_REQUEST_TARGET_BRANCH_SHA").or_else(|| env("CI_MERGE_REQUEST_DIFF_BASE_SHA")),
         commit: env("CI_COMMIT_SHA"),
@@ -228,7 +230,7 @@ fn token(text: Option<String>) -> Result<Option<Token>, (String, String)> {
     text.map(|text| Token::new(&text)).transpose().map_err(|reason| (reason, help()))
 }
 
-/// A repository's name must not lead to another path.
+/// Validates the repository name. A GitHub name is inserted into API URLs, so it must not allow path traversal.
 fn check(on: On, repository: &str) -> Result<(), (String, String)> {
     let is_name = |name: &str| {
         let plain = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);

@@ -1,4 +1,4 @@
-//! What was approved on pull requests, and the comments that say when it is applied.
+//! Looks up which plans were approved on pull requests, and updates their comments once they are applied.
 
 use std::collections::{BTreeMap, btree_map::Entry};
 
@@ -19,18 +19,18 @@ use crate::{
     },
 };
 
-/// The pull requests of a job, each read once.
+/// Reads and caches a CI job's pull requests, with their comments and reviews.
 pub struct Reviews {
     job: CiJob,
     forge: Forge,
     me: String,
     requests: BTreeMap<u64, (Request, Vec<Note>, Vec<Review>)>,
-    /// The comments that approvals were found in, by request and name.
+    /// The comments that contain approved plans, keyed by pull request number and comment name.
     comments: BTreeMap<(u64, String), Marker>,
 }
 
 impl Reviews {
-    /// Connects to the forge of the job.
+    /// Connects to GitHub or GitLab, and looks up which user the token belongs to.
     pub async fn connect(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
         let job = CiJob::find(arguments, output)?;
         if !job.has_token() {
@@ -41,8 +41,9 @@ impl Reviews {
         Ok(Reviews { job, forge, me, requests: BTreeMap::new(), comments: BTreeMap::new() })
     }
 
-    /// The approved digest of a stack file, which is followed by its shared files. Prints who approved it,
-    /// or why nobody did.
+    /// Returns the digest of a stack's approved plan, if any. Prints who approved it, or why it is not approved.
+    ///
+    /// `files` holds the stack file first, followed by its shared files.
     pub async fn digest(&mut self, files: &[String], output: &Output) -> Result<Option<String>, Exit> {
         let Reviews { job, forge, me, requests, comments } = self;
         let failed = |error| failed(&error, output);
@@ -70,8 +71,10 @@ impl Reviews {
         }
     }
 
-    /// Says in each comment that its plans are applied, once all of them are: an edit ends the approval of
-    /// the rest. `snapshots` are by stack file, and `unchanged` are the stack files that needed nothing.
+    /// Marks each comment as applied if all of its stacks are done. Editing a comment any earlier would revoke the
+    /// approval of its remaining plans.
+    ///
+    /// `snapshots` is keyed by stack file. `unchanged` lists the stack files that had nothing to apply.
     pub async fn mark(
         mut self,
         applied: &[Saved],

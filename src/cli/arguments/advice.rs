@@ -1,5 +1,4 @@
-//! Advice about flags and commands that people know from other tools: more useful
-//! than "unexpected argument".
+//! Adds tips to clap's "unexpected argument" errors, for flags and commands that users know from other tools.
 
 use std::ffi::OsString;
 
@@ -11,16 +10,17 @@ use clap::{
 
 use crate::plan::OPERATIONS;
 
-/// Puts advice into the error where there is any, instead of flags that are merely
-/// spelled alike.
+/// Adds our tip, if we have one, to an error about an unknown flag or command. The tip replaces clap's spelling
+/// suggestions.
 pub fn advise(error: &mut Error, mut command: Command) {
     command.build();
-    // clap's usage has the flags that were typed and the one that it suggests, as if they were required.
+    // Find the subcommand, to render its normal usage line. clap's line shows the typed and suggested flags as if
+    // they were required.
     let usage = error.get(ContextKind::Usage).map(ToString::to_string).unwrap_or_default();
     for word in usage.split_whitespace().skip(2) {
         command = command.find_subcommand(word).cloned().unwrap_or(command);
     }
-    // Any other error is about a flag that this command does accept.
+    // Only unknown flags and commands get a tip.
     let unknown = match error.kind() {
         ErrorKind::UnknownArgument => ContextKind::InvalidArg,
         ErrorKind::InvalidSubcommand => ContextKind::InvalidSubcommand,
@@ -46,7 +46,7 @@ pub fn advise(error: &mut Error, mut command: Command) {
     }
 }
 
-/// clap also suggests other words that share a few letters: `history` for `list`.
+/// Returns true if `typed` is a plausible typo of `known`. clap is too generous: it suggests `history` for `list`.
 fn is_misspelt(typed: &str, known: &str) -> bool {
     let [typed, known] = [typed, known].map(|word| word.trim_start_matches('-'));
     known.contains(typed)
@@ -86,7 +86,7 @@ const WITH_ONE_DASH: [&str; 27] = [
     "var-file",
 ];
 
-/// The error for the first flag that is typed as Terraform has it, with one dash.
+/// Returns an error for the first Terraform-style flag with a single dash, such as `-auto-approve`.
 pub fn with_one_dash(typed: impl Iterator<Item = OsString>, command: &Command) -> Option<Error> {
     let typed: Vec<OsString> = typed.skip(1).take_while(|argument| argument != "--").collect();
     let inner = typed.iter().find_map(|argument| command.find_subcommand(argument));
@@ -105,7 +105,7 @@ pub fn with_one_dash(typed: impl Iterator<Item = OsString>, command: &Command) -
     Some(error)
 }
 
-/// Whether some command has this flag.
+/// Returns true if `command` or any of its subcommands accepts `--NAME`.
 fn is_flag(command: &Command, name: &str) -> bool {
     let own = || {
         command.get_arguments().any(|one| {
@@ -116,7 +116,7 @@ fn is_flag(command: &Command, name: &str) -> bool {
     name == "help" || own() || command.get_subcommands().any(|inner| is_flag(inner, name))
 }
 
-/// The same flag means something else to each command.
+/// Returns the tip for an unknown argument of `command`. Command-specific tips override the general ones.
 fn in_command(command: &str, typed: &str) -> Option<&'static str> {
     match (command, typed) {
         ("plan" | "apply", _) => alternative(typed),

@@ -1,5 +1,5 @@
-//! Arguments of the commands that carry out a plan. `destroy` and `release` apply
-//! a different plan, with the same approval, lock, journal and signals.
+//! Arguments of `apply`, `destroy`, `release` and `unlock`. `destroy` and `release` are converted to `Apply`, so
+//! that they share its approval, locking, journal and signal handling.
 
 use std::{
     ffi::OsString,
@@ -57,7 +57,7 @@ pub struct Applies {
     pub place: PullRequest,
 }
 
-/// Standard output has the run, which a recording cannot be mixed with.
+/// Rejects `--record -`, because the recording would be mixed up with the run's own output.
 fn a_file(path: PathBuf) -> Result<PathBuf, &'static str> {
     if path == Path::new("-") {
         return Err("--record needs a file: `etcdctl-stack record --out -` prints the live state");
@@ -66,15 +66,15 @@ fn a_file(path: PathBuf) -> Result<PathBuf, &'static str> {
 }
 
 impl Applies {
-    /// The apply of one of the files.
+    /// Converts these arguments into those for applying a single file.
     pub fn of(self, file: PathBuf) -> Apply {
         let Applies { how, record, stop_source, intents, .. } = self;
         Apply { file, how, record, stop_source, intents }
     }
 
-    /// The flags that the run of each stack gets as they were typed.
+    /// Returns the flags to pass on to the child process that applies each stack.
     pub fn for_each_run(&self) -> Vec<OsString> {
-        // No `..` here: a new flag is passed on, or named as one that is not.
+        // Destructure without `..`, so that whoever adds a flag has to decide whether to pass it on.
         let Applies {
             how,
             intents,
@@ -113,7 +113,7 @@ impl Applies {
         flags.extend(allow_rollback.then(|| "--allow-rollback".to_owned()));
         flags.extend(strict_snapshot.then(|| "--strict-snapshot".to_owned()));
         flags.extend(json.then(|| "--json".to_owned()));
-        // A flag and its value come as one text, quoted for a shell.
+        // `flags()` returns shell-quoted strings. Turn `--prefix 'a b'` into the single argument `--prefix=a b`.
         flags.extend(
             intents
                 .flags()
@@ -125,7 +125,7 @@ impl Applies {
     }
 }
 
-/// The apply of one stack.
+/// The arguments for applying, destroying or releasing a single stack.
 #[derive(Debug)]
 pub struct Apply {
     /// The stack file, or a saved plan.
@@ -238,14 +238,14 @@ impl From<Release> for Apply {
     }
 }
 
-/// `90s`, `10m`, `1h30m`; not zero.
+/// Parses a non-zero duration, such as `90s`, `10m` or `1h30m`.
 pub(super) fn duration(text: &str) -> Result<Duration, String> {
     time(text).and_then(|time| {
         if time.is_zero() { Err(format!("`{text}` must be greater than zero")) } else { Ok(time) }
     })
 }
 
-/// The same, and `0s`.
+/// Parses a duration that may be zero, such as `0s` or `10m`.
 pub(super) fn time(text: &str) -> Result<Duration, String> {
     let parsed: Option<jiff::SignedDuration> = text.parse().ok();
     let time = parsed.and_then(|parsed| Duration::try_from(parsed).ok());

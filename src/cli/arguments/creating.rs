@@ -1,4 +1,4 @@
-//! Arguments about new stack files.
+//! Arguments of `init`.
 
 use std::path::PathBuf;
 

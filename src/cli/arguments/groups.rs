@@ -1,10 +1,10 @@
-//! The commands in `--help`, grouped by what they are for. clap only knows one list.
+//! Groups the commands in `--help` by purpose. clap itself only supports a flat list.
 
 use clap::{Command, CommandFactory as _};
 
 use super::Arguments;
 
-/// Every other command is listed under "Other".
+/// The headings and their commands. Commands that are missing here are listed under "Other".
 const GROUPS: [(&str, &[&str]); 5] = [
     ("Start", &["init", "check"]),
     ("Change", &["plan", "apply", "show", "destroy", "release", "unlock"]),
@@ -13,7 +13,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
     ("Automate", &["guard", "comment", "approved", "record", "image"]),
 ];
 
-/// The whole command line, with that help.
+/// Returns the clap command, with a help template that lists the subcommands in groups.
 pub fn grouped() -> Command {
     let command = Arguments::command();
     let (header, literal) = (*command.get_styles().get_header(), *command.get_styles().get_literal());

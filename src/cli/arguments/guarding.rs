@@ -6,7 +6,7 @@ use clap::Subcommand;
 
 use super::applying::duration;
 
-/// A pause that nobody remembers must end by itself.
+/// Pauses are limited, so that a forgotten pause cannot disable repairs forever.
 const LONGEST_PAUSE: Duration = Duration::from_secs(7 * 24 * 3600);
 
 #[derive(Debug, Subcommand)]

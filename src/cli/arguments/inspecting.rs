@@ -1,4 +1,4 @@
-//! Arguments of the commands that look at a stack or its file.
+//! Arguments of `status`, `history`, `check` and `schema`.
 
 use std::path::PathBuf;
 

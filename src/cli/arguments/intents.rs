@@ -1,4 +1,4 @@
-//! One-time operations and allowances, as typed.
+//! The flags for one-time operations and allowances.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ use crate::{
 const RESTORING: &str = "Restoring";
 const ANY_PLAN: &str = "Planning";
 
-/// What cannot be combined with `--destroy`, `--release` or `--drift`.
+/// Returns the clap IDs of the one-time operations, which conflict with `--destroy`, `--release` and `--drift`.
 pub fn operations() -> impl Iterator<Item = &'static str> {
     OPERATIONS.iter().map(|one| one.name)
 }
@@ -148,7 +148,7 @@ pub struct End {
 }
 
 impl End {
-    /// The intents, including how the stack ends.
+    /// Returns a copy of `intents` with `--destroy`, `--release` and `--delete` filled in.
     pub fn of(&self, intents: &Intents) -> Intents {
         let end = match (self.destroy, self.release) {
             (true, _) => Some(Ending::Destroy),
@@ -160,12 +160,12 @@ impl End {
 }
 
 impl Intents {
-    /// The operations that were requested, before anyone has looked for what `--restore` names.
+    /// Builds the `Intent` without looking up the backup that `--restore` refers to.
     pub fn assumed(&self) -> Intent {
         self.intent(self.restore.as_ref().map(Asked::assumed))
     }
 
-    /// The same with the data that was found.
+    /// Builds the `Intent`. `found` is the backup that `--restore` was resolved to.
     pub fn intent(&self, found: Option<Restore>) -> Intent {
         Intent {
             replace: self.replace.iter().cloned().collect(),
@@ -197,7 +197,7 @@ impl Intents {
         }
     }
 
-    /// Users and roles of others are only deleted because they are named.
+    /// Returns the etcd users and roles in `--allow-delete`. For these, the flag also requests the deletion.
     fn users_and_roles(&self) -> impl Iterator<Item = &Named> {
         self.allowed.deletion.allow_delete.iter().filter(|named| named.is_of_etcd())
     }
@@ -229,14 +229,14 @@ impl Intents {
         operation.map(|one| one.flag()).or_else(other)
     }
 
-    /// The flags that request the same again, to be copied. Without allowances:
-    /// the plan says which it needs.
+    /// Formats the requested operations as flags for a suggested command. Leaves out allowances, because the plan
+    /// determines which ones are needed.
     pub fn flags(&self) -> Vec<String> {
         self.assumed().flags()
     }
 }
 
-/// The value of `--prefix`. An unset variable of a script must not mean all keys.
+/// Parses `--prefix`. Rejects an empty value, so that an unset shell variable cannot select all keys.
 pub fn prefix(typed: &str) -> Result<Key, String> {
     if typed.is_empty() {
         Err("it is empty; for all keys, leave out --prefix".to_owned())
@@ -267,7 +267,7 @@ mod tests {
     #[test]
     fn a_member_id_is_written_as_etcdctl_prints_it() {
         assert_eq!([id("b31c"), id("0xb31c")], [Ok(Id(0xb31c)), Ok(Id(0xb31c))]);
-        // The JSON of etcdctl has the same id in decimal.
+        // etcdctl's JSON output prints IDs in decimal, which must be rejected.
         for other in ["10501334649042878790", "orders-1", ""] {
             assert!(id(other).unwrap_err().contains("hexadecimal"), "{other}");
         }

@@ -1,4 +1,4 @@
-//! Arguments about recordings.
+//! Arguments of `record`, and the `--against` flag.
 
 use std::path::PathBuf;
 

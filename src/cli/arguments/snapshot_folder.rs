@@ -1,4 +1,4 @@
-//! The folder for snapshots: `--snapshot-dir`, or else a variable, or else one below the user's state.
+//! Chooses the local folder for snapshots: `--snapshot-dir`, then `ESTACK_SNAPSHOT_DIR`, then a default.
 
 use std::{
     env,
@@ -8,18 +8,18 @@ use std::{
 
 use crate::backup::route::FolderFrom;
 
-/// The variable that names the folder for a whole pipeline.
+/// The environment variable that sets the snapshot folder.
 pub const VARIABLE: &str = "ESTACK_SNAPSHOT_DIR";
 
-/// What the chart's Jobs, which have no home, mount for a snapshot on its way to the bucket.
+/// Where the Helm chart's Jobs keep a snapshot until it is uploaded. They have no home directory.
 const IN_JOBS: &str = "/var/spool/etcdctl-stack";
 
-/// The folder that was given, by flag or variable, or else the default one.
+/// Returns the snapshot folder. `given` is the value of `--snapshot-dir`.
 pub fn folder(given: Option<&Path>) -> Option<PathBuf> {
     given.map(Path::to_owned).or_else(in_variable).or_else(default_folder)
 }
 
-/// Who has chosen that folder.
+/// Returns whether the snapshot folder comes from the flag, the environment or the default.
 pub fn folder_from(given: Option<&Path>) -> FolderFrom {
     match (given, in_variable()) {
         (Some(_), _) => FolderFrom::Argument,
@@ -32,15 +32,14 @@ fn in_variable() -> Option<PathBuf> {
     env::var_os(VARIABLE).filter(|folder| !folder.is_empty()).map(PathBuf::from)
 }
 
-/// The folder below the user's state: `$XDG_STATE_HOME`, else `~/.local/state`.
-/// None where there is no home.
+/// Returns the chart's spool folder if it exists, and otherwise a folder under the user's state directory.
 fn default_folder() -> Option<PathBuf> {
     let in_job = Some(PathBuf::from(IN_JOBS)).filter(|folder| folder.is_dir());
     in_job.or_else(|| below(env::var_os("XDG_STATE_HOME"), env::home_dir()))
 }
 
-/// A relative path counts as none, and so does an empty one.
-/// <https://specifications.freedesktop.org/basedir-spec/latest/>
+/// Returns a folder under `$XDG_STATE_HOME` or `~/.local/state`. Ignores relative and empty paths, as the XDG
+/// specification requires: <https://specifications.freedesktop.org/basedir-spec/latest/>
 fn below(state: Option<OsString>, home: Option<PathBuf>) -> Option<PathBuf> {
     let absolute = |path: &PathBuf| path.is_absolute();
     let state = state.map(PathBuf::from).filter(absolute);

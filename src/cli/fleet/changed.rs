@@ -1,4 +1,4 @@
-//! `--changed-since`: the stacks that a branch changes, and those whose files it deletes.
+//! Implements `--changed-since`: finds the stacks that a branch changes, and warns about deleted stack files.
 
 use std::{
     collections::BTreeSet,
@@ -22,16 +22,16 @@ use crate::{
 /// How the working tree differs from its merge base with another commit.
 pub struct Changes<'a> {
     base: Base,
-    /// The files and folders of the command, as they were typed.
+    /// The files and folders given on the command line.
     named: &'a [PathBuf],
-    /// Tracked files that differ, or are gone.
+    /// The tracked files that were changed or deleted since the merge base.
     changed: BTreeSet<PathBuf>,
-    /// The files that the base has among those of the command.
+    /// The files at or under the command-line paths that existed in the merge base.
     known: BTreeSet<PathBuf>,
 }
 
 impl<'a> Changes<'a> {
-    /// Asks Git.
+    /// Compares the working tree with the merge base of `HEAD` and `other`.
     pub fn since(other: &str, named: &'a [PathBuf]) -> Result<Self, Refusal> {
         let first =
             named.first().map_or(Path::new("."), |path| if path.is_dir() { path } else { folder_of(path) });
@@ -46,7 +46,7 @@ impl<'a> Changes<'a> {
         }
     }
 
-    /// Whether the file of a stack is new or edited, or its shared files now make another stack of it.
+    /// Returns true if the stack file is new, edited or invalid, or if an edit to a shared file changes the stack.
     pub fn include(&self, entry: &Entry) -> bool {
         let file = absolute(&entry.found.path);
         !self.known.contains(&file)
@@ -55,10 +55,10 @@ impl<'a> Changes<'a> {
             || !has_same_defaults(entry, &file, &self.base)
     }
 
-    /// Names the stacks that had a file, and that none of these describes now.
+    /// Warns about each deleted stack file whose stack is not described by any of `entries`.
     pub fn warn_of_deleted(&self, entries: &[Entry], depth: Depth, output: &Output) {
         let is_read = |below: &&Path| *below == Path::new("") || depth.recursive && !is_hidden(below);
-        // A file may only have been renamed.
+        // If another file describes the same stack, the file was only renamed.
         let is_left =
             |stack: &Stack| !entries.iter().filter_map(Entry::stack).any(|one| clashes::is_same(one, stack));
         for file in self.known.intersection(&self.changed).filter(|file| !file.exists()) {
@@ -73,12 +73,12 @@ impl<'a> Changes<'a> {
     }
 }
 
-/// The path by which Git knows a file, or what is in a folder.
+/// Returns an absolute path to compare with Git's paths. Follows a symlink to a folder, but not one to a file.
 fn absolute(path: &Path) -> PathBuf {
     if path.is_dir() { real(path) } else { as_entry(path) }
 }
 
-/// The path of a file or folder itself, even if it is a link.
+/// Canonicalizes all but the last component, so that a symlink keeps its own path.
 fn as_entry(path: &Path) -> PathBuf {
     path.file_name().map_or_else(|| real(path), |name| real(folder_of(path)).join(name))
 }
@@ -87,22 +87,22 @@ fn real(path: &Path) -> PathBuf {
     fs::canonicalize(path).unwrap_or_else(|_| path.to_owned())
 }
 
-/// Whether the earlier shared files give an unchanged file the same stack. A file that cannot be used
-/// is never skipped.
+/// Returns true if the stack file yields the same stack with the merge base's shared files. Returns false for an
+/// invalid file, so that it is never skipped.
 fn has_same_defaults(entry: &Entry, file: &Path, base: &Base) -> bool {
     let Ok(loaded) = &entry.loaded else { return false };
     let text = input::peek(file, limit::STACK_FILE);
     text.is_some_and(|text| text == loaded.text || earlier(base, file, &text).as_ref() == entry.stack())
 }
 
-/// The stack of a file that is gone.
+/// Returns the stack that a deleted file described in the merge base, or `None` if it was not a valid stack file.
 fn deleted(base: &Base, file: &Path) -> Option<Stack> {
     let name = file.file_name()?.to_str().filter(|name| name.ends_with(".toml"))?;
     let text = base.text(file).filter(|text| !is_shared(name, || Some(text.clone())))?;
     earlier(base, file, &text)
 }
 
-/// What a text means with the earlier shared files.
+/// Parses a stack file's text, reading its shared files from the merge base.
 fn earlier(base: &Base, file: &Path, text: &str) -> Option<Stack> {
     let read = |path: &str| {
         let text = base.text(&normalized(&folder_of(file).join(path)));

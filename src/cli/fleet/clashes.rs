@@ -1,9 +1,9 @@
-//! Two stack files that cannot both be right.
+//! Detects stack files that conflict with each other.
 
 use super::Refusal;
 use crate::{engine::stack_file::StackFile, plan::Plan, stack::Stack};
 
-/// Whether two files describe one stack. Those with different contexts are in different clusters.
+/// Returns true if both stacks have the same name and namespace, unless they set different contexts.
 pub fn is_same(one: &Stack, other: &Stack) -> bool {
     is_namesake(one, other) && !are_apart(one, other)
 }
@@ -16,7 +16,8 @@ fn are_apart(one: &Stack, other: &Stack) -> bool {
     matches!((&one.context, &other.context), (Some(one), Some(other)) if one != other)
 }
 
-/// Files for the same stack, with the later one of each pair: each plan would undo what the other one did.
+/// Finds files that describe the same stack, whose plans would undo each other. Yields the later file of each pair,
+/// with an error.
 pub fn same_stack<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
     pairs(stacks, is_same).map(|(first, second, stack)| {
         let help = "keep one of them, or rename one of the stacks. If they are for two clusters, set `stack.context` in both";
@@ -28,9 +29,9 @@ fn both_describe(first: &str, second: &str, Stack { name, namespace, .. }: &Stac
     format!("`{first}` and `{second}` both describe stack `{name}` in namespace `{namespace}`")
 }
 
-/// Two files for the same stack whose contexts only have different names. Each comes with its plan.
+/// Finds two files that describe the same stack through different contexts that point to one Kubernetes cluster.
 pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
-    // Not everyone may read `kube-system`, which identifies a cluster.
+    // The UID of `kube-system` identifies a cluster, but not every user may read it. Compare the StatefulSet's too.
     fn uids<'a>(file: &StackFile, plan: &'a Plan) -> [Option<&'a str>; 2] {
         [
             plan.target.cluster_uid.found().map(String::as_str),
@@ -53,7 +54,8 @@ pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
     })
 }
 
-/// Stacks in different clusters whose snapshots would have the same names, with the later file of each pair.
+/// Finds stacks in different Kubernetes clusters that would store their snapshots under the same names. Yields the
+/// later file of each pair, with an error.
 pub fn same_snapshots<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
     let shares = |one: &Stack, other: &Stack| {
         let (Some(its), Some(theirs)) = (&one.backup, &other.backup) else { return false };
@@ -68,7 +70,7 @@ pub fn same_snapshots<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<I
     })
 }
 
-/// Each file that clashes with an earlier one: that one, itself, and its stack.
+/// Yields `(earlier file, later file, later stack)` for each file that clashes with an earlier one.
 fn pairs<'a>(
     stacks: &'a [(&'a str, &'a Stack)],
     clash: fn(&Stack, &Stack) -> bool,
@@ -79,7 +81,7 @@ fn pairs<'a>(
     })
 }
 
-/// The first reason not to plan these together.
+/// Fails if any two entries describe the same stack or share a snapshot location.
 pub fn any<'a>(entries: impl IntoIterator<Item = &'a super::Entry>) -> Result<(), Refusal> {
     let loaded = entries.into_iter().flat_map(|entry| &entry.loaded);
     let stacks: Vec<(&str, &Stack)> = loaded.map(|one| (one.file.as_str(), &one.checked.stack)).collect();

@@ -1,4 +1,4 @@
-//! Stacks in several Kubernetes clusters. No context waits for another, or fails because of it.
+//! Works on stacks in several kubeconfig contexts. A slow or failing context does not affect the others.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +13,7 @@ use crate::{
     stack::Stack,
 };
 
-/// Leaves out the stacks of other contexts than the one that `--context` names, and says how many.
+/// Removes the stacks whose `stack.context` differs from `--context`, and prints how many were skipped.
 pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Output) -> Result<(), Refusal> {
     let Some(wanted) = global.context.as_deref() else { return Ok(()) };
     let all = entries.len();
@@ -34,8 +34,10 @@ pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Ou
     Ok(())
 }
 
-/// Refuses stacks that could end up in a cluster that they are not meant for. If only some name a context,
-/// and all of those the same one, the command stays in the current context: it cannot choose for the others.
+/// Fails if a stack could end up in the wrong Kubernetes cluster.
+///
+/// If any stack has no `stack.context`, the whole command is pinned to `--context` or the current context. That is
+/// a warning if the other stacks name one context, and an error if they name several.
 pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) -> Result<(), Refusal> {
     let loaded = entries.iter().flat_map(|entry| &entry.as_ref().loaded);
     let stacks: Vec<(&str, &Stack)> = loaded.map(|one| (one.file.as_str(), &one.checked.stack)).collect();
@@ -67,17 +69,17 @@ pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) ->
     Ok(())
 }
 
-/// What to do if only some stacks name a context.
+/// The help text for when only some stacks set `stack.context`.
 pub const NAME_ALL: &str = "set `stack.context` for all of them, for example in a shared file";
 
-/// The contexts that stacks name, and the files that name none.
+/// Returns the distinct values of `stack.context`, and the files that do not set it.
 fn named_and_unnamed<'a>(stacks: &[(&'a str, &'a Stack)]) -> (BTreeSet<&'a str>, Vec<&'a str>) {
     let named = stacks.iter().filter_map(|(_, stack)| stack.context.as_deref());
     let unnamed = stacks.iter().filter(|(_, stack)| stack.context.is_none());
     (named.collect(), unnamed.map(|(file, _)| *file).collect())
 }
 
-/// If only some stacks name a context: the first file that does not, and a sentence about all of them.
+/// If only some stacks set `stack.context`, returns the first file that does not, and a warning.
 pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], gets: &str) -> Option<(&'a str, String)> {
     let (named, unnamed) = named_and_unnamed(stacks);
     let (Some(first), Some(_)) = (unnamed.first(), named.first()) else { return None };
@@ -89,32 +91,32 @@ fn names_none(files: &[&str]) -> String {
     format!("{} {} none", listed(files), if files.len() == 1 { "names" } else { "name" })
 }
 
-/// The first few of these names.
+/// Formats the first ten names as a list, followed by the number of names left out.
 pub fn listed(names: &[&str]) -> String {
     const SHOWN: usize = 10;
     let shown = names.iter().take(SHOWN).map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
     if names.len() > SHOWN { format!("{shown} and {} more", names.len() - SHOWN) } else { shown }
 }
 
-/// One look at the stacks of a context.
+/// Shares API responses between the stacks of one context, for a single pass over those stacks.
 pub struct Look<'a> {
     global: &'a Global,
     answers: Answers,
 }
 
 impl<'a> Look<'a> {
-    /// Starts with nothing known.
+    /// Starts with an empty response cache.
     pub fn new(global: &'a Global) -> Self {
         Look { global, answers: Answers::default() }
     }
 
-    /// The cluster of a stack, which asks only once what its stacks have in common.
+    /// Connects to a stack's Kubernetes cluster. Requests that several stacks have in common are sent only once.
     pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, Error> {
         Ok(self.global.cluster_for(file).await?.sharing(&self.answers))
     }
 }
 
-/// Works on all entries, on so many of each context at a time. The results are in the same order.
+/// Runs `work` on every entry, with up to `parallelism` at a time in each context. Results keep the input order.
 pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
     entries: impl IntoIterator<Item = &'e E>,
     parallelism: u16,
@@ -136,7 +138,7 @@ pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
     all.into_iter().map(|(_, result)| result).collect()
 }
 
-/// Prints errors of API servers: each once, however many stacks it has failed.
+/// Prints each distinct Kubernetes error once per context, however many stacks it affected.
 pub fn report<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)>, output: &Output) {
     let mut kinds: BTreeMap<_, Vec<(&Entry, &Error)>> = BTreeMap::new();
     for (entry, error) in failed {

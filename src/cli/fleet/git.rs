@@ -1,4 +1,4 @@
-//! What a Git repository held where the current branch began. Runs `git`.
+//! Runs `git` to read files as they were at the current branch's merge base.
 
 use std::{
     cell::RefCell,
@@ -21,7 +21,7 @@ pub struct Base {
 }
 
 impl Base {
-    /// Finds it, in the repository that a folder is in.
+    /// Finds the merge base of `HEAD` and `other`, in the repository that contains `folder`.
     pub fn find(folder: &Path, other: &str) -> Result<Self, Refusal> {
         let refusal =
             |help| move |why: String| Refusal { what: format!("cannot compare with `{other}`: {why}"), help };
@@ -44,18 +44,18 @@ impl Base {
         Ok(Base { root, commit, texts: RefCell::default() })
     }
 
-    /// The tracked files that differ in the working tree, or are gone from it.
+    /// Lists the tracked files that were changed or deleted between the merge base and the working tree.
     pub fn changed(&self) -> Result<BTreeSet<PathBuf>, Refusal> {
         self.paths(&["diff", "--name-only", "--no-renames", "-z", &self.commit, "--"].map(OsStr::new))
     }
 
-    /// The files that it has in or at these paths.
+    /// Lists the merge base's files at or under the given paths.
     pub fn files(&self, within: &[PathBuf]) -> Result<BTreeSet<PathBuf>, Refusal> {
         let options = ["ls-tree", "-r", "--name-only", "-z", &self.commit, "--"].map(OsStr::new);
         self.paths(&options.into_iter().chain(within.iter().map(|path| path.as_os_str())).collect::<Vec<_>>())
     }
 
-    /// The text that a file had; `None` if it had none.
+    /// Returns a file's text in the merge base, or `None` if it did not exist or cannot be read.
     pub fn text(&self, file: &Path) -> Option<String> {
         let read = || {
             let name = format!("{}:{}", self.commit, file.strip_prefix(&self.root).ok()?.to_str()?);
@@ -76,10 +76,10 @@ fn line(folder: &Path, arguments: &[&str]) -> Result<String, String> {
     git(folder, arguments).map(|line| String::from_utf8_lossy(&line).trim_end_matches('\n').to_owned())
 }
 
-/// The output of Git, or the first line of its complaint.
+/// Runs `git` and returns its standard output. On failure, the error quotes the first line of standard error.
 fn git(folder: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, String> {
     let run = || -> io::Result<Result<Vec<u8>, String>> {
-        // A file, because a second pipe could fill up while the first one is read.
+        // Send standard error to a file. A pipe could fill up and block Git while we read standard output.
         let errors = tempfile::NamedTempFile::new()?;
         let mut command = Command::new("git");
         command.arg("--literal-pathspecs").args(arguments).current_dir(folder);

@@ -1,4 +1,4 @@
-//! The stacks that a Kubernetes cluster has, whether or not there are files for them.
+//! Finds the stacks in a Kubernetes cluster from their journals, without needing local stack files.
 
 use std::path::Path;
 
@@ -22,7 +22,7 @@ use crate::{
 /// How many journals are read at once.
 const AT_ONCE: usize = 10;
 
-/// Every stack of one namespace, or of all.
+/// Loads the last applied stack file of every stack in `namespace`, or in all namespaces if it is `None`.
 pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
     let reader = reader(global, output).await?;
     let entry = async |(namespace, name): (String, String)| {
@@ -43,7 +43,8 @@ pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> R
     Ok(entries)
 }
 
-/// Names the stacks that run in the contexts of these files and have none, as far as they may be listed.
+/// Prints the stacks that exist in the entries' contexts but have no file among `entries`. Silently skips a context
+/// whose stacks cannot be listed.
 pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
     let mut files: Vec<&StackFile> = entries.iter().flat_map(|entry| &entry.loaded).collect();
     files.sort_by_key(|file| &file.checked.stack.context);

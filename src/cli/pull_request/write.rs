@@ -1,7 +1,7 @@
-//! Makes the comments on a pull request what they should be.
+//! Creates and updates our comments on a pull request.
 //!
-//! After creating one, they are listed again: another run may have created one at
-//! the same moment. Then both runs see both, and decide alike.
+//! Two runs may create the same comment at once, so we list the comments again after creating any. Both runs then
+//! see the duplicate, and agree on which comment to keep.
 
 use crate::{
     cli::terminal::output::Output,
@@ -12,13 +12,13 @@ use crate::{
     },
 };
 
-/// A comment as it should be.
+/// The desired state of a comment.
 pub struct Wanted {
-    /// Its first line.
+    /// The metadata in the comment's first line, which identifies the comment.
     pub marker: Marker,
-    /// All of it.
+    /// The comment's full text, including the marker.
     pub text: String,
-    /// Whether to create it if there is none.
+    /// Whether to create the comment if it does not exist.
     pub missing: Missing,
 }
 
@@ -30,7 +30,7 @@ pub fn limit(forge: &Forge) -> Limit {
     }
 }
 
-/// Writes them; returns the page of the comment where it is one.
+/// Creates or updates the comments. If there is exactly one, returns its URL.
 pub async fn write(
     forge: &Forge,
     me: &str,
@@ -52,7 +52,7 @@ pub async fn write(
         notes = forge.notes(me).await?;
     }
     for wanted in made {
-        // It was created; if the list does not have it yet, do not create another.
+        // The listing may not include our new comment yet. Do not create it a second time.
         let decision = decide(&notes, me, &wanted.marker, &wanted.text, Missing::Leave);
         let page = carry_out(forge, &notes, wanted, decision, output).await?;
         if let ([only], Some(page)) = (pages.as_mut_slice(), page) {
@@ -62,7 +62,7 @@ pub async fn write(
     Ok(if pages.len() == 1 { pages.remove(0) } else { None })
 }
 
-/// Does what was decided; returns the page of the comment that is kept.
+/// Updates a comment and hides its duplicates, as decided. Returns the URL of the comment that is kept.
 async fn carry_out(
     forge: &Forge,
     notes: &[Note],
@@ -82,7 +82,7 @@ async fn carry_out(
         What::Create | What::None => None,
     };
     for note in notes.iter().filter(|note| hide.contains(&note.id)) {
-        // The comment that counts is right; this one is only a duplicate.
+        // Failing to hide a duplicate is not fatal, because the comment that we keep is correct.
         if let Err(error) = forge.hide(note).await {
             output.say(&format!("cannot hide a duplicate comment: {error}"));
         }
