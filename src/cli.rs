@@ -46,13 +46,15 @@ pub fn main() -> ExitCode {
         return scheduled::main();
     }
     if let Some(error) = with_one_dash(std::env::args_os(), &Arguments::command()) {
-        return printed(&error);
+        return print_clap_error(&error);
     }
-    let arguments =
-        match arguments::grouped().try_get_matches().and_then(|typed| Arguments::from_arg_matches(&typed)) {
-            Ok(arguments) => arguments,
-            Err(error) => return usage(error),
-        };
+    let arguments = match arguments::grouped()
+        .try_get_matches()
+        .and_then(|matches| Arguments::from_arg_matches(&matches))
+    {
+        Ok(arguments) => arguments,
+        Err(error) => return report_usage_error(error),
+    };
     let output = Output::new(&arguments.global);
     let exit = run(arguments, &output).unwrap_or_else(|exit| exit);
     ExitCode::from(exit.code())
@@ -61,12 +63,12 @@ pub fn main() -> ExitCode {
 /// Prints a clap error, with a tip if we have one. clap also reports `--help` and `--version` as errors.
 ///
 /// Usage errors exit with 1 instead of clap's usual 2, because our exit code 2 means that a plan has changes.
-fn usage(mut error: clap::Error) -> ExitCode {
+fn report_usage_error(mut error: clap::Error) -> ExitCode {
     advise(&mut error, Arguments::command());
-    printed(&error)
+    print_clap_error(&error)
 }
 
-fn printed(error: &clap::Error) -> ExitCode {
+fn print_clap_error(error: &clap::Error) -> ExitCode {
     match error.print() {
         _ if error.use_stderr() => ExitCode::FAILURE,
         // Printing the help failed, so we cannot print an error message either.
@@ -94,7 +96,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Check(arguments) => check::check(&arguments, output),
         Command::Schema(arguments) => check::schema(arguments.of, output),
         Command::Init(arguments) => match init::running_cluster(&arguments, output)? {
-            Some(from) => runtime(init::adopt_cluster(&arguments, &from, &global, output), output),
+            Some(from) => run_async(init::adopt_cluster(&arguments, &from, &global, output), output),
             None => init::init(&arguments, output),
         },
         Command::Man { folder } => {
@@ -109,34 +111,34 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
             clap_complete::generate(shell, &mut Arguments::command(), "etcdctl-stack", &mut text);
             Ok(output.answer(&String::from_utf8_lossy(&text)))
         }
-        Command::Plan(arguments) => runtime(plan::plan(&arguments, &global, output), output),
+        Command::Plan(arguments) => run_async(plan::plan(&arguments, &global, output), output),
         Command::Show(arguments) => show::show(&arguments, &global, output),
-        Command::Apply(arguments) => runtime(apply::applies(arguments, &global, output), output),
-        Command::Destroy(arguments) => runtime(apply::destroy(arguments, &global, output), output),
-        Command::Release(arguments) => runtime(apply::apply(&arguments.into(), &global, output), output),
-        Command::Comment(arguments) => runtime(comment::comment(&arguments, output), output),
-        Command::Approved(arguments) => runtime(approved::approved(&arguments, output), output),
-        Command::Backup(arguments) => runtime(backup::backup(&arguments, &global, output), output),
-        Command::Drill(arguments) => runtime(backup::drill(&arguments, &global, output), output),
-        Command::Backups(arguments) => runtime(backups::backups(&arguments, &global, output), output),
-        Command::Changes(arguments) => runtime(changes::changes(&arguments, &global, output), output),
-        Command::Status(arguments) => runtime(status::status(&arguments, &global, output), output),
-        Command::Probe(arguments) => runtime(probe::probe(&arguments, &global, output), output),
+        Command::Apply(arguments) => run_async(apply::applies(arguments, &global, output), output),
+        Command::Destroy(arguments) => run_async(apply::destroy(arguments, &global, output), output),
+        Command::Release(arguments) => run_async(apply::apply(&arguments.into(), &global, output), output),
+        Command::Comment(arguments) => run_async(comment::comment(&arguments, output), output),
+        Command::Approved(arguments) => run_async(approved::approved(&arguments, output), output),
+        Command::Backup(arguments) => run_async(backup::backup(&arguments, &global, output), output),
+        Command::Drill(arguments) => run_async(backup::drill(&arguments, &global, output), output),
+        Command::Backups(arguments) => run_async(backups::backups(&arguments, &global, output), output),
+        Command::Changes(arguments) => run_async(changes::changes(&arguments, &global, output), output),
+        Command::Status(arguments) => run_async(status::status(&arguments, &global, output), output),
+        Command::Probe(arguments) => run_async(probe::probe(&arguments, &global, output), output),
         Command::Image(arguments) => image::image(&arguments, output),
-        Command::Record(arguments) => runtime(recording::record(&arguments, &global, output), output),
-        Command::History(arguments) => runtime(history::history(&arguments, &global, output), output),
-        Command::Unlock(arguments) => runtime(unlock::unlock(&arguments, &global, output), output),
-        Command::Guard(arguments) => runtime(guard::guard(&arguments, &global, output), output),
-        Command::Connect(arguments) => runtime(connect::connect(&arguments, &global, output), output),
+        Command::Record(arguments) => run_async(recording::record(&arguments, &global, output), output),
+        Command::History(arguments) => run_async(history::history(&arguments, &global, output), output),
+        Command::Unlock(arguments) => run_async(unlock::unlock(&arguments, &global, output), output),
+        Command::Guard(arguments) => run_async(guard::guard(&arguments, &global, output), output),
+        Command::Connect(arguments) => run_async(connect::connect(&arguments, &global, output), output),
     }
 }
 
 /// Runs an async command on a new Tokio runtime.
-fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -> Result<Exit, Exit> {
-    screen_files_of_libraries(output)?;
+fn run_async(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -> Result<Exit, Exit> {
+    check_credential_files(output)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(|error| output.error(&format!("cannot start: {error}"), None))?;
-    let ended = runtime.block_on(command);
+    let result = runtime.block_on(command);
     for user in Connect::users_with_unsaved_tokens() {
         let what = format!(
             "the new OIDC refresh token of user `{user}` could not be saved in the kubeconfig, and the provider \
@@ -149,19 +151,19 @@ fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -
     }
     // Do not wait for blocking tasks, because a hung credential plugin would keep the process from exiting.
     runtime.shutdown_background();
-    ended
+    result
 }
 
 /// Rejects credential files named in the environment that are too large or are pipes. Our dependencies read these
 /// files without a size limit, and more than once.
-fn screen_files_of_libraries(output: &Output) -> Result<(), Exit> {
-    let of_buckets = [
+fn check_credential_files(output: &Output) -> Result<(), Exit> {
+    let bucket_variables = [
         "AWS_WEB_IDENTITY_TOKEN_FILE",
         "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE",
         "AZURE_FEDERATED_TOKEN_FILE",
         "GOOGLE_APPLICATION_CREDENTIALS",
     ];
-    for name in ["SSL_CERT_FILE"].into_iter().chain(of_buckets) {
+    for name in ["SSL_CERT_FILE"].into_iter().chain(bucket_variables) {
         let Some(path) = std::env::var_os(name) else { continue };
         let why = match input::screen(path, limit::CREDENTIAL) {
             Ok(Some(read)) if !read.is_empty() => "it is a pipe, which can only be read once".to_owned(),

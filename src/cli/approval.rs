@@ -72,23 +72,23 @@ impl Approving<'_> {
 
     /// Returns the approval from `--expect` or a saved plan, or `None` if there is neither.
     pub fn given(&self, output: &Output) -> Result<Option<Approval>, Exit> {
-        self.is_possible(output)?;
+        self.require_approvable_arguments(output)?;
         let saved = self
             .saved
             .map(|made| SavedApproval { target: made.plan.target.clone(), last_run: made.last_run });
-        Ok(self.wanted(output)?.map(|digest| Approval { digest, saved }))
+        Ok(self.expected_digest(output)?.map(|digest| Approval { digest, saved }))
     }
 
     /// Fails early if no plan could be approved with these arguments, for example if a prompt is needed but there
     /// is no terminal.
-    fn is_possible(&self, output: &Output) -> Result<(), Exit> {
+    fn require_approvable_arguments(&self, output: &Output) -> Result<(), Exit> {
         let Approving { arguments, saved } = self;
         let (what, help) = match &arguments.how.expect {
             Some(expected) if !is_digest(expected) => (
                 format!("--expect {expected} is not a digest"),
                 "pass at least eight hexadecimal digits of the digest that `plan` shows",
             ),
-            Some(expected) if !can_ask() && digits(expected).len() < 32 => (
+            Some(expected) if !can_ask() && normalize_digest(expected).len() < 32 => (
                 format!("--expect {expected} is too short: without a terminal, 32 digits are needed"),
                 "`plan --json` has the whole digest, and so does the `Apply it:` line of a plan made without a terminal",
             ),
@@ -110,7 +110,7 @@ impl Approving<'_> {
         if self.saved.is_none() {
             return Ok(());
         }
-        self.wanted(output)?;
+        self.expected_digest(output)?;
         let (flags, end) = (self.arguments.intents.flags(), self.arguments.intents.end);
         let file = render::quoted(&self.arguments.file.display().to_string());
         let help = format!("`etcdctl-stack apply {file}` carries out the plan as it was saved");
@@ -143,8 +143,8 @@ impl Approving<'_> {
                 "nothing else was changed. Review the plan above and approve it again",
             ),
             NotApproved::Changed => {
-                let wanted = self.wanted(output).ok().flatten().unwrap_or_default();
-                return self.mismatch(planned, &wanted, output);
+                let expected_digest = self.expected_digest(output).ok().flatten().unwrap_or_default();
+                return self.report_changed_plan(planned, &expected_digest, output);
             }
         };
         Events::of(self.arguments, output).stop(NOT_APPROVED, &what, Some(help));
@@ -159,7 +159,7 @@ impl Approving<'_> {
 
     /// Returns the digest, or digest prefix, that the plan must match. Fails if a saved plan has no digest or
     /// disagrees with `--expect`.
-    fn wanted(&self, output: &Output) -> Result<Option<String>, Exit> {
+    fn expected_digest(&self, output: &Output) -> Result<Option<String>, Exit> {
         let typed = self.arguments.how.expect.as_deref().map(digits);
         let Some(made) = self.saved else { return Ok(typed) };
         let Some(digest) = &made.plan.digest else {
@@ -196,18 +196,25 @@ impl Approving<'_> {
         Ok(to_be_asked)
     }
 
-    fn mismatch(&self, Planned { plan, observed, .. }: &Planned, wanted: &str, output: &Output) -> Exit {
+    fn report_changed_plan(
+        &self,
+        Planned { plan, observed, .. }: &Planned,
+        expected_digest: &str,
+        output: &Output,
+    ) -> Exit {
         let short = |digest: &str| crate::plan::Digest(digest.to_owned()).short();
         let now = plan.digest.as_ref().map(|digest| digest.short()).unwrap_or_default();
         let approved = match self.saved {
             Some(made) => Approved::Plan(&made.plan),
-            None => Approved::Digest(wanted),
+            None => Approved::Digest(expected_digest),
         };
         let style = output.progress;
         let repaired = observed.live.journal.found().and_then(repairs_since_last_apply);
         let repaired = repaired.map(|repaired| format!("; {repaired}")).unwrap_or_default();
-        let what =
-            format!("the plan has changed: you approved {}, but it is now {now}{repaired}", short(wanted));
+        let what = format!(
+            "the plan has changed: you approved {}, but it is now {now}{repaired}",
+            short(expected_digest)
+        );
         output.error(&what, None);
         output.say(&render::mismatch(approved, plan, style));
         let help = "nothing was changed. Review the new plan above and approve it again";
@@ -218,11 +225,11 @@ impl Approving<'_> {
 }
 
 /// Lowercases a digest, and strips its dashes and any surrounding whitespace, such as a file's final newline.
-fn digits(typed: &str) -> String {
+fn normalize_digest(typed: &str) -> String {
     typed.trim().chars().filter(|c| *c != '-').map(|c| c.to_ascii_lowercase()).collect()
 }
 
 fn is_digest(typed: &str) -> bool {
-    let digits = digits(typed);
+    let digits = normalize_digest(typed);
     (8..=64).contains(&digits.len()) && digits.chars().all(|c| c.is_ascii_hexdigit())
 }

@@ -16,7 +16,7 @@ use crate::{
     engine::handle::Handle,
 };
 
-type Connected = Arc<OnceCell<Result<Handle, Error>>>;
+type LazyHandle = Arc<OnceCell<Result<Handle, Error>>>;
 
 /// Connects to each context at most once, and shares the result between its stacks, even if it is an error. A
 /// credential plugin takes about a second to run, and may ask the user to log in.
@@ -25,20 +25,20 @@ pub struct Connection {
     /// Follows the time of the first API server that we connect to. Each other context gets its own clock.
     pub clock: Clock,
     /// The connections by context name. `None` is the kubeconfig's current context.
-    handles: Arc<Mutex<BTreeMap<Option<String>, Connected>>>,
+    handles: Arc<Mutex<BTreeMap<Option<String>, LazyHandle>>>,
     /// Whether `stack.context` is ignored when choosing a context.
-    stays: Arc<AtomicBool>,
+    is_context_pinned: Arc<AtomicBool>,
 }
 
 impl Connection {
     /// Pins all stacks to `--context` or the current context. A stack with a different `stack.context` then fails.
     pub fn stay(&self) {
-        self.stays.store(true, Ordering::Relaxed);
+        self.is_context_pinned.store(true, Ordering::Relaxed);
     }
 
     /// Returns `named`, a stack file's context, or `None` if `stay` has pinned the context.
     pub fn chosen<'a>(&self, named: Option<&'a str>) -> Option<&'a str> {
-        if self.stays.load(Ordering::Relaxed) { None } else { named }
+        if self.is_context_pinned.load(Ordering::Relaxed) { None } else { named }
     }
 
     /// Returns the connection to a context, connecting on first use.
@@ -54,7 +54,11 @@ impl Connection {
 
 impl Default for Connection {
     fn default() -> Self {
-        Connection { clock: Clock::new(machine_time), handles: Arc::default(), stays: Arc::default() }
+        Connection {
+            clock: Clock::new(machine_time),
+            handles: Arc::default(),
+            is_context_pinned: Arc::default(),
+        }
     }
 }
 

@@ -18,7 +18,7 @@ use crate::{
 /// Renders a plan as JSON, including the stack file's warnings.
 pub fn json(plan: &Plan, about: About<'_>, text: &str, checked: &Checked, made_at: Timestamp) -> Value {
     let mut plan = render::json(plan, about);
-    complete(&mut plan, text, &checked.places, made_at);
+    add_source_details(&mut plan, text, &checked.places, made_at);
     if let Some(diagnostics) = plan["diagnostics"].as_array_mut() {
         diagnostics.extend(checked.warnings.iter().map(|warning| json!(warning)));
     }
@@ -32,33 +32,34 @@ pub fn markdown(plans: &[Saved]) -> String {
 }
 
 /// Adds the stack file's hash, the timestamp, and the source positions of fields and diagnostics.
-fn complete(plan: &mut Value, text: &str, places: &Places, made_at: Timestamp) {
+fn add_source_details(plan: &mut Value, text: &str, places: &Places, made_at: Timestamp) {
     plan["stack"]["sha256"] = json!(sha256_of_text(text));
     plan["timestamp"] = json!(made_at);
     for change in plan["resource_changes"].as_array_mut().into_iter().flatten() {
         let kind: Option<Kind> = change["kind"].as_str().and_then(|kind| kind.parse().ok());
         let fields = change["change"]["fields"].as_array_mut();
         for field in fields.into_iter().flatten().filter(|field| field["source"] == "stack") {
-            let asked = kind.and_then(|kind| asked(kind, field["field"].as_str()?, places));
-            field["key"] = json!(asked);
-            field["span"] = json!(asked.and_then(|key| span(key, places)));
+            let source_key =
+                kind.and_then(|kind| key_that_sets_field(kind, field["field"].as_str()?, places));
+            field["key"] = json!(source_key);
+            field["span"] = json!(source_key.and_then(|key| span_of_key(key, places)));
         }
     }
-    for one in plan["diagnostics"].as_array_mut().into_iter().flatten() {
-        if let Some(span) = one["key"].as_str().and_then(|key| span(key, places)) {
-            one["span"] = span;
+    for diagnostic in plan["diagnostics"].as_array_mut().into_iter().flatten() {
+        if let Some(span) = diagnostic["key"].as_str().and_then(|key| span_of_key(key, places)) {
+            diagnostic["span"] = span;
         }
     }
 }
 
 /// Returns the stack file key that sets an object's field, or `None` unless the file has exactly one candidate.
-fn asked(kind: Kind, field: &str, places: &Places) -> Option<&'static str> {
-    let mut typed = keys(kind, field).iter().filter(|key| places.keys.contains_key(**key));
-    let (Some(only), None) = (typed.next(), typed.next()) else { return None };
+fn key_that_sets_field(kind: Kind, field: &str, places: &Places) -> Option<&'static str> {
+    let mut candidates = keys(kind, field).iter().filter(|key| places.keys.contains_key(**key));
+    let (Some(only), None) = (candidates.next(), candidates.next()) else { return None };
     Some(only)
 }
 
-fn span(key: &str, places: &Places) -> Option<Value> {
+fn span_of_key(key: &str, places: &Places) -> Option<Value> {
     let Position { line, column, .. } = places.keys.get(key)?.position;
     Some(json!({ "file": places.file_of(key), "line": line, "column": column }))
 }
@@ -69,7 +70,7 @@ mod tests {
     use crate::stack::parse_and_check;
 
     #[test]
-    fn a_field_points_to_the_line_that_requests_it() {
+    fn field_span_points_to_the_stack_file_line_that_sets_it() {
         let text = "[stack]\nname = \"orders\"\nnamespace = \"etcd\"\n[cluster]\nmembers = 5\n[image]\nrepository = \"example.com/etcd\"\ntag = \"v3.6.16\"\n";
         let places = parse_and_check("orders.toml", text).expect("a good file").places;
         let field = |field: &str, source: &str| json!({ "field": field, "source": source, "key": null, "span": null });
@@ -83,7 +84,7 @@ mod tests {
             "resource_changes": [{ "kind": "StatefulSet", "change": { "fields": fields } }],
             "diagnostics": [{ "key": "cluster.members" }, { "key": "storage.size" }, {}],
         });
-        complete(&mut plan, text, &places, Timestamp::UNIX_EPOCH);
+        add_source_details(&mut plan, text, &places, Timestamp::UNIX_EPOCH);
         let span = json!({ "file": "orders.toml", "line": 5, "column": 11 });
         let fields = &plan["resource_changes"][0]["change"]["fields"];
         assert_eq!((&fields[0]["key"], &fields[0]["span"]), (&json!("cluster.members"), &span));

@@ -71,10 +71,10 @@ impl Refusal {
 
 /// Reads and checks stack files, and prints each finding once.
 pub fn open(files: Vec<Found>, output: &Output) -> Vec<Entry> {
-    read(files, Reported::default(), output)
+    load_entries(files, Reported::default(), output)
 }
 
-fn read(files: Vec<Found>, mut reported: Reported, output: &Output) -> Vec<Entry> {
+fn load_entries(files: Vec<Found>, mut reported: Reported, output: &Output) -> Vec<Entry> {
     let entry = |found: Found| Entry { loaded: stacks::open(&found.path, &mut reported, output), found };
     files.into_iter().map(entry).collect()
 }
@@ -82,7 +82,7 @@ fn read(files: Vec<Found>, mut reported: Reported, output: &Output) -> Vec<Entry
 /// Loads stack files for `status` and `plan --drift`. Prints no file warnings, and skips the stacks that
 /// `--context` excludes.
 pub fn of_contexts(files: Vec<Found>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
-    let mut entries = read(files, Reported::without_warnings(true), output);
+    let mut entries = load_entries(files, Reported::without_warnings(true), output);
     let checked = contexts::check(&entries, global, output);
     checked.and_then(|()| contexts::select(&mut entries, global, output)).map_err(|why| why.print(output))?;
     Ok(entries)

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The maximum lifetime of a connection, so that a vanished client cannot hold one open. Keep-alive is off.
-const PATIENCE: Duration = Duration::from_secs(10);
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The current state that the endpoints report.
 pub struct Served {
@@ -31,7 +31,7 @@ pub struct Served {
 }
 
 /// Binds the port, and serves requests in the background until the process exits.
-pub async fn serve(port: u16, now: impl Fn() -> Served + Clone + Send + 'static) -> io::Result<()> {
+pub async fn serve(port: u16, current_state: impl Fn() -> Served + Clone + Send + 'static) -> io::Result<()> {
     // The IPv6 wildcard also accepts IPv4 connections. Fall back to IPv4 if the pod has no IPv6.
     let listener = match TcpListener::bind((Ipv6Addr::UNSPECIFIED, port)).await {
         Ok(listener) => listener,
@@ -43,19 +43,19 @@ pub async fn serve(port: u16, now: impl Fn() -> Served + Clone + Send + 'static)
                 tokio::time::sleep(Duration::from_secs(1)).await;
                 continue;
             };
-            let now = now.clone();
+            let current_state = current_state.clone();
             let service = service_fn(move |request| {
-                std::future::ready(Ok::<_, Infallible>(answer(&request, from.ip(), now())))
+                std::future::ready(Ok::<_, Infallible>(handle_request(&request, from.ip(), current_state())))
             });
             let connection =
                 http1::Builder::new().keep_alive(false).serve_connection(TokioIo::new(stream), service);
-            tokio::spawn(timeout(PATIENCE, connection));
+            tokio::spawn(timeout(CONNECTION_TIMEOUT, connection));
         }
     });
     Ok(())
 }
 
-fn answer(
+fn handle_request(
     request: &Request<Incoming>,
     from: IpAddr,
     Served { samples, trouble, obstacles }: Served,

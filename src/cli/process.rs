@@ -19,13 +19,13 @@ pub const BY_KEYS: [u8; 2] = [2, 3];
 
 /// Forwards a signal to a child process, unless the terminal has already sent it to the child.
 pub fn forward_signal(id: u32, number: u8) {
-    if !(BY_KEYS.contains(&number) && in_foreground()) {
+    if !(BY_KEYS.contains(&number) && is_in_foreground()) {
         send(id, number);
     }
 }
 
 /// Returns true if we are in the terminal's foreground process group, where Ctrl-C also reaches our children.
-fn in_foreground() -> bool {
+fn is_in_foreground() -> bool {
     File::open("/dev/tty").is_ok_and(|terminal| rustix::termios::tcgetpgrp(terminal) == Ok(getpgrp()))
 }
 

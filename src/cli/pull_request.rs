@@ -71,21 +71,26 @@ impl CiJob {
             read => read.and_then(Result::ok),
         };
         let event = event.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or(Value::Null);
-        CiJob::of(arguments, &variable, &event).map_err(|(what, help)| output.error(&what, Some(&help)))
+        CiJob::from_environment(arguments, &variable, &event)
+            .map_err(|(what, help)| output.error(&what, Some(&help)))
     }
 
     /// Implements `find`, with the environment and the GitHub event passed in so that tests can set them.
-    fn of(arguments: &Arguments, env: Environment<'_>, event: &Value) -> Result<Self, (String, String)> {
-        let on = arguments.on.map_or_else(|| detected(env), Ok)?;
+    fn from_environment(
+        arguments: &Arguments,
+        env: Environment<'_>,
+        event: &Value,
+    ) -> Result<Self, (String, String)> {
+        let on = arguments.on.map_or_else(|| detect_forge(env), Ok)?;
         let mut job = match on {
-            On::Github => github(env, event),
-            On::Gitlab => gitlab(env),
+            On::Github => read_github_job(env, event),
+            On::Gitlab => read_gitlab_job(env),
         }?;
         if let Some(repository) = &arguments.repository {
             job.repository.clone_from(repository);
         }
         job.number = arguments.number.or(job.number);
-        check(on, &job.repository)?;
+        validate_repository(on, &job.repository)?;
         Ok(job)
     }
 
@@ -113,7 +118,7 @@ impl CiJob {
         let at = (self.repository.as_str(), number);
         Ok(match self.on {
             On::Github => {
-                let (api, graphql) = urls();
+                let (api, graphql) = github_api_urls();
                 Forge::GitHub(GitHub::new((&api, &graphql), at, token, patience)?)
             }
             On::Gitlab => {
@@ -166,15 +171,15 @@ pub fn failed(error: &Error, output: &Output) -> Exit {
 }
 
 /// Detects the forge from the environment variables that each CI system sets.
-fn detected(env: Environment<'_>) -> Result<On, (String, String)> {
+fn detect_forge(env: Environment<'_>) -> Result<On, (String, String)> {
     let set = |name: &str| env(name).is_some();
-    let other =
+    let unsupported_ci_variables =
         ["BITBUCKET_BUILD_NUMBER", "BITBUCKET_COMMIT", "TF_BUILD", "SYSTEM_PULLREQUEST_PULLREQUESTID"];
     if set("GITHUB_ACTIONS") {
         Ok(On::Github)
     } else if set("GITLAB_CI") {
         Ok(On::Gitlab)
-    } else if other.into_iter().any(set) {
+    } else if unsupported_ci_variables.into_iter().any(set) {
         let what = "comments only work on GitHub and GitLab".to_owned();
         Err((what, "run `plan --format markdown` and post its output".to_owned()))
     } else {
@@ -183,7 +188,7 @@ fn detected(env: Environment<'_>) -> Result<On, (String, String)> {
     }
 }
 
-fn github(env: Environment<'_>, event: &Value) -> Result<CiJob, (String, String)> {
+fn read_github_job(env: Environment<'_>, event: &Value) -> Result<CiJob, (String, String)> {
     let pull = &event["pull_request"];
     let text = |value: &Value| value.as_str().map(str::to_owned);
     let on_comment = || event["issue"]["pull_request"].is_object().then(|| event["issue"]["number"].as_u64());
@@ -199,14 +204,14 @@ fn github(env: Environment<'_>, event: &Value) -> Result<CiJob, (String, String)
         run_url: server.zip(id).map(|(server, id)| format!("{server}/{repository}/actions/runs/{id}")),
         attempt: env("GITHUB_RUN_ATTEMPT").and_then(|text| text.parse().ok()).unwrap_or(1),
         is_read_only: is_fork || env("GITHUB_ACTOR").is_some_and(|actor| actor == "dependabot[bot]"),
-        token: token(env("GITHUB_TOKEN").or_else(|| env("GH_TOKEN")))?,
+        token: parse_token(env("GITHUB_TOKEN").or_else(|| env("GH_TOKEN")))?,
         push: env("GITHUB_SHA").and_then(|commit| Push::of(event, &commit)),
         merged: None,
         repository,
     })
 }
 
-fn gitlab(env: Environment<'_>) -> Result<CiJob, (String, String)> {
+fn read_gitlab_job(env: Environment<'_>) -> Result<CiJob, (String, String)> {
     let (source, target) = (env("CI_MERGE_REQUEST_SOURCE_PROJECT_ID"), env("CI_MERGE_REQUEST_PROJECT_ID"));
     Ok(CiJob {
         on: On::Gitlab,
@@ -219,19 +224,19 @@ fn gitlab(env: Environment<'_>) -> Result<CiJob, (String, String)> {
         commit: env("CI_COMMIT_SHA"),
         run_url: env("CI_JOB_URL"),
         attempt: 1,
-        token: token(env("GITLAB_TOKEN"))?,
+        token: parse_token(env("GITLAB_TOKEN"))?,
         push: None,
         merged: None,
     })
 }
 
-fn token(text: Option<String>) -> Result<Option<Token>, (String, String)> {
+fn parse_token(text: Option<String>) -> Result<Option<Token>, (String, String)> {
     let help = || "set it again without a line break".to_owned();
     text.map(|text| Token::new(&text)).transpose().map_err(|reason| (reason, help()))
 }
 
 /// Validates the repository name. A GitHub name is inserted into API URLs, so it must not allow path traversal.
-fn check(on: On, repository: &str) -> Result<(), (String, String)> {
+fn validate_repository(on: On, repository: &str) -> Result<(), (String, String)> {
     let is_name = |name: &str| {
         let plain = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
         !name.is_empty() && name != "." && name != ".." && name.chars().all(plain)
@@ -251,13 +256,13 @@ fn check(on: On, repository: &str) -> Result<(), (String, String)> {
 
 /// GitHub's REST and GraphQL endpoints. GitHub Enterprise Server has them at
 /// `/api/v3` and `/api/graphql`.
-fn urls() -> (String, String) {
+fn github_api_urls() -> (String, String) {
     let api = variable("GITHUB_API_URL").unwrap_or_else(|| "https://api.github.com".to_owned());
-    let beside = || match api.strip_suffix("/api/v3") {
+    let default_graphql_url = || match api.strip_suffix("/api/v3") {
         Some(server) => format!("{server}/api/graphql"),
         None => format!("{api}/graphql"),
     };
-    let graphql = variable("GITHUB_GRAPHQL_URL").unwrap_or_else(beside);
+    let graphql = variable("GITHUB_GRAPHQL_URL").unwrap_or_else(default_graphql_url);
     (api, graphql)
 }
 
@@ -270,13 +275,13 @@ mod tests {
     use super::*;
 
     fn find(set: &[(&str, &str)], event: &Value) -> Result<CiJob, (String, String)> {
-        let nothing = Arguments { on: None, repository: None, number: None, patience: Duration::ZERO };
-        let env = |name: &str| set.iter().find(|one| one.0 == name).map(|one| one.1.to_owned());
-        CiJob::of(&nothing, &env, event)
+        let no_flags = Arguments { on: None, repository: None, number: None, patience: Duration::ZERO };
+        let env = |name: &str| set.iter().find(|pair| pair.0 == name).map(|pair| pair.1.to_owned());
+        CiJob::from_environment(&no_flags, &env, event)
     }
 
     #[test]
-    fn the_tip_of_a_pull_request_is_in_the_event_and_not_in_the_commit() {
+    fn github_head_commit_comes_from_the_event_instead_of_github_sha() {
         let event = json!({ "pull_request": {
             "number": 7,
             "head": { "sha": "41d9", "repo": { "id": 1 } },
@@ -306,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_pull_request_is_refused_with_what_to_pass() {
+    fn incomplete_ci_environment_fails_with_a_hint() {
         let reason = |set: &[(&str, &str)]| find(set, &Value::Null).unwrap_err().1;
         assert!(reason(&[("BITBUCKET_COMMIT", "1")]).contains("--format markdown"));
         assert!(reason(&[("TF_BUILD", "True")]).contains("--format markdown"));

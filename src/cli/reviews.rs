@@ -60,7 +60,8 @@ impl Reviews {
             Ok(Approval { digest, by }) => {
                 output.say(&format!("{file}: approved by {by}"));
                 comments.extend(
-                    comment::marker_about(file, notes, me).map(|its| ((number, its.name.clone()), its)),
+                    comment::marker_about(file, notes, me)
+                        .map(|marker| ((number, marker.name.clone()), marker)),
                 );
                 Ok(Some(digest))
             }
@@ -83,22 +84,22 @@ impl Reviews {
         output: &Output,
     ) {
         for ((number, name), marker) in self.comments {
-            let done = || applied.iter().map(|one| &one.file).chain(unchanged);
-            let is_open = |one: &Mentioned| !done().any(|file| is_same_file(file, &one.file));
-            let is_in_it =
-                |saved: &&Saved| marker.stacks.iter().any(|one| is_same_file(&one.file, &saved.file));
-            let plans: Vec<&Saved> = applied.iter().filter(is_in_it).collect();
+            let done = || applied.iter().map(|saved| &saved.file).chain(unchanged);
+            let is_pending = |stack: &Mentioned| !done().any(|file| is_same_file(file, &stack.file));
+            let is_in_comment =
+                |saved: &&Saved| marker.stacks.iter().any(|stack| is_same_file(&stack.file, &saved.file));
+            let plans: Vec<&Saved> = applied.iter().filter(is_in_comment).collect();
             let Some(started_at) = plans.iter().map(|saved| saved.made_at).min() else { continue };
-            if marker.stacks.iter().any(is_open) {
+            if marker.stacks.iter().any(is_pending) {
                 continue;
             }
             let state = |saved: &&Saved| State::Applied {
                 steps: saved.made().map_or(0, |made| made.plan.steps.len()),
             };
             let states: Vec<State> = plans.iter().map(state).collect();
-            let of = |saved: &Saved| snapshots.get(&saved.file).map_or(&[][..], Vec::as_slice);
+            let snapshots_of = |saved: &Saved| snapshots.get(&saved.file).map_or(&[][..], Vec::as_slice);
             let parts = Vec::from_iter(
-                plans.iter().zip(&states).map(|(saved, state)| (Part { saved, state }, of(saved))),
+                plans.iter().zip(&states).map(|(saved, state)| (Part { saved, state }, snapshots_of(saved))),
             );
             let (url, attempt) = (self.job.run_url.clone(), self.job.attempt);
             let run = Run { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };

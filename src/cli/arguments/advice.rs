@@ -29,16 +29,16 @@ pub fn advise(error: &mut Error, mut command: Command) {
     error.insert(ContextKind::Usage, ContextValue::StyledStr(command.render_usage()));
     let typed = error.get(unknown).map(ToString::to_string).unwrap_or_default();
     let typed = typed.split([' ', '=']).next().unwrap_or_default();
-    let advice = in_command(command.get_name(), typed);
+    let advice = tip_for_command(command.get_name(), typed);
     for kind in [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand] {
-        let mut alike = match error.remove(kind) {
-            Some(ContextValue::String(one)) => vec![one],
+        let mut suggestions = match error.remove(kind) {
+            Some(ContextValue::String(name)) => vec![name],
             Some(ContextValue::Strings(all)) => all,
             _ => continue,
         };
-        alike.retain(|known| advice.is_none() && is_misspelt(typed, known));
-        if !alike.is_empty() {
-            error.insert(kind, ContextValue::Strings(alike));
+        suggestions.retain(|known| advice.is_none() && is_misspelt(typed, known));
+        if !suggestions.is_empty() {
+            error.insert(kind, ContextValue::Strings(suggestions));
         }
     }
     if let Some(text) = advice {
@@ -56,7 +56,7 @@ fn is_misspelt(typed: &str, known: &str) -> bool {
 
 /// Terraform's flags, which begin with one dash: `-out=plan` would be read as
 /// `-o` with the value `ut=plan`.
-const WITH_ONE_DASH: [&str; 27] = [
+const TERRAFORM_FLAGS: [&str; 27] = [
     "auto-approve",
     "backup",
     "backend-config",
@@ -89,16 +89,16 @@ const WITH_ONE_DASH: [&str; 27] = [
 /// Returns an error for the first Terraform-style flag with a single dash, such as `-auto-approve`.
 pub fn with_one_dash(typed: impl Iterator<Item = OsString>, command: &Command) -> Option<Error> {
     let typed: Vec<OsString> = typed.skip(1).take_while(|argument| argument != "--").collect();
-    let inner = typed.iter().find_map(|argument| command.find_subcommand(argument));
+    let subcommand = typed.iter().find_map(|argument| command.find_subcommand(argument));
     let (argument, name) = typed.into_iter().find_map(|argument| {
         let argument = argument.into_string().ok()?;
         let name = argument.strip_prefix('-')?.split('=').next()?.to_owned();
-        WITH_ONE_DASH.contains(&name.as_str()).then_some((argument, name))
+        TERRAFORM_FLAGS.contains(&name.as_str()).then_some((argument, name))
     })?;
     let mut error = Error::new(ErrorKind::UnknownArgument).with_cmd(command);
     error.insert(ContextKind::InvalidArg, ContextValue::String(argument));
-    let text = match in_command(inner.map_or("", Command::get_name), &format!("--{name}")) {
-        Some(text) if !is_flag(command, &name) => text.to_owned(),
+    let text = match tip_for_command(subcommand.map_or("", Command::get_name), &format!("--{name}")) {
+        Some(text) if !accepts_flag(command, &name) => text.to_owned(),
         _ => format!("flags start with two dashes: `--{name}`"),
     };
     error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![StyledStr::from(text)]));
@@ -106,20 +106,20 @@ pub fn with_one_dash(typed: impl Iterator<Item = OsString>, command: &Command) -
 }
 
 /// Returns true if `command` or any of its subcommands accepts `--NAME`.
-fn is_flag(command: &Command, name: &str) -> bool {
+fn accepts_flag(command: &Command, name: &str) -> bool {
     let own = || {
-        command.get_arguments().any(|one| {
-            one.get_long() == Some(name)
-                || one.get_all_aliases().is_some_and(|aliases| aliases.contains(&name))
+        command.get_arguments().any(|argument| {
+            argument.get_long() == Some(name)
+                || argument.get_all_aliases().is_some_and(|aliases| aliases.contains(&name))
         })
     };
-    name == "help" || own() || command.get_subcommands().any(|inner| is_flag(inner, name))
+    name == "help" || own() || command.get_subcommands().any(|subcommand| accepts_flag(subcommand, name))
 }
 
 /// Returns the tip for an unknown argument of `command`. Command-specific tips override the general ones.
-fn in_command(command: &str, typed: &str) -> Option<&'static str> {
+fn tip_for_command(command: &str, typed: &str) -> Option<&'static str> {
     match (command, typed) {
-        ("plan" | "apply", _) => alternative(typed),
+        ("plan" | "apply", _) => general_tip(typed),
         ("connect", word) if !word.starts_with('-') => {
             Some("put `--` before the command: `etcdctl-stack connect orders.toml -- etcdctl get a`")
         }
@@ -131,7 +131,7 @@ fn in_command(command: &str, typed: &str) -> Option<&'static str> {
         ("destroy", "--dry-run") => Some("`etcdctl-stack plan FILE --destroy` shows what it would do"),
         ("release", "--dry-run") => Some("`etcdctl-stack plan FILE --release` shows what it would do"),
         ("backup", "--out" | "--output" | "-o") => Some("`--snapshot-dir` says where the snapshot is saved"),
-        ("status" | "history" | "backups" | "check" | "show", "--output" | "-o") => alternative("--output"),
+        ("status" | "history" | "backups" | "check" | "show", "--output" | "-o") => general_tip("--output"),
         ("init", "--values" | "-f") => {
             Some("`etcdctl-stack init FILE --from VALUES --chart CHART` reads the values of a chart")
         }
@@ -139,14 +139,14 @@ fn in_command(command: &str, typed: &str) -> Option<&'static str> {
             _,
             "--output" | "--out" | "-o" | "--force" | "--yes" | "-y" | "--dry-run" | "--check" | "--prune",
         ) => None,
-        _ => alternative(typed),
+        _ => general_tip(typed),
     }
 }
 
-const NO_STATE: &str =
+const NO_STATE_FILE_TIP: &str =
     "there is no state file: every plan reads the cluster; to plan without a cluster, see `record --help`";
 
-fn alternative(typed: &str) -> Option<&'static str> {
+fn general_tip(typed: &str) -> Option<&'static str> {
     Some(match typed {
         "--out" | "-o" => {
             "`etcdctl-stack plan FILE --out PLAN` saves a plan, and `apply PLAN` carries it out"
@@ -169,7 +169,7 @@ fn alternative(typed: &str) -> Option<&'static str> {
             "a plan always covers the whole stack, because members and objects depend on each other"
         }
         flag if ["--allow-downtime", "--allow-rollback"].contains(&flag)
-            || OPERATIONS.iter().any(|one| one.flag() == flag) =>
+            || OPERATIONS.iter().any(|operation| operation.flag() == flag) =>
         {
             "only `plan` and `apply` accept it"
         }
@@ -195,7 +195,7 @@ fn alternative(typed: &str) -> Option<&'static str> {
         "--input" | "--non-interactive" | "--no-input" => {
             "the tool never asks if there is no terminal, or if CI or ESTACK_IN_AUTOMATION is set"
         }
-        "--state" | "--state-out" | "--backup" | "--backend-config" | "--refresh" => NO_STATE,
+        "--state" | "--state-out" | "--backup" | "--backend-config" | "--refresh" => NO_STATE_FILE_TIP,
         "--chdir" => "name the file with its folder: `etcdctl-stack plan stacks/orders.toml`",
         "--generate-config-out" => "`etcdctl-stack init orders.toml` creates a file to start from",
         "--show-sensitive" => "a plan holds no secret values, so none can be shown",
@@ -213,7 +213,7 @@ fn alternative(typed: &str) -> Option<&'static str> {
         "output" | "describe" => {
             "use `etcdctl-stack status FILE`, or `etcdctl-stack status FILE --json` for programs"
         }
-        "state" | "workspace" => NO_STATE,
+        "state" | "workspace" => NO_STATE_FILE_TIP,
         "--wait" | "--timeout" => "apply always waits; `--step-timeout 10m` limits each wait",
         "resume" | "unpause" | "wake" => {
             "`etcdctl-stack guard resume FILE` lets a paused guard repair again; `etcdctl-stack apply FILE` resumes an \

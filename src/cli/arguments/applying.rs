@@ -46,7 +46,7 @@ pub struct Applies {
     #[command(flatten)]
     pub how: RunFlags,
     /// Record the live state here afterwards; defaults to `state/NAME.json` if that exists
-    #[arg(long, value_name = "FILE", value_parser = PathBufValueParser::new().try_map(a_file))]
+    #[arg(long, value_name = "FILE", value_parser = PathBufValueParser::new().try_map(reject_stdout))]
     pub record: Option<PathBuf>,
     /// In a move: a shell command that stops the source for good, and exits with 0 only then
     #[arg(long, value_name = "COMMAND")]
@@ -58,7 +58,7 @@ pub struct Applies {
 }
 
 /// Rejects `--record -`, because the recording would be mixed up with the run's own output.
-fn a_file(path: PathBuf) -> Result<PathBuf, &'static str> {
+fn reject_stdout(path: PathBuf) -> Result<PathBuf, &'static str> {
     if path == Path::new("-") {
         return Err("--record needs a file: `etcdctl-stack record --out -` prints the live state");
     }
@@ -269,7 +269,7 @@ mod tests {
     use crate::cli::arguments::{Arguments, Command};
 
     #[test]
-    fn a_run_gets_values_without_the_quotes_of_a_shell() {
+    fn child_process_flags_are_not_shell_quoted() {
         let typed = ["etcdctl-stack", "apply", "--restore", "my file.db", "--prefix", "it's"];
         let Command::Apply(arguments) = Arguments::parse_from(typed).command else { panic!("it is `apply`") };
         assert_eq!(arguments.for_each_run()[2..], ["--restore=my file.db", "--prefix=it's"]);

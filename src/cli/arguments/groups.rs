@@ -18,8 +18,8 @@ pub fn grouped() -> Command {
     let command = Arguments::command();
     let (header, literal) = (*command.get_styles().get_header(), *command.get_styles().get_literal());
     let line = |name: &str| {
-        let about = command.find_subcommand(name).map_or("Print the help of a command".to_owned(), about);
-        format!("  {literal}{name:<11}{literal:#}  {about}\n")
+        let summary = command.find_subcommand(name).map_or("Print the help of a command".to_owned(), summary);
+        format!("  {literal}{name:<11}{literal:#}  {summary}\n")
     };
     let names = command.get_subcommands().map(Command::get_name).chain(["help"]);
     let others: Vec<&str> =
@@ -33,7 +33,7 @@ pub fn grouped() -> Command {
     ))
 }
 
-fn about(command: &Command) -> String {
+fn summary(command: &Command) -> String {
     let aliases = command.get_visible_aliases().map(|alias| format!(" [alias: {alias}]"));
     command.get_about().map(ToString::to_string).into_iter().chain(aliases).collect()
 }

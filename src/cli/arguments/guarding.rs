@@ -19,7 +19,7 @@ pub enum Guard {
         #[arg(default_value = "stack.toml", value_name = "FILE")]
         file: PathBuf,
         /// How long, such as 30m or 2h; at most 168h
-        #[arg(long = "for", default_value = "1h", value_name = "TIME", value_parser = pause)]
+        #[arg(long = "for", default_value = "1h", value_name = "TIME", value_parser = parse_pause_duration)]
         time: Duration,
     },
     /// End a pause, and allow the repairs that the circuit breaker has stopped
@@ -41,7 +41,7 @@ pub enum Guard {
     },
 }
 
-fn pause(text: &str) -> Result<Duration, String> {
+fn parse_pause_duration(text: &str) -> Result<Duration, String> {
     match duration(text)? {
         time if time <= LONGEST_PAUSE => Ok(time),
         _ => {

@@ -15,12 +15,12 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-const RESTORING: &str = "Restoring";
-const ANY_PLAN: &str = "Planning";
+const RESTORING_HEADING: &str = "Restoring";
+const PLANNING_HEADING: &str = "Planning";
 
 /// Returns the clap IDs of the one-time operations, which conflict with `--destroy`, `--release` and `--drift`.
 pub fn operations() -> impl Iterator<Item = &'static str> {
-    OPERATIONS.iter().map(|one| one.name)
+    OPERATIONS.iter().map(|operation| operation.name)
 }
 
 /// What a stack file cannot describe, because it happens once.
@@ -34,7 +34,7 @@ pub struct Intents {
     #[arg(long)]
     pub restart: bool,
     /// Replace a certificate authority (CA) with a new one, without cutting off anyone; can be repeated
-    #[arg(long, value_name = "client|peer", value_parser = side())]
+    #[arg(long, value_name = "client|peer", value_parser = ca_side_parser())]
     pub rotate_ca: Vec<Side>,
     /// Stop trusting the old client CA, once every client has restarted
     #[arg(long, value_name = "client", value_parser = ["client"])]
@@ -43,7 +43,7 @@ pub struct Intents {
     #[arg(long, visible_alias = "replace-lost-ca")]
     pub allow_new_certificates: bool,
     /// Remove an unknown member, by the ID that `etcdctl member list` prints; can be repeated
-    #[arg(long, value_name = "ID", value_parser = id)]
+    #[arg(long, value_name = "ID", value_parser = parse_member_id)]
     pub remove: Vec<Id>,
     /// Take ownership of a field from another manager, which loses it; can be repeated
     #[arg(long, value_name = "KIND/NAME:FIELD@MANAGER")]
@@ -61,40 +61,40 @@ pub struct Intents {
     ///
     /// Takes a file, s3://BUCKET/NAME, pvc://PVC/NAME, or `latest`. With `backup.continuous`, also
     /// @REVISION, @TIME or @end. All members stop, and the old data stays on the volumes.
-    #[arg(long, help_heading = RESTORING, value_name = "SNAPSHOT|@POINT|latest|previous")]
+    #[arg(long, help_heading = RESTORING_HEADING, value_name = "SNAPSHOT|@POINT|latest|previous")]
     pub restore: Option<Asked>,
     /// With --restore: accept a database without a checksum, such as a copy of member/snap/db
-    #[arg(long, help_heading = RESTORING, requires = "restore")]
+    #[arg(long, help_heading = RESTORING_HEADING, requires = "restore")]
     pub skip_hash_check: bool,
     /// With --restore: only put back the missing keys with this prefix, while the cluster serves
-    #[arg(long, help_heading = RESTORING, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
+    #[arg(long, help_heading = RESTORING_HEADING, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
     pub prefix: Option<Key>,
     /// With --prefix: also reset keys that have changed, and delete newer ones
-    #[arg(long, help_heading = RESTORING, requires = "prefix")]
+    #[arg(long, help_heading = RESTORING_HEADING, requires = "prefix")]
     pub overwrite: bool,
     /// With --prefix: leave keys alone that have changed after this revision; a plan prints it
-    #[arg(long, help_heading = RESTORING, requires = "restore", value_name = "REVISION", value_parser = clap::value_parser!(i64).range(1..i64::MAX))]
+    #[arg(long, help_heading = RESTORING_HEADING, requires = "restore", value_name = "REVISION", value_parser = clap::value_parser!(i64).range(1..i64::MAX))]
     pub planned_at: Option<i64>,
     /// With --restore: show which keys it changes; this downloads the snapshot
-    #[arg(long, help_heading = RESTORING, requires = "restore")]
+    #[arg(long, help_heading = RESTORING_HEADING, requires = "restore")]
     pub keys: bool,
     /// Recover a cluster without a quorum from what its members and their volumes still have
-    #[arg(long, help_heading = RESTORING, conflicts_with_all = ["restore", "skip_snapshot"])]
+    #[arg(long, help_heading = RESTORING_HEADING, conflicts_with_all = ["restore", "skip_snapshot"])]
     pub recover: bool,
     /// Create the stack with the data of the etcd that ETCDCTL_ENDPOINTS names; its writes pause
-    #[arg(long, help_heading = RESTORING, conflicts_with_all = ["restore", "recover", "abandon"])]
+    #[arg(long, help_heading = RESTORING_HEADING, conflicts_with_all = ["restore", "recover", "abandon"])]
     pub move_in: bool,
     /// Do not save a snapshot before a restore, or before members or data are deleted
-    #[arg(long, help_heading = ANY_PLAN)]
+    #[arg(long, help_heading = PLANNING_HEADING)]
     pub skip_snapshot: bool,
     /// In a restore, stop the members before the snapshot is sent, if no pod fits beside them
-    #[arg(long, help_heading = RESTORING)]
+    #[arg(long, help_heading = RESTORING_HEADING)]
     pub stop_first: bool,
     /// Do not resume an unfinished run; drop its one-time operations
-    #[arg(long, help_heading = ANY_PLAN)]
+    #[arg(long, help_heading = PLANNING_HEADING)]
     pub abandon: bool,
     /// Check every object and peer port, even if nothing has changed since the last apply
-    #[arg(long, help_heading = ANY_PLAN)]
+    #[arg(long, help_heading = PLANNING_HEADING)]
     pub verify: bool,
     #[command(flatten)]
     pub allowed: Allowed,
@@ -178,7 +178,7 @@ impl Intents {
             adopt: self.adopt.iter().cloned().collect(),
             adopt_restored: self.adopt_restored,
             end: self.end,
-            delete: self.delete.iter().chain(self.users_and_roles()).cloned().collect(),
+            delete: self.delete.iter().chain(self.users_and_roles_to_delete()).cloned().collect(),
             maintain: self.maintain,
             restore: self
                 .recover
@@ -198,7 +198,7 @@ impl Intents {
     }
 
     /// Returns the etcd users and roles in `--allow-delete`. For these, the flag also requests the deletion.
-    fn users_and_roles(&self) -> impl Iterator<Item = &Named> {
+    fn users_and_roles_to_delete(&self) -> impl Iterator<Item = &Named> {
         self.allowed.deletion.allow_delete.iter().filter(|named| named.is_of_etcd())
     }
 
@@ -224,9 +224,10 @@ impl Intents {
             ("--release", self.end == Some(Ending::Release)),
         ];
         let intent = self.assumed();
-        let operation = OPERATIONS.iter().find(|one| one.is_for_one_stack && one.is_in(&intent));
+        let operation =
+            OPERATIONS.iter().find(|operation| operation.is_for_one_stack && operation.is_in(&intent));
         let other = || table.iter().find(|(_, given)| *given).map(|(flag, _)| (*flag).to_owned());
-        operation.map(|one| one.flag()).or_else(other)
+        operation.map(|operation| operation.flag()).or_else(other)
     }
 
     /// Formats the requested operations as flags for a suggested command. Leaves out allowances, because the plan
@@ -245,12 +246,12 @@ pub fn prefix(typed: &str) -> Result<Key, String> {
     }
 }
 
-fn side() -> impl TypedValueParser<Value = Side> {
+fn ca_side_parser() -> impl TypedValueParser<Value = Side> {
     let typed = PossibleValuesParser::new(["client", "peer"]);
     typed.map(|side| if side == "peer" { Side::Peer } else { Side::Client })
 }
 
-fn id(text: &str) -> Result<Id, String> {
+fn parse_member_id(text: &str) -> Result<Id, String> {
     let digits = text.strip_prefix("0x").unwrap_or(text);
     digits
         .parse()
@@ -265,11 +266,11 @@ mod tests {
     use crate::cli::arguments::Arguments;
 
     #[test]
-    fn a_member_id_is_written_as_etcdctl_prints_it() {
-        assert_eq!([id("b31c"), id("0xb31c")], [Ok(Id(0xb31c)), Ok(Id(0xb31c))]);
+    fn member_id_must_be_hexadecimal() {
+        assert_eq!([parse_member_id("b31c"), parse_member_id("0xb31c")], [Ok(Id(0xb31c)), Ok(Id(0xb31c))]);
         // etcdctl's JSON output prints IDs in decimal, which must be rejected.
         for other in ["10501334649042878790", "orders-1", ""] {
-            assert!(id(other).unwrap_err().contains("hexadecimal"), "{other}");
+            assert!(parse_member_id(other).unwrap_err().contains("hexadecimal"), "{other}");
         }
     }
 
@@ -279,9 +280,9 @@ mod tests {
         let plan = command.find_subcommand("plan").expect("it is there");
         let asked = plan
             .get_arguments()
-            .filter(|one| one.get_help_heading().is_some_and(|of| of != "Global options"));
+            .filter(|flag| flag.get_help_heading().is_some_and(|heading| heading != "Global options"));
         let mut flags = 0;
-        for flag in asked.filter_map(|one| Some((one.get_long()?, one.get_action().takes_values()))) {
+        for flag in asked.filter_map(|flag| Some((flag.get_long()?, flag.get_action().takes_values()))) {
             let value = match flag.0 {
                 "remove" => "b31c",
                 "rotate-ca" | "retire-ca" => "client",
@@ -300,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn all_includes_every_named_claim() {
+    fn allow_data_loss_all_overrides_named_pvcs() {
         let typed = |claims: &[&str]| {
             let allow_data_loss = claims.iter().map(|claim| (*claim).to_owned()).collect();
             let deletion = Deletion { allow_data_loss, ..Deletion::default() };

@@ -51,7 +51,7 @@ pub struct Plan {
     /// there as orders.json, and that of eu/orders.toml as eu/orders.json. A saved plan holds the text of the stack file and the one-time
     /// operations that were requested, but no secrets. It can be applied once, and only if
     /// the plan has not changed.
-    #[arg(long, short, value_name = "FILE", conflicts_with = "drift", value_parser = PathBufValueParser::new().try_map(no_format))]
+    #[arg(long, short, value_name = "FILE", conflicts_with = "drift", value_parser = PathBufValueParser::new().try_map(reject_format_name))]
     pub out: Option<PathBuf>,
     #[command(flatten)]
     pub printed: Printed,
@@ -65,7 +65,7 @@ pub struct Plan {
 }
 
 /// Rejects a format name as the value of `--out`. A kubectl user who types `-o json` does not want a file `json`.
-fn no_format(path: PathBuf) -> Result<PathBuf, String> {
+fn reject_format_name(path: PathBuf) -> Result<PathBuf, String> {
     match path.to_str().filter(|typed| ["json", "yaml", "markdown", "html", "text", "wide"].contains(typed)) {
         None => Ok(path),
         Some(format) => {

@@ -19,11 +19,11 @@ pub struct Probe {
     #[arg(long, value_name = "NAME", requires = "from")]
     pub user: Option<String>,
     /// With --from: give the pod this label, for NetworkPolicies that select by it; can be repeated
-    #[arg(long, value_name = "NAME=VALUE", requires = "from", value_parser = label)]
+    #[arg(long, value_name = "NAME=VALUE", requires = "from", value_parser = parse_label)]
     pub label: Vec<(String, String)>,
 }
 
-fn label(text: &str) -> Result<(String, String), String> {
+fn parse_label(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or("a label is written as NAME=VALUE, such as app=shop")?;
     Ok((name.to_owned(), value.to_owned()))
 }

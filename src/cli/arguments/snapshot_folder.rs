@@ -12,35 +12,35 @@ use crate::backup::route::FolderFrom;
 pub const VARIABLE: &str = "ESTACK_SNAPSHOT_DIR";
 
 /// Where the Helm chart's Jobs keep a snapshot until it is uploaded. They have no home directory.
-const IN_JOBS: &str = "/var/spool/etcdctl-stack";
+const CHART_SPOOL_FOLDER: &str = "/var/spool/etcdctl-stack";
 
 /// Returns the snapshot folder. `given` is the value of `--snapshot-dir`.
 pub fn folder(given: Option<&Path>) -> Option<PathBuf> {
-    given.map(Path::to_owned).or_else(in_variable).or_else(default_folder)
+    given.map(Path::to_owned).or_else(folder_in_environment).or_else(default_folder)
 }
 
 /// Returns whether the snapshot folder comes from the flag, the environment or the default.
 pub fn folder_from(given: Option<&Path>) -> FolderFrom {
-    match (given, in_variable()) {
+    match (given, folder_in_environment()) {
         (Some(_), _) => FolderFrom::Argument,
         (None, Some(_)) => FolderFrom::Variable,
         (None, None) => FolderFrom::Default,
     }
 }
 
-fn in_variable() -> Option<PathBuf> {
+fn folder_in_environment() -> Option<PathBuf> {
     env::var_os(VARIABLE).filter(|folder| !folder.is_empty()).map(PathBuf::from)
 }
 
 /// Returns the chart's spool folder if it exists, and otherwise a folder under the user's state directory.
 fn default_folder() -> Option<PathBuf> {
-    let in_job = Some(PathBuf::from(IN_JOBS)).filter(|folder| folder.is_dir());
-    in_job.or_else(|| below(env::var_os("XDG_STATE_HOME"), env::home_dir()))
+    let in_job = Some(PathBuf::from(CHART_SPOOL_FOLDER)).filter(|folder| folder.is_dir());
+    in_job.or_else(|| folder_in_state_home(env::var_os("XDG_STATE_HOME"), env::home_dir()))
 }
 
 /// Returns a folder under `$XDG_STATE_HOME` or `~/.local/state`. Ignores relative and empty paths, as the XDG
 /// specification requires: <https://specifications.freedesktop.org/basedir-spec/latest/>
-fn below(state: Option<OsString>, home: Option<PathBuf>) -> Option<PathBuf> {
+fn folder_in_state_home(state: Option<OsString>, home: Option<PathBuf>) -> Option<PathBuf> {
     let absolute = |path: &PathBuf| path.is_absolute();
     let state = state.map(PathBuf::from).filter(absolute);
     let state = state.or_else(|| Some(home.filter(absolute)?.join(".local/state")))?;
@@ -54,7 +54,7 @@ mod tests {
     #[test]
     fn a_relative_state_folder_is_ignored() {
         let folder = |state: Option<&str>, home: Option<&str>| {
-            let folder = below(state.map(OsString::from), home.map(PathBuf::from));
+            let folder = folder_in_state_home(state.map(OsString::from), home.map(PathBuf::from));
             folder.map(|folder| folder.display().to_string())
         };
         let home = Some("/home/ann/.local/state/etcdctl-stack/snapshots".to_owned());
@@ -66,8 +66,8 @@ mod tests {
             (folder(None, None), None),
             (folder(Some("state"), Some("")), None),
         ];
-        for (is, wanted) in table {
-            assert_eq!(is, wanted);
+        for (actual, expected) in table {
+            assert_eq!(actual, expected);
         }
     }
 }

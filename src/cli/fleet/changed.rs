@@ -23,67 +23,71 @@ use crate::{
 pub struct Changes<'a> {
     base: Base,
     /// The files and folders given on the command line.
-    named: &'a [PathBuf],
+    paths: &'a [PathBuf],
     /// The tracked files that were changed or deleted since the merge base.
     changed: BTreeSet<PathBuf>,
     /// The files at or under the command-line paths that existed in the merge base.
-    known: BTreeSet<PathBuf>,
+    base_files: BTreeSet<PathBuf>,
 }
 
 impl<'a> Changes<'a> {
     /// Compares the working tree with the merge base of `HEAD` and `other`.
-    pub fn since(other: &str, named: &'a [PathBuf]) -> Result<Self, Refusal> {
+    pub fn since(other: &str, paths: &'a [PathBuf]) -> Result<Self, Refusal> {
         let first =
-            named.first().map_or(Path::new("."), |path| if path.is_dir() { path } else { folder_of(path) });
+            paths.first().map_or(Path::new("."), |path| if path.is_dir() { path } else { folder_of(path) });
         let base = Base::find(first, other)?;
-        let places: Vec<PathBuf> = named.iter().map(|path| absolute(path)).collect();
-        let known = base.files(&places)?;
-        match named {
-            [only] if known.is_empty() && folders::is_missing_folder(only) => {
+        let places: Vec<PathBuf> = paths.iter().map(|path| absolute_git_path(path)).collect();
+        let base_files = base.files(&places)?;
+        match paths {
+            [only] if base_files.is_empty() && folders::is_missing_folder(only) => {
                 Err(Refusal { what: folders::does_not_exist(only), help: folders::CHECK_THE_NAME })
             }
-            _ => Ok(Changes { changed: base.changed()?, known, base, named }),
+            _ => Ok(Changes { changed: base.changed()?, base_files, base, paths }),
         }
     }
 
     /// Returns true if the stack file is new, edited or invalid, or if an edit to a shared file changes the stack.
     pub fn include(&self, entry: &Entry) -> bool {
-        let file = absolute(&entry.found.path);
-        !self.known.contains(&file)
-            || entry.found.path.ancestors().any(|part| self.changed.contains(&as_entry(part)))
-            || self.changed.contains(&real(&file))
+        let file = absolute_git_path(&entry.found.path);
+        !self.base_files.contains(&file)
+            || entry.found.path.ancestors().any(|part| self.changed.contains(&canonicalize_parent(part)))
+            || self.changed.contains(&canonicalize_or_keep(&file))
             || !has_same_defaults(entry, &file, &self.base)
     }
 
     /// Warns about each deleted stack file whose stack is not described by any of `entries`.
     pub fn warn_of_deleted(&self, entries: &[Entry], depth: Depth, output: &Output) {
-        let is_read = |below: &&Path| *below == Path::new("") || depth.recursive && !is_hidden(below);
+        let is_searched = |below: &&Path| *below == Path::new("") || depth.recursive && !is_hidden(below);
         // If another file describes the same stack, the file was only renamed.
-        let is_left =
-            |stack: &Stack| !entries.iter().filter_map(Entry::stack).any(|one| clashes::is_same(one, stack));
-        for file in self.known.intersection(&self.changed).filter(|file| !file.exists()) {
-            let typed = self.named.iter().find_map(|folder| {
-                let rest = file.strip_prefix(absolute(folder)).ok()?;
-                rest.parent().filter(is_read).map(|_| folder.join(rest))
+        let is_orphaned = |stack: &Stack| {
+            !entries.iter().filter_map(Entry::stack).any(|current| clashes::is_same(current, stack))
+        };
+        for file in self.base_files.intersection(&self.changed).filter(|file| !file.exists()) {
+            let typed = self.paths.iter().find_map(|folder| {
+                let rest = file.strip_prefix(absolute_git_path(folder)).ok()?;
+                rest.parent().filter(is_searched).map(|_| folder.join(rest))
             });
-            if let Some((typed, stack)) = typed.zip(deleted(&self.base, file).filter(is_left)) {
-                warn(&typed, &stack, output);
+            if let Some((typed, stack)) =
+                typed.zip(stack_of_deleted_file(&self.base, file).filter(is_orphaned))
+            {
+                warn_about_deleted_file(&typed, &stack, output);
             }
         }
     }
 }
 
 /// Returns an absolute path to compare with Git's paths. Follows a symlink to a folder, but not one to a file.
-fn absolute(path: &Path) -> PathBuf {
-    if path.is_dir() { real(path) } else { as_entry(path) }
+fn absolute_git_path(path: &Path) -> PathBuf {
+    if path.is_dir() { canonicalize_or_keep(path) } else { canonicalize_parent(path) }
 }
 
 /// Canonicalizes all but the last component, so that a symlink keeps its own path.
-fn as_entry(path: &Path) -> PathBuf {
-    path.file_name().map_or_else(|| real(path), |name| real(folder_of(path)).join(name))
+fn canonicalize_parent(path: &Path) -> PathBuf {
+    path.file_name()
+        .map_or_else(|| canonicalize_or_keep(path), |name| canonicalize_or_keep(folder_of(path)).join(name))
 }
 
-fn real(path: &Path) -> PathBuf {
+fn canonicalize_or_keep(path: &Path) -> PathBuf {
     fs::canonicalize(path).unwrap_or_else(|_| path.to_owned())
 }
 
@@ -92,18 +96,20 @@ fn real(path: &Path) -> PathBuf {
 fn has_same_defaults(entry: &Entry, file: &Path, base: &Base) -> bool {
     let Ok(loaded) = &entry.loaded else { return false };
     let text = input::peek(file, limit::STACK_FILE);
-    text.is_some_and(|text| text == loaded.text || earlier(base, file, &text).as_ref() == entry.stack())
+    text.is_some_and(|text| {
+        text == loaded.text || parse_with_base_shared_files(base, file, &text).as_ref() == entry.stack()
+    })
 }
 
 /// Returns the stack that a deleted file described in the merge base, or `None` if it was not a valid stack file.
-fn deleted(base: &Base, file: &Path) -> Option<Stack> {
+fn stack_of_deleted_file(base: &Base, file: &Path) -> Option<Stack> {
     let name = file.file_name()?.to_str().filter(|name| name.ends_with(".toml"))?;
     let text = base.text(file).filter(|text| !is_shared(name, || Some(text.clone())))?;
-    earlier(base, file, &text)
+    parse_with_base_shared_files(base, file, &text)
 }
 
 /// Parses a stack file's text, reading its shared files from the merge base.
-fn earlier(base: &Base, file: &Path, text: &str) -> Option<Stack> {
+fn parse_with_base_shared_files(base: &Base, file: &Path, text: &str) -> Option<Stack> {
     let read = |path: &str| {
         let text = base.text(&normalized(&folder_of(file).join(path)));
         let missing = || Unusable { why: "it did not exist".to_owned(), help: String::new() };
@@ -112,7 +118,7 @@ fn earlier(base: &Base, file: &Path, text: &str) -> Option<Stack> {
     parse_extended("", text, read).ok().map(|read| read.checked.stack)
 }
 
-fn warn(file: &Path, Stack { name, namespace, .. }: &Stack, output: &Output) {
+fn warn_about_deleted_file(file: &Path, Stack { name, namespace, .. }: &Stack, output: &Output) {
     let what = format!(
         "`{}` was deleted, but that does not delete stack `{name}` in namespace `{namespace}`. If it is still \
          running, bring the file back and run `etcdctl-stack destroy` or `release` with it first",

@@ -4,28 +4,28 @@ use super::Refusal;
 use crate::{engine::stack_file::StackFile, plan::Plan, stack::Stack};
 
 /// Returns true if both stacks have the same name and namespace, unless they set different contexts.
-pub fn is_same(one: &Stack, other: &Stack) -> bool {
-    is_namesake(one, other) && !are_apart(one, other)
+pub fn is_same(stack: &Stack, other: &Stack) -> bool {
+    has_same_name_and_namespace(stack, other) && !has_different_context(stack, other)
 }
 
-fn is_namesake(one: &Stack, other: &Stack) -> bool {
-    one.name == other.name && one.namespace == other.namespace
+fn has_same_name_and_namespace(stack: &Stack, other: &Stack) -> bool {
+    stack.name == other.name && stack.namespace == other.namespace
 }
 
-fn are_apart(one: &Stack, other: &Stack) -> bool {
-    matches!((&one.context, &other.context), (Some(one), Some(other)) if one != other)
+fn has_different_context(stack: &Stack, other: &Stack) -> bool {
+    matches!((&stack.context, &other.context), (Some(left), Some(right)) if left != right)
 }
 
 /// Finds files that describe the same stack, whose plans would undo each other. Yields the later file of each pair,
 /// with an error.
 pub fn same_stack<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
-    pairs(stacks, is_same).map(|(first, second, stack)| {
+    clashing_pairs(stacks, is_same).map(|(first, second, stack)| {
         let help = "keep one of them, or rename one of the stacks. If they are for two clusters, set `stack.context` in both";
-        (second, Refusal { what: both_describe(first, second, stack), help })
+        (second, Refusal { what: duplicate_stack_message(first, second, stack), help })
     })
 }
 
-fn both_describe(first: &str, second: &str, Stack { name, namespace, .. }: &Stack) -> String {
+fn duplicate_stack_message(first: &str, second: &str, Stack { name, namespace, .. }: &Stack) -> String {
     format!("`{first}` and `{second}` both describe stack `{name}` in namespace `{namespace}`")
 }
 
@@ -38,16 +38,16 @@ pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
             plan.inventory.uid(&file.names().stateful_set()),
         ]
     }
-    planned.iter().enumerate().find_map(|(index, (second, its))| {
-        let (first, theirs) = planned[..index].iter().find(|(first, theirs)| {
-            is_namesake(&first.checked.stack, &second.checked.stack)
-                && uids(first, theirs).into_iter().zip(uids(second, its)).any(|(a, b)| a.is_some() && a == b)
+    planned.iter().enumerate().find_map(|(index, (second, second_plan))| {
+        let (first, first_plan) = planned[..index].iter().find(|(first, first_plan)| {
+            has_same_name_and_namespace(&first.checked.stack, &second.checked.stack)
+                && uids(first, first_plan).into_iter().zip(uids(second, second_plan)).any(|(a, b)| a.is_some() && a == b)
         })?;
         let what = format!(
             "{}: contexts `{}` and `{}` lead to the same Kubernetes cluster",
-            both_describe(&first.file, &second.file, &second.checked.stack),
-            theirs.target.context,
-            its.target.context
+            duplicate_stack_message(&first.file, &second.file, &second.checked.stack),
+            first_plan.target.context,
+            second_plan.target.context
         );
         let help = "nothing was changed. Correct the context or the kubeconfig, keep one of the files, or rename a stack";
         Some(Refusal { what, help })
@@ -57,11 +57,13 @@ pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
 /// Finds stacks in different Kubernetes clusters that would store their snapshots under the same names. Yields the
 /// later file of each pair, with an error.
 pub fn same_snapshots<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
-    let shares = |one: &Stack, other: &Stack| {
-        let (Some(its), Some(theirs)) = (&one.backup, &other.backup) else { return false };
-        is_namesake(one, other) && are_apart(one, other) && its.is_same_place(theirs)
+    let shares_snapshots = |stack: &Stack, other: &Stack| {
+        let (Some(backup), Some(other_backup)) = (&stack.backup, &other.backup) else { return false };
+        has_same_name_and_namespace(stack, other)
+            && has_different_context(stack, other)
+            && backup.is_same_place(other_backup)
     };
-    pairs(stacks, shares).map(|(first, second, Stack { name, namespace, .. })| {
+    clashing_pairs(stacks, shares_snapshots).map(|(first, second, Stack { name, namespace, .. })| {
         let what = format!(
             "`{first}` and `{second}` keep the snapshots of two stacks `{name}` in namespace `{namespace}` in \
              the same place, so each could restore or delete those of the other"
@@ -71,7 +73,7 @@ pub fn same_snapshots<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<I
 }
 
 /// Yields `(earlier file, later file, later stack)` for each file that clashes with an earlier one.
-fn pairs<'a>(
+fn clashing_pairs<'a>(
     stacks: &'a [(&'a str, &'a Stack)],
     clash: fn(&Stack, &Stack) -> bool,
 ) -> impl Iterator<Item = (&'a str, &'a str, &'a Stack)> {
@@ -84,6 +86,6 @@ fn pairs<'a>(
 /// Fails if any two entries describe the same stack or share a snapshot location.
 pub fn any<'a>(entries: impl IntoIterator<Item = &'a super::Entry>) -> Result<(), Refusal> {
     let loaded = entries.into_iter().flat_map(|entry| &entry.loaded);
-    let stacks: Vec<(&str, &Stack)> = loaded.map(|one| (one.file.as_str(), &one.checked.stack)).collect();
+    let stacks: Vec<(&str, &Stack)> = loaded.map(|file| (file.file.as_str(), &file.checked.stack)).collect();
     same_stack(&stacks).chain(same_snapshots(&stacks)).next().map_or(Ok(()), |(_, refusal)| Err(refusal))
 }

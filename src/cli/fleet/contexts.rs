@@ -17,7 +17,7 @@ use crate::{
 pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Output) -> Result<(), Refusal> {
     let Some(wanted) = global.context.as_deref() else { return Ok(()) };
     let all = entries.len();
-    entries.retain(|entry| entry.as_ref().context().is_none_or(|its| its == wanted));
+    entries.retain(|entry| entry.as_ref().context().is_none_or(|context| context == wanted));
     if entries.is_empty() && all > 0 {
         let what = format!("none of these stacks is for context `{wanted}`");
         return Err(Refusal {
@@ -40,8 +40,8 @@ pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Ou
 /// a warning if the other stacks name one context, and an error if they name several.
 pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) -> Result<(), Refusal> {
     let loaded = entries.iter().flat_map(|entry| &entry.as_ref().loaded);
-    let stacks: Vec<(&str, &Stack)> = loaded.map(|one| (one.file.as_str(), &one.checked.stack)).collect();
-    let (named, unnamed) = named_and_unnamed(&stacks);
+    let stacks: Vec<(&str, &Stack)> = loaded.map(|file| (file.file.as_str(), &file.checked.stack)).collect();
+    let (named, unnamed) = collect_contexts(&stacks);
     let refuse = |what: String, help| {
         Err(Refusal { what: format!("these stacks are for {} contexts, but {what}", named.len()), help })
     };
@@ -56,15 +56,18 @@ pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) ->
     if named.is_empty() {
         return Ok(());
     }
-    let gets = match (&global.context, global.options(None).context_name()) {
+    let fallback = match (&global.context, global.options(None).context_name()) {
         (Some(given), _) => format!("`{given}` from --context"),
         (None, Some(current)) => format!("the current context, `{current}`"),
         (None, None) => "the current context".to_owned(),
     };
     if named.len() > 1 {
-        return refuse(format!("{}, and would get {gets}", names_none(&unnamed)), NAME_ALL);
+        return refuse(
+            format!("{}, and would get {fallback}", describe_files_without_context(&unnamed)),
+            NAME_ALL,
+        );
     }
-    let what = mixed(&stacks, &gets).map(|(_, what)| what).unwrap_or_default();
+    let what = mixed(&stacks, &fallback).map(|(_, what)| what).unwrap_or_default();
     output.warning(&format!("{what}. No other context is used"), NAME_ALL);
     Ok(())
 }
@@ -73,21 +76,25 @@ pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) ->
 pub const NAME_ALL: &str = "set `stack.context` for all of them, for example in a shared file";
 
 /// Returns the distinct values of `stack.context`, and the files that do not set it.
-fn named_and_unnamed<'a>(stacks: &[(&'a str, &'a Stack)]) -> (BTreeSet<&'a str>, Vec<&'a str>) {
+fn collect_contexts<'a>(stacks: &[(&'a str, &'a Stack)]) -> (BTreeSet<&'a str>, Vec<&'a str>) {
     let named = stacks.iter().filter_map(|(_, stack)| stack.context.as_deref());
     let unnamed = stacks.iter().filter(|(_, stack)| stack.context.is_none());
     (named.collect(), unnamed.map(|(file, _)| *file).collect())
 }
 
 /// If only some stacks set `stack.context`, returns the first file that does not, and a warning.
-pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], gets: &str) -> Option<(&'a str, String)> {
-    let (named, unnamed) = named_and_unnamed(stacks);
+pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], fallback: &str) -> Option<(&'a str, String)> {
+    let (named, unnamed) = collect_contexts(stacks);
     let (Some(first), Some(_)) = (unnamed.first(), named.first()) else { return None };
-    let (contexts, none) = (listed(&Vec::from_iter(named)), names_none(&unnamed));
-    Some((first, format!("some stacks name a context ({contexts}), but {none}, and will get {gets}")))
+    let (contexts, without_context) =
+        (listed(&Vec::from_iter(named)), describe_files_without_context(&unnamed));
+    Some((
+        first,
+        format!("some stacks name a context ({contexts}), but {without_context}, and will get {fallback}"),
+    ))
 }
 
-fn names_none(files: &[&str]) -> String {
+fn describe_files_without_context(files: &[&str]) -> String {
     format!("{} {} none", listed(files), if files.len() == 1 { "names" } else { "name" })
 }
 
@@ -127,29 +134,33 @@ pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
     for (index, entry) in entries.into_iter().enumerate() {
         contexts.entry(global.connection.chosen(entry.as_ref().context())).or_default().push((index, entry));
     }
-    let of_context = async |entries: Vec<(usize, &'e E)>| {
+    let run_context = async |entries: Vec<(usize, &'e E)>| {
         let look = Look::new(global);
-        let one = async |(index, entry)| (index, work(entry, &look).await);
-        stream::iter(entries).map(one).buffer_unordered(parallelism.into()).collect::<Vec<(usize, T)>>().await
+        let run_entry = async |(index, entry)| (index, work(entry, &look).await);
+        stream::iter(entries)
+            .map(run_entry)
+            .buffer_unordered(parallelism.into())
+            .collect::<Vec<(usize, T)>>()
+            .await
     };
     let mut all: Vec<(usize, T)> =
-        join_all(contexts.into_values().map(of_context)).await.into_iter().flatten().collect();
+        join_all(contexts.into_values().map(run_context)).await.into_iter().flatten().collect();
     all.sort_by_key(|(index, _)| *index);
     all.into_iter().map(|(_, result)| result).collect()
 }
 
 /// Prints each distinct Kubernetes error once per context, however many stacks it affected.
 pub fn report<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)>, output: &Output) {
-    let mut kinds: BTreeMap<_, Vec<(&Entry, &Error)>> = BTreeMap::new();
+    let mut groups: BTreeMap<_, Vec<(&Entry, &Error)>> = BTreeMap::new();
     for (entry, error) in failed {
-        kinds.entry((entry.context(), error.to_string())).or_default().push((entry, error));
+        groups.entry((entry.context(), error.to_string())).or_default().push((entry, error));
     }
-    for ((context, what), all) in kinds {
-        let whose = match (all.as_slice(), context) {
+    for ((context, what), all) in groups {
+        let affected = match (all.as_slice(), context) {
             ([(entry, _)], _) => entry.found.name(),
             (all, Some(context)) => format!("{} in context `{context}`", count(all.len(), "stack")),
             (all, None) => count(all.len(), "stack"),
         };
-        output.error(&format!("{whose}: {what}"), all[0].1.help());
+        output.error(&format!("{affected}: {what}"), all[0].1.help());
     }
 }

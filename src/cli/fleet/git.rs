@@ -17,7 +17,7 @@ use crate::{clients::input, value::limit};
 pub struct Base {
     root: PathBuf,
     commit: String,
-    texts: RefCell<BTreeMap<PathBuf, Option<String>>>,
+    text_cache: RefCell<BTreeMap<PathBuf, Option<String>>>,
 }
 
 impl Base {
@@ -26,58 +26,61 @@ impl Base {
         let refusal =
             |help| move |why: String| Refusal { what: format!("cannot compare with `{other}`: {why}"), help };
         let no_repository = refusal("--changed-since needs `git`, and stack files in a Git repository");
-        let root = line(folder, &["rev-parse", "--show-toplevel"]).map_err(no_repository)?;
+        let root = git_output_line(folder, &["rev-parse", "--show-toplevel"]).map_err(no_repository)?;
         let root = fs::canonicalize(root).map_err(|error| no_repository(error.to_string()))?;
-        if line(&root, &["rev-parse", "--is-shallow-repository"]).map_err(no_repository)? == "true" {
+        if git_output_line(&root, &["rev-parse", "--is-shallow-repository"]).map_err(no_repository)? == "true"
+        {
             let help = "run `git fetch --unshallow`; in CI, set `fetch-depth: 0` or `GIT_DEPTH: 0`";
             return Err(refusal(help)("this is a shallow clone".to_owned()));
         }
-        let commit = line(
+        let commit = git_output_line(
             &root,
             &["rev-parse", "--verify", "--quiet", "--end-of-options", &format!("{other}^{{commit}}")],
         )
         .map_err(|_| "there is no such commit or branch".to_owned())
         .map_err(refusal("fetch it first; a branch of the server is named like `origin/main`"))?;
-        let commit = line(&root, &["merge-base", &commit, "HEAD"])
+        let commit = git_output_line(&root, &["merge-base", &commit, "HEAD"])
             .map_err(|_| "it has no history in common with HEAD".to_owned())
             .map_err(refusal("name the branch that this one will be merged into"))?;
-        Ok(Base { root, commit, texts: RefCell::default() })
+        Ok(Base { root, commit, text_cache: RefCell::default() })
     }
 
     /// Lists the tracked files that were changed or deleted between the merge base and the working tree.
     pub fn changed(&self) -> Result<BTreeSet<PathBuf>, Refusal> {
-        self.paths(&["diff", "--name-only", "--no-renames", "-z", &self.commit, "--"].map(OsStr::new))
+        self.list_paths(&["diff", "--name-only", "--no-renames", "-z", &self.commit, "--"].map(OsStr::new))
     }
 
     /// Lists the merge base's files at or under the given paths.
     pub fn files(&self, within: &[PathBuf]) -> Result<BTreeSet<PathBuf>, Refusal> {
         let options = ["ls-tree", "-r", "--name-only", "-z", &self.commit, "--"].map(OsStr::new);
-        self.paths(&options.into_iter().chain(within.iter().map(|path| path.as_os_str())).collect::<Vec<_>>())
+        self.list_paths(
+            &options.into_iter().chain(within.iter().map(|path| path.as_os_str())).collect::<Vec<_>>(),
+        )
     }
 
     /// Returns a file's text in the merge base, or `None` if it did not exist or cannot be read.
     pub fn text(&self, file: &Path) -> Option<String> {
         let read = || {
             let name = format!("{}:{}", self.commit, file.strip_prefix(&self.root).ok()?.to_str()?);
-            input::decode(git(&self.root, &["cat-file", "blob", &name]).ok()?).ok()
+            input::decode(run_git(&self.root, &["cat-file", "blob", &name]).ok()?).ok()
         };
-        self.texts.borrow_mut().entry(file.to_owned()).or_insert_with(read).clone()
+        self.text_cache.borrow_mut().entry(file.to_owned()).or_insert_with(read).clone()
     }
 
-    fn paths(&self, arguments: &[&OsStr]) -> Result<BTreeSet<PathBuf>, Refusal> {
+    fn list_paths(&self, arguments: &[&OsStr]) -> Result<BTreeSet<PathBuf>, Refusal> {
         let help = "all stack files must be in one Git repository";
-        let names = git(&self.root, arguments).map_err(|what| Refusal { what, help })?;
+        let names = run_git(&self.root, arguments).map_err(|what| Refusal { what, help })?;
         let names = names.split(|byte| *byte == 0).filter(|name| !name.is_empty());
         Ok(names.map(|name| self.root.join(OsStr::from_bytes(name))).collect())
     }
 }
 
-fn line(folder: &Path, arguments: &[&str]) -> Result<String, String> {
-    git(folder, arguments).map(|line| String::from_utf8_lossy(&line).trim_end_matches('\n').to_owned())
+fn git_output_line(folder: &Path, arguments: &[&str]) -> Result<String, String> {
+    run_git(folder, arguments).map(|line| String::from_utf8_lossy(&line).trim_end_matches('\n').to_owned())
 }
 
 /// Runs `git` and returns its standard output. On failure, the error quotes the first line of standard error.
-fn git(folder: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, String> {
+fn run_git(folder: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, String> {
     let run = || -> io::Result<Result<Vec<u8>, String>> {
         // Send standard error to a file. A pipe could fill up and block Git while we read standard output.
         let errors = tempfile::NamedTempFile::new()?;
@@ -85,13 +88,13 @@ fn git(folder: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, String
         command.arg("--literal-pathspecs").args(arguments).current_dir(folder);
         let mut child =
             command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(errors.reopen()?).spawn()?;
-        let answer = child.stdout.take().map_or(Ok(Vec::new()), |from| input::all(from, limit::GIT_OUTPUT));
-        let (status, answer) = (child.wait()?, answer?);
+        let bytes = child.stdout.take().map_or(Ok(Vec::new()), |from| input::all(from, limit::GIT_OUTPUT));
+        let (status, bytes) = (child.wait()?, bytes?);
         if status.success() {
-            return Ok(Ok(answer));
+            return Ok(Ok(bytes));
         }
-        let said = input::text(errors.path(), limit::GIT_OUTPUT)?;
-        Ok(Err(format!("git says: {}", said.lines().next().unwrap_or("nothing"))))
+        let error_text = input::text(errors.path(), limit::GIT_OUTPUT)?;
+        Ok(Err(format!("git says: {}", error_text.lines().next().unwrap_or("nothing"))))
     };
     run().unwrap_or_else(|error| Err(format!("cannot run `git`: {error}")))
 }

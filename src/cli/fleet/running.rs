@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// How many journals are read at once.
-const AT_ONCE: usize = 10;
+const CONCURRENT_READS: usize = 10;
 
 /// Loads the last applied stack file of every stack in `namespace`, or in all namespaces if it is `None`.
 pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
@@ -34,7 +34,8 @@ pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> R
             });
         Some(Entry { found: Found::named(Path::new(&file)), loaded })
     };
-    let entries = stream::iter(listed(&reader, namespace, output).await?).map(entry).buffered(AT_ONCE);
+    let entries =
+        stream::iter(listed(&reader, namespace, output).await?).map(entry).buffered(CONCURRENT_READS);
     let entries: Vec<Entry> = entries.collect::<Vec<_>>().await.into_iter().flatten().collect();
     output.say(match entries.is_empty() {
         true => "No stacks were found.",
@@ -54,10 +55,10 @@ pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
         let reader = global.cluster_for(file).await.ok()?.reader();
         let has_file = |namespace: &str, name: &str| {
             let mut stacks = entries.iter().filter_map(Entry::stack);
-            stacks.any(|it| {
-                (it.context == *context || it.context.is_none() || context.is_none())
-                    && it.namespace == namespace
-                    && it.name == name
+            stacks.any(|stack| {
+                (stack.context == *context || stack.context.is_none() || context.is_none())
+                    && stack.namespace == namespace
+                    && stack.name == name
             })
         };
         let mut all = reader.stacks(None).await.ok()?;

@@ -34,36 +34,36 @@ pub fn limit(forge: &Forge) -> Limit {
 pub async fn write(
     forge: &Forge,
     me: &str,
-    all: &[Wanted],
+    comments: &[Wanted],
     output: &Output,
 ) -> Result<Option<String>, Error> {
-    let (mut notes, mut pages, mut made) = (forge.notes(me).await?, Vec::new(), Vec::new());
-    for wanted in all {
+    let (mut notes, mut urls, mut created) = (forge.notes(me).await?, Vec::new(), Vec::new());
+    for wanted in comments {
         let decision = decide(&notes, me, &wanted.marker, &wanted.text, wanted.missing);
         if decision.what == What::Create {
             let note = forge.create(me, &wanted.text).await?;
-            pages.push(note.url);
-            made.push(wanted);
+            urls.push(note.url);
+            created.push(wanted);
         } else {
-            pages.push(carry_out(forge, &notes, wanted, decision, output).await?);
+            urls.push(apply_decision(forge, &notes, wanted, decision, output).await?);
         }
     }
-    if !made.is_empty() {
+    if !created.is_empty() {
         notes = forge.notes(me).await?;
     }
-    for wanted in made {
+    for wanted in created {
         // The listing may not include our new comment yet. Do not create it a second time.
         let decision = decide(&notes, me, &wanted.marker, &wanted.text, Missing::Leave);
-        let page = carry_out(forge, &notes, wanted, decision, output).await?;
-        if let ([only], Some(page)) = (pages.as_mut_slice(), page) {
-            *only = Some(page);
+        let kept_url = apply_decision(forge, &notes, wanted, decision, output).await?;
+        if let ([only], Some(kept_url)) = (urls.as_mut_slice(), kept_url) {
+            *only = Some(kept_url);
         }
     }
-    Ok(if pages.len() == 1 { pages.remove(0) } else { None })
+    Ok(if urls.len() == 1 { urls.remove(0) } else { None })
 }
 
 /// Updates a comment and hides its duplicates, as decided. Returns the URL of the comment that is kept.
-async fn carry_out(
+async fn apply_decision(
     forge: &Forge,
     notes: &[Note],
     wanted: &Wanted,
@@ -71,7 +71,7 @@ async fn carry_out(
     output: &Output,
 ) -> Result<Option<String>, Error> {
     let url = |id: u64| notes.iter().find(|note| note.id == id).and_then(|note| note.url.clone());
-    let page = match what {
+    let kept_url = match what {
         What::Update(id) => forge.update(id, &wanted.text).await?.url,
         What::Nothing(id) => url(id),
         What::Leave(id) => {
@@ -87,5 +87,5 @@ async fn carry_out(
             output.say(&format!("cannot hide a duplicate comment: {error}"));
         }
     }
-    Ok(page)
+    Ok(kept_url)
 }
