@@ -111,7 +111,8 @@ impl Approving<'_> {
             return Ok(());
         }
         self.expected_digest(output)?;
-        let (flags, end) = (self.arguments.intents.flags(), self.arguments.intents.end);
+        let flags = self.arguments.intents.flags();
+        let end = self.arguments.intents.end;
         let file = render::quoted(&self.arguments.file.display().to_string());
         let help = format!("`etcdctl-stack apply {file}` carries out the plan as it was saved");
         let what = match (end, flags.first()) {

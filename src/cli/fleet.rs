@@ -83,7 +83,7 @@ fn load_entries(files: Vec<Found>, mut reported: Reported, output: &Output) -> V
 /// `--context` excludes.
 pub fn of_contexts(files: Vec<Found>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
     let mut entries = load_entries(files, Reported::without_warnings(true), output);
-    let checked = contexts::check(&entries, global, output);
-    checked.and_then(|()| contexts::select(&mut entries, global, output)).map_err(|why| why.print(output))?;
+    contexts::check(&entries, global, output).map_err(|refusal| refusal.print(output))?;
+    contexts::select(&mut entries, global, output).map_err(|refusal| refusal.print(output))?;
     Ok(entries)
 }

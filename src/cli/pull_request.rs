@@ -114,7 +114,8 @@ impl CiJob {
     /// Creates the forge client. If the pull request's number is not known yet, `resolve` sets it later.
     pub fn connect(&self, arguments: &Arguments) -> Result<Forge, Error> {
         let patience = Patience::new(arguments.patience, || machine_time().as_second());
-        let (token, number) = (self.token.as_ref(), self.number.unwrap_or_default());
+        let token = self.token.as_ref();
+        let number = self.number.unwrap_or_default();
         let at = (self.repository.as_str(), number);
         Ok(match self.on {
             On::Github => {
@@ -192,7 +193,8 @@ fn read_github_job(env: Environment<'_>, event: &Value) -> Result<CiJob, (String
     let pull = &event["pull_request"];
     let text = |value: &Value| value.as_str().map(str::to_owned);
     let on_comment = || event["issue"]["pull_request"].is_object().then(|| event["issue"]["number"].as_u64());
-    let (server, id) = (env("GITHUB_SERVER_URL"), env("GITHUB_RUN_ID"));
+    let server = env("GITHUB_SERVER_URL");
+    let id = env("GITHUB_RUN_ID");
     let repository = env("GITHUB_REPOSITORY").unwrap_or_default();
     let is_fork = pull.is_object() && pull["head"]["repo"]["id"] != pull["base"]["repo"]["id"];
     Ok(CiJob {
@@ -212,7 +214,8 @@ fn read_github_job(env: Environment<'_>, event: &Value) -> Result<CiJob, (String
 }
 
 fn read_gitlab_job(env: Environment<'_>) -> Result<CiJob, (String, String)> {
-    let (source, target) = (env("CI_MERGE_REQUEST_SOURCE_PROJECT_ID"), env("CI_MERGE_REQUEST_PROJECT_ID"));
+    let source = env("CI_MERGE_REQUEST_SOURCE_PROJECT_ID");
+    let target = env("CI_MERGE_REQUEST_PROJECT_ID");
     Ok(CiJob {
         on: On::Gitlab,
         is_read_only: source.is_some() && source != target,

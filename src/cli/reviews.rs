@@ -47,7 +47,8 @@ impl Reviews {
     pub async fn digest(&mut self, files: &[String], output: &Output) -> Result<Option<String>, Exit> {
         let Reviews { job, forge, me, requests, comments } = self;
         let failed = |error| failed(&error, output);
-        let (file, number) = (&files[0], job.resolve(forge, files, output).await?);
+        let file = &files[0];
+        let number = job.resolve(forge, files, output).await?;
         let (request, notes, reviews) = match requests.entry(number) {
             Entry::Occupied(read) => read.into_mut(),
             Entry::Vacant(unread) => unread.insert((
@@ -101,7 +102,8 @@ impl Reviews {
             let parts = Vec::from_iter(
                 plans.iter().zip(&states).map(|(saved, state)| (Part { saved, state }, snapshots_of(saved))),
             );
-            let (url, attempt) = (self.job.run_url.clone(), self.job.attempt);
+            let url = self.job.run_url.clone();
+            let attempt = self.job.attempt;
             let run = Run { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };
             let text = body_with(&parts, &run, &name, limit(&self.forge)).text;
             let wanted = Marker::read(&text).map(|marker| Wanted { marker, text, missing: Missing::Leave });

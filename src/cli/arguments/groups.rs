@@ -16,7 +16,8 @@ const GROUPS: [(&str, &[&str]); 5] = [
 /// Returns the clap command, with a help template that lists the subcommands in groups.
 pub fn grouped() -> Command {
     let command = Arguments::command();
-    let (header, literal) = (*command.get_styles().get_header(), *command.get_styles().get_literal());
+    let header = *command.get_styles().get_header();
+    let literal = *command.get_styles().get_literal();
     let line = |name: &str| {
         let summary = command.find_subcommand(name).map_or("Print the help of a command".to_owned(), summary);
         format!("  {literal}{name:<11}{literal:#}  {summary}\n")

@@ -167,6 +167,13 @@ impl Intents {
 
     /// Builds the `Intent`. `found` is the backup that `--restore` was resolved to.
     pub fn intent(&self, found: Option<Restore>) -> Intent {
+        let restore = if self.recover {
+            Some(Restore::Survivors)
+        } else if self.move_in {
+            Some(Restore::Moved)
+        } else {
+            found
+        };
         Intent {
             replace: self.replace.iter().cloned().collect(),
             restart: self.restart,
@@ -180,11 +187,7 @@ impl Intents {
             end: self.end,
             delete: self.delete.iter().chain(self.users_and_roles_to_delete()).cloned().collect(),
             maintain: self.maintain,
-            restore: self
-                .recover
-                .then_some(Restore::Survivors)
-                .or(self.move_in.then_some(Restore::Moved))
-                .or(found),
+            restore,
             prefix: self.prefix.clone(),
             overwrite: self.overwrite,
             planned_at: self.planned_at,

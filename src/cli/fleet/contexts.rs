@@ -86,8 +86,8 @@ fn collect_contexts<'a>(stacks: &[(&'a str, &'a Stack)]) -> (BTreeSet<&'a str>, 
 pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], fallback: &str) -> Option<(&'a str, String)> {
     let (named, unnamed) = collect_contexts(stacks);
     let (Some(first), Some(_)) = (unnamed.first(), named.first()) else { return None };
-    let (contexts, without_context) =
-        (listed(&Vec::from_iter(named)), describe_files_without_context(&unnamed));
+    let contexts = listed(&Vec::from_iter(named));
+    let without_context = describe_files_without_context(&unnamed);
     Some((
         first,
         format!("some stacks name a context ({contexts}), but {without_context}, and will get {fallback}"),

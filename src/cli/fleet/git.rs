@@ -81,20 +81,23 @@ fn git_output_line(folder: &Path, arguments: &[&str]) -> Result<String, String> 
 
 /// Runs `git` and returns its standard output. On failure, the error quotes the first line of standard error.
 fn run_git(folder: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, String> {
-    let run = || -> io::Result<Result<Vec<u8>, String>> {
-        // Send standard error to a file. A pipe could fill up and block Git while we read standard output.
-        let errors = tempfile::NamedTempFile::new()?;
-        let mut command = Command::new("git");
-        command.arg("--literal-pathspecs").args(arguments).current_dir(folder);
-        let mut child =
-            command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(errors.reopen()?).spawn()?;
-        let bytes = child.stdout.take().map_or(Ok(Vec::new()), |from| input::all(from, limit::GIT_OUTPUT));
-        let (status, bytes) = (child.wait()?, bytes?);
-        if status.success() {
-            return Ok(Ok(bytes));
-        }
-        let error_text = input::text(errors.path(), limit::GIT_OUTPUT)?;
-        Ok(Err(format!("git says: {}", error_text.lines().next().unwrap_or("nothing"))))
-    };
-    run().unwrap_or_else(|error| Err(format!("cannot run `git`: {error}")))
+    let cannot_run = |error: io::Error| format!("cannot run `git`: {error}");
+    // Send standard error to a file. A pipe could fill up and block Git while we read standard output.
+    let errors = tempfile::NamedTempFile::new().map_err(cannot_run)?;
+    let mut command = Command::new("git");
+    command.arg("--literal-pathspecs").args(arguments).current_dir(folder);
+    let mut child = command
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(errors.reopen().map_err(cannot_run)?)
+        .spawn()
+        .map_err(cannot_run)?;
+    let bytes = child.stdout.take().map_or(Ok(Vec::new()), |from| input::all(from, limit::GIT_OUTPUT));
+    let status = child.wait().map_err(cannot_run)?;
+    let bytes = bytes.map_err(cannot_run)?;
+    if status.success() {
+        return Ok(bytes);
+    }
+    let error_text = input::text(errors.path(), limit::GIT_OUTPUT).map_err(cannot_run)?;
+    Err(format!("git says: {}", error_text.lines().next().unwrap_or("nothing")))
 }

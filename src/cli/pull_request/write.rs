@@ -37,7 +37,9 @@ pub async fn write(
     comments: &[Wanted],
     output: &Output,
 ) -> Result<Option<String>, Error> {
-    let (mut notes, mut urls, mut created) = (forge.notes(me).await?, Vec::new(), Vec::new());
+    let mut notes = forge.notes(me).await?;
+    let mut urls = Vec::new();
+    let mut created = Vec::new();
     for wanted in comments {
         let decision = decide(&notes, me, &wanted.marker, &wanted.text, wanted.missing);
         if decision.what == What::Create {
