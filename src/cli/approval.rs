@@ -62,7 +62,7 @@ impl Approving<'_> {
         }
         let what = format!(
             "the plan has changed: since the command began, `{}` or a shared file was edited, or the kubeconfig \
-             leads to another cluster. The context is now `{}`",
+             points to another cluster. The context is now `{}`",
             loaded.file, plan.target.context
         );
         let help = "nothing was changed. Review the new plan above, and run the command again";

@@ -44,7 +44,7 @@ Exit codes:
   0    success, even if a plan has changes
   1    wrong usage, an invalid stack file, no connection; or you answered no
   2    --detailed-exitcode, --drift, --production, --max-age or --from found something
-  3    the plan is blocked, lacks an allowance or an approval, or was held back
+  3    the plan is blocked, lacks an allowance or an approval, or an earlier wave is unhealthy
   4    the plan has changed since it was approved
   5    apply stopped part way; the next apply resumes
   6    another run holds the lock
@@ -55,7 +55,7 @@ Start with:
   etcdctl-stack plan orders.toml
   etcdctl-stack apply orders.toml
 
-To go back to a snapshot:
+To restore a snapshot:
   etcdctl-stack apply orders.toml --restore latest";
 
 /// Provision etcd clusters on Kubernetes from a TOML stack file
@@ -80,7 +80,7 @@ pub struct Arguments {
     pub command: Command,
 }
 
-/// What every command takes.
+/// The options that every command accepts.
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Global options")]
 pub struct Global {
@@ -92,10 +92,10 @@ pub struct Global {
     /// The kubeconfig file; defaults to KUBECONFIG, then ~/.kube/config
     #[arg(long, global = true, env = "ESTACK_KUBECONFIG", value_name = "FILE")]
     pub kubeconfig: Option<PathBuf>,
-    /// Name a running stack in this namespace instead of its file
+    /// Work on a running stack in this namespace, without a local stack file
     ///
-    /// FILE is then the stack's name, and can be left out if the namespace has only one. The command
-    /// uses the stack file that was last applied.
+    /// Pass the stack's name in place of FILE. If FILE is optional and the namespace has only one stack, you
+    /// can leave the name out. The command uses the stack file that was last applied.
     #[arg(long, short, global = true, value_name = "NAMESPACE")]
     pub namespace: Option<String>,
     /// When to use colour; NO_COLOR and CLICOLOR_FORCE are honoured
@@ -107,7 +107,7 @@ pub struct Global {
     /// List items that are otherwise only counted; -vv also shows objects in full
     #[arg(short, long, global = true, action = ArgAction::Count)]
     pub verbose: u8,
-    /// The connection that these options describe.
+    /// The cached Kubernetes connections.
     #[arg(skip)]
     pub connection: Connection,
 }
@@ -160,10 +160,10 @@ impl Command {
     }
 }
 
-/// How folders are read.
+/// Whether folders are searched recursively.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct Depth {
-    /// Include the subfolders of folders, except hidden ones and links
+    /// Also search subfolders, except hidden ones and symlinks
     #[arg(long, short = 'R')]
     pub recursive: bool,
 }
@@ -173,9 +173,9 @@ pub struct Depth {
 pub enum Color {
     /// On a terminal.
     Auto,
-    /// Everywhere.
+    /// Even if the output is redirected.
     Always,
-    /// Nowhere.
+    /// Not even on a terminal.
     Never,
 }
 
@@ -183,9 +183,8 @@ pub enum Color {
 pub enum Command {
     /// Show what would change, and in what order
     ///
-    /// Compares the stack file with the live objects and members, and asks the API
-    /// server by dry-run what it would store. Changes nothing. For several files or a
-    /// folder, it makes one plan per stack and adds a summary.
+    /// Compares the stack file with the live objects and members, and checks the changes with a server-side dry
+    /// run. Changes nothing. For several files or a folder, it makes one plan per stack and adds a summary.
     #[command(
         visible_alias = "diff",
         after_help = examples::PLAN
@@ -196,8 +195,9 @@ pub enum Command {
     /// Shows the plan and asks for your approval. Then it takes the lock, plans again, and
     /// carries out the steps one by one, but only if the plan is still the one you approved.
     ///
-    /// If apply is interrupted, run it again to resume. Repeat the --allow flags, --skip-snapshot
-    /// and --stop-first. Other one-time operations, such as --replace, are remembered.
+    /// If apply is interrupted, run it again to resume. Repeat any --allow flags, --skip-snapshot,
+    /// --strict-snapshot, --stop-first and --stop-source. Other one-time operations, such as --replace, are
+    /// remembered.
     ///
     /// A saved plan is carried out without asking, and only once. If the plan has changed
     /// since it was saved, apply changes nothing and shows the differences.
@@ -211,9 +211,13 @@ pub enum Command {
     Show(Show),
     /// Delete a stack
     ///
-    /// Disconnects all clients, saves a snapshot, and deletes the members and everything else
-    /// that `apply` can create again. The cluster becomes unavailable. You have to type the
-    /// stack's name first; `plan --destroy` shows the plan without deleting anything.
+    /// Disconnects clients, saves a snapshot, and deletes the members and everything else that `apply` can
+    /// create again. The cluster becomes unavailable. You confirm by typing the stack's name; `plan --destroy`
+    /// shows the plan without deleting anything.
+    ///
+    /// Clients that use a port-forward or a sidecar in a member's pod can keep writing. If the members have no
+    /// PVCs, no clients are disconnected at all. Stop such clients first, or the snapshot may miss their last
+    /// writes.
     ///
     /// The PVCs with the data are kept, and so are the Secrets of the CAs: `apply` with the same
     /// file brings the cluster back with its data. PVCs are deleted only if you name them with
@@ -224,13 +228,14 @@ pub enum Command {
     /// is interrupted, the next one resumes.
     #[command(after_help = examples::DESTROY)]
     Destroy(Destroy),
-    /// Stop managing a stack; everything keeps running
+    /// Stop managing a stack, and leave its members running
     ///
-    /// Removes this tool's two labels and its field ownership from every object, and deletes
-    /// the stack's journal and lock. Nothing else changes and nothing restarts.
+    /// Removes this tool's two labels and its field ownership from every object, and deletes the stack's guard,
+    /// journal and lock. If an adoption is unfinished, it also restores the members' original peer URLs. No
+    /// member restarts.
     ///
-    /// Afterwards the objects no longer belong to the stack, so `plan` and `apply` refuse to
-    /// change them.
+    /// Afterwards the objects no longer belong to the stack, so `plan` and `apply` refuse to change them unless
+    /// you adopt them again.
     #[command(
         alias = "forget",
         after_help = examples::RELEASE
@@ -242,9 +247,9 @@ pub enum Command {
     /// It only ever edits comments that it wrote itself, and a plan never overwrites one
     /// that was made later.
     ///
-    /// GitHub Actions and GitLab CI tell it which pull request this is. The token is read from
-    /// GITHUB_TOKEN or GITLAB_TOKEN. On a pull request from a fork, where the token is
-    /// read-only, the text goes to the job summary instead.
+    /// In GitHub Actions and GitLab CI, the pull request is detected automatically. The token is read from
+    /// GITHUB_TOKEN or GITLAB_TOKEN. On a pull request from a fork, where the token is read-only, the text goes
+    /// to the job summary instead.
     #[command(after_help = examples::COMMENT)]
     Comment(Comment),
     /// Print the digest of the plan that was approved on a pull request
@@ -266,17 +271,19 @@ pub enum Command {
     /// what needs attention: a database that is near its quota or mostly free space, two
     /// members on a node that the quorum depends on, a slow disk, an old version. Changes nothing.
     ///
-    /// For a member that does not serve, it shows the Events and log lines that explain why, and
-    /// ends with the command to run next.
+    /// For a member that is unavailable, it shows the Events and log lines that explain why, and suggests the
+    /// command to run next.
     ///
     /// For several files or a folder, it shows a line for each cluster.
     #[command(after_help = examples::STATUS)]
     Status(Status),
-    /// Write a key and read it back, or try an application's way to etcd
+    /// Write a key and read it back, or test an application's connection to etcd
     ///
-    /// Shows that the cluster accepts writes, which `status` does not try. The key is below
-    /// /etcdctl-stack/probe/, and is deleted again. That goes through a port-forward; --from
-    /// goes through DNS, the Service and the network, as an application does.
+    /// Checks that the cluster accepts writes, which `status` does not test. The key is written under
+    /// /etcdctl-stack/probe/ through a port-forward, and is then deleted.
+    ///
+    /// With --from, a pod reads a key instead. It connects through DNS, the Service and the pod network, as an
+    /// application does.
     #[command(after_help = examples::PROBE)]
     Probe(Probe),
     /// Save a snapshot, and prove that it can be restored
@@ -287,7 +294,7 @@ pub enum Command {
     ///
     /// If the stack file names a bucket, the snapshot is kept there.
     ///
-    /// To go back to a snapshot, use `apply --restore`.
+    /// To restore a snapshot, use `apply --restore`.
     #[command(after_help = examples::BACKUP)]
     Backup(Backup),
     /// Prove that an older snapshot can be restored
@@ -298,14 +305,14 @@ pub enum Command {
     Drill(Drill),
     /// List the snapshots of a stack
     ///
-    /// Shows when each snapshot was saved, its revision and size, and when it last passed a trial
-    /// restore. With a continuous backup, also shows which times can be restored. Needs no cluster.
+    /// Shows when each snapshot was saved, its revision and size, and when it last passed a trial restore. With
+    /// a continuous backup, also shows which times can be restored. Works even if etcd is down.
     #[command(
         visible_alias = "snapshots",
         after_help = examples::BACKUPS
     )]
     Backups(Backups),
-    /// Show which keys were written or deleted, and how to put them back
+    /// Show which keys were written or deleted, and how to restore them
     ///
     /// Reads the last 50,000 revisions from etcd, or as many as etcd has not yet compacted. With
     /// `backup.continuous`, it reads the last hour of that backup instead, and also shows times.
@@ -322,14 +329,14 @@ pub enum Command {
     Image(Image),
     /// Record the live state, so that you can plan without the cluster
     ///
-    /// The recording holds everything that a plan depends on: the objects and who set their
-    /// fields, members, pods, PVCs, nodes, and details of certificates. It holds no secrets.
-    /// Values of variables that others set are left out, except for a few etcd options such as
-    /// ETCD_DATA_DIR. Changes nothing in the cluster.
+    /// The recording holds everything that a plan depends on: the objects and who set their fields, members,
+    /// pods, PVCs, nodes, and details of certificates. It holds no secrets. The values of environment variables
+    /// set by other tools are left out, except for a few etcd options such as ETCD_DATA_DIR. Changes nothing in
+    /// the cluster.
     ///
-    /// Commit the recording next to the stack file, and anyone without access can plan: a
-    /// fork, a test, a laptop on a train. As long as nothing changes in the cluster,
-    /// recordings are byte-for-byte identical, so their diff shows what changed.
+    /// Commit the recording next to the stack file, so that forks and tests can plan without access to the
+    /// cluster. As long as nothing changes in the cluster, recordings are byte-for-byte identical, so their
+    /// diff shows what changed.
     ///
     /// Once `state/NAME.json` exists, apply, destroy and release update it when they finish.
     #[command(after_help = examples::RECORD)]
@@ -353,10 +360,9 @@ pub enum Command {
     Unlock(Unlock),
     /// Pause or resume a stack's guard
     ///
-    /// With `[guard]` in the stack file, `apply` starts a pod that repairs the members while nobody
-    /// watches. It only makes the repairs that the file names, and only once it has proof of the
-    /// fault. `history` lists the repairs, and `kubectl describe statefulset` shows what the guard
-    /// has reported.
+    /// With `[guard]` in the stack file, `apply` starts a pod that repairs members automatically. The guard
+    /// only makes the repairs that the file enables, and only once it has proof of the fault. `history` lists
+    /// the repairs, and `kubectl describe statefulset` shows the guard's Events.
     #[command(
         subcommand,
         after_help = examples::GUARD
@@ -369,18 +375,17 @@ pub enum Command {
     /// admin certificate, which has full access to the data. If the members check passwords instead
     /// of certificates, give etcdctl its own `--user root`, after the `--`.
     ///
-    /// Pods may restart while the command runs: each connection gets a new port-forward.
-    /// Signals are passed on to the command. The credentials are removed when it ends. If
-    /// etcdctl-stack is killed, they are removed too, and the command ends.
+    /// Pods may restart while the command runs: each connection gets a new port-forward. Signals are passed on
+    /// to the command, and the credentials are removed when it exits. On Linux, if etcdctl-stack is killed, the
+    /// credentials are still removed and the command receives SIGHUP.
     ///
     /// Exits with the command's exit code, or with 127 if there is no such command.
     #[command(after_help = examples::CONNECT)]
     Connect(Connect),
     /// Check stack files and report every mistake
     ///
-    /// Needs no cluster. Accepts several files and folders; in a folder, it checks the `*.toml`
-    /// files but not those in subfolders. Exits with 1 if any file has an error; warnings do
-    /// not count.
+    /// Needs no cluster. Accepts several files and folders. In a folder, it checks the `*.toml` files; add
+    /// --recursive to include subfolders. Exits with 1 if any file has an error; warnings do not count.
     #[command(after_help = examples::CHECK)]
     Check(Check),
     /// Create a commented stack file to start from
@@ -388,10 +393,10 @@ pub enum Command {
     /// The file works as it is: three members, one per node, with mutual TLS. The most common
     /// settings are included as comments. An existing file is never overwritten.
     ///
-    /// With --from, the file describes what you have: a running cluster of another tool, to adopt
-    /// it, or the values of a Helm chart, to create a new cluster with the same options. A comment
-    /// on each value says where it comes from, and the end of the file lists what could not be
-    /// carried over, and why.
+    /// With --from, the file describes a running cluster that another tool created, so that you can adopt it.
+    /// With --from and --chart, it translates a Helm chart's values, so that you can create a new cluster with
+    /// the same options. A comment on each value says where it comes from, and the end of the file lists what
+    /// could not be carried over, and why.
     #[command(after_help = examples::INIT)]
     Init(Init),
     /// Print the JSON Schema of stack files, plans or events

@@ -156,7 +156,8 @@ impl CiJob {
                 if self.merged.is_none() {
                     self.merged = Some(forge.merged(commit).await.map_err(failed)?);
                 }
-                let none = || unknown(&format!(": none, or more than one, was merged as {commit}"));
+                let none =
+                    || unknown(&format!(": commit {commit} does not match exactly one merged pull request"));
                 self.merged.flatten().ok_or_else(none)?
             }
             (None, None) => return Err(unknown("")),

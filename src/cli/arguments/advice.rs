@@ -126,8 +126,12 @@ fn tip_for_command(command: &str, typed: &str) -> Option<&'static str> {
         ("guard", word) if !word.starts_with('-') => {
             Some("use `guard pause` or `guard resume`; `etcdctl-stack status FILE` shows the guard")
         }
-        ("unlock", "--force" | "--yes" | "-y") => Some("`--force-unlock-of HOLDER` does not ask"),
-        ("destroy" | "release", "--force" | "--yes" | "-y") => Some("`--auto-approve` does not ask"),
+        ("unlock", "--force" | "--yes" | "-y") => {
+            Some("`--force-unlock-of HOLDER` skips the confirmation prompt")
+        }
+        ("destroy" | "release", "--force" | "--yes" | "-y") => {
+            Some("`--auto-approve` skips the confirmation prompt")
+        }
         ("destroy", "--dry-run") => Some("`etcdctl-stack plan FILE --destroy` shows what it would do"),
         ("release", "--dry-run") => Some("`etcdctl-stack plan FILE --release` shows what it would do"),
         ("backup", "--out" | "--output" | "-o") => Some("`--snapshot-dir` says where the snapshot is saved"),
@@ -151,13 +155,13 @@ fn general_tip(typed: &str) -> Option<&'static str> {
         "--out" | "-o" => {
             "`etcdctl-stack plan FILE --out PLAN` saves a plan, and `apply PLAN` carries it out"
         }
-        "--yes" | "-y" => "`etcdctl-stack apply FILE --auto-approve` does not ask",
+        "--yes" | "-y" => "`etcdctl-stack apply FILE --auto-approve` skips the confirmation prompt",
         "-f" | "--file" | "--filename" => "name the file without a flag: `etcdctl-stack plan orders.toml`",
         "--force" | "--force-conflicts" | "--take-ownership" => {
             "fields are never forced: the plan names each field and who owns it; take it with `--take`, or put its value into the stack file"
         }
         "--server-side" => "every apply is server-side, with field manager `etcdctl-stack`",
-        "--dry-run" | "--check" => "use `plan`: it asks the API server by dry-run and changes nothing",
+        "--dry-run" | "--check" => "use `plan`: it makes a server-side dry run and changes nothing",
         "--no-dry-run" | "--offline" => {
             "`etcdctl-stack plan FILE --against state/` plans from a recording, without a cluster"
         }
@@ -262,22 +266,22 @@ fn general_tip(typed: &str) -> Option<&'static str> {
             "`etcdctl-stack apply FILE --recover` brings back a cluster that has lost most of its members"
         }
         "restore" => {
-            "`etcdctl-stack plan FILE --restore SNAPSHOT --prefix PREFIX` plans putting some keys back while the cluster \
-             serves; without `--prefix`, the whole cluster stops and goes back to the snapshot"
+            "`etcdctl-stack plan FILE --restore SNAPSHOT --prefix PREFIX` plans a restore of some keys, with no \
+             downtime; without `--prefix`, the whole cluster stops and goes back to the snapshot"
         }
         "rollback" | "undo" | "revert" | "--rollback" | "--undo" | "--revert" => {
-            "`etcdctl-stack changes FILE` shows which keys were written or deleted, and how to put them back. To undo \
+            "`etcdctl-stack changes FILE` shows which keys were written or deleted, and how to restore them. To undo \
              an apply, revert the stack file and apply again; to undo a restore, use `--restore previous`"
         }
         "list" | "ls" | "stacks" => {
-            "`etcdctl-stack status -A` lists the stacks, `etcdctl-stack status FILE` the members of one, and \
-             `etcdctl-stack backups FILE` its snapshots"
+            "`etcdctl-stack status -A` lists the stacks, `etcdctl-stack status FILE` lists a stack's members, and \
+             `etcdctl-stack backups FILE` lists its snapshots"
         }
         "snapshot" | "save" => {
             "`etcdctl-stack backup FILE` saves a snapshot, and `etcdctl-stack backups FILE` lists them"
         }
         "version" => {
-            "`etcdctl-stack --version` prints this tool's version, and `etcdctl-stack status FILE` etcd's"
+            "`etcdctl-stack --version` prints this tool's version, and `etcdctl-stack status FILE` shows etcd's version"
         }
         "create" | "new" => "`etcdctl-stack init orders.toml` creates a file to start from",
         "logs" => {

@@ -21,7 +21,7 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-/// What `apply` takes: one stack, or several.
+/// The arguments of `apply`, which may name one stack or several.
 #[derive(Debug, Args)]
 pub struct Applies {
     /// Stack files, saved plans, or folders of either
@@ -31,7 +31,7 @@ pub struct Applies {
     pub files: Vec<PathBuf>,
     #[command(flatten)]
     pub depth: Depth,
-    /// How many stacks of each context to plan and apply in parallel
+    /// How many stacks to plan and apply in parallel in each context
     #[arg(long, env = "ESTACK_PARALLELISM", default_value_t = 4, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub parallelism: u16,
     /// How long a wave must stay healthy before the next one starts; see `stack.wave`
@@ -45,10 +45,15 @@ pub struct Applies {
     pub approved: bool,
     #[command(flatten)]
     pub how: RunFlags,
-    /// Record the live state here afterwards; defaults to `state/NAME.json` if that exists
+    /// Record the live state in this file afterwards; defaults to `state/NAME.json` if that exists
+    ///
+    /// When you apply several files or a folder, name a folder instead, such as state/. Each stack is recorded
+    /// there as NAME.json.
     #[arg(long, value_name = "FILE", value_parser = PathBufValueParser::new().try_map(reject_stdout))]
     pub record: Option<PathBuf>,
-    /// In a move: a shell command that stops the source for good, and exits with 0 only then
+    /// With --move-in: a shell command that permanently stops the source cluster
+    ///
+    /// The command must exit with 0 only after every source member has stopped.
     #[arg(long, value_name = "COMMAND")]
     pub stop_source: Option<String>,
     #[command(flatten)]
@@ -142,10 +147,10 @@ pub struct RunFlags {
     /// Do not ask for approval, even if the plan changes before the lock is taken
     #[arg(long)]
     pub auto_approve: bool,
-    /// Carry out only the plan with this digest, without asking; scripts need 32 digits
+    /// Apply only the plan with this digest, without asking; scripts must pass at least 32 digits
     #[arg(long, value_name = "DIGEST")]
     pub expect: Option<String>,
-    /// How long a single wait may take, such as 90s, 10m or 1h
+    /// The timeout for each wait within a step, such as 90s, 10m or 1h
     #[arg(long, env = "ESTACK_STEP_TIMEOUT", default_value = "10m", value_name = "TIME", value_parser = duration)]
     pub step_timeout: Duration,
     /// How long to wait if another run holds the lock
@@ -154,22 +159,23 @@ pub struct RunFlags {
     /// Where to save snapshots; defaults to ESTACK_SNAPSHOT_DIR, then to the bucket or ~/.local/state
     #[arg(long, value_name = "DIR")]
     pub snapshot_dir: Option<PathBuf>,
-    /// Stop if a snapshot cannot get into the bucket that the plan names
+    /// Stop if a snapshot cannot be uploaded to the bucket, instead of continuing with a local copy
     #[arg(long)]
     pub strict_snapshot: bool,
     /// Print events to standard output as JSON, one per line
     #[arg(long)]
     pub json: bool,
-    /// Do not repeat the warnings of the stack file: the command for several stacks has shown them.
+    /// Skip the stack file's warnings, because the parent process has already printed them.
     #[arg(long, hide = true)]
     pub warned: bool,
-    /// The command for several stacks has started this run, and asks it to stop on standard input.
+    /// Run as a child of a multi-stack apply, which sends stop requests on standard input.
     #[arg(long, hide = true)]
     pub child: bool,
-    /// The digest of the plan that this command has shown. Another plan is shown again.
+    /// The digest of the plan that the parent process showed. If the plan differs, it is printed again.
     #[arg(long, hide = true, value_name = "DIGEST")]
     pub shown: Option<String>,
-    /// The stack and the Kubernetes cluster that this plan was for. Any other is refused.
+    /// A hash of the stack and Kubernetes cluster that the parent process planned for. The run fails if they
+    /// differ.
     #[arg(long, hide = true, value_name = "HASH")]
     pub subject: Option<String>,
 }
@@ -193,10 +199,10 @@ pub struct Destroy {
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long)]
     pub abandon: bool,
-    /// What `helm uninstall` runs: do nothing unless this Helm release has created the stack, and is gone
+    /// For `helm uninstall`: destroy the stack only if this Helm release created it and has been removed
     ///
-    /// Needs --namespace. Deletes no PVC. Members that keep their data in their pods are only stopped
-    /// with --allow-data-loss.
+    /// Needs --namespace. Deletes no PVCs. A stack without PVCs loses its data when it is destroyed, so it is
+    /// left running unless you pass --allow-data-loss.
     #[arg(long, value_name = "RELEASE")]
     pub of_release: Option<String>,
     #[command(flatten)]
@@ -210,7 +216,7 @@ pub struct Release {
     pub file: PathBuf,
     #[command(flatten)]
     pub how: RunFlags,
-    /// Release the stack as it is, even if an unfinished restore or move keeps it down
+    /// Release the stack as it is, even if an unfinished restore or move has left it unavailable
     #[arg(long)]
     pub abandon: bool,
 }

@@ -13,13 +13,13 @@ pub struct Comment {
     pub plans: Vec<PathBuf>,
     #[command(flatten)]
     pub depth: Depth,
-    /// Write a single comment for all plans, with this name; plans that are alike are shown once
+    /// Write one comment with this name for all plans; plans with the same changes are shown once
     #[arg(long, value_name = "NAME", num_args = 0..=1, default_missing_value = "all")]
     pub combine: Option<String>,
-    /// The commit that was planned; defaults to that of the CI run
+    /// The commit that was planned; detected in GitHub Actions and GitLab CI
     #[arg(long, value_name = "COMMIT")]
     pub head: Option<String>,
-    /// The commit that it will be merged into
+    /// The base commit that the pull request will be merged into
     #[arg(long, value_name = "COMMIT")]
     pub base: Option<String>,
     /// A link to the CI run; detected in GitHub Actions and GitLab CI
@@ -55,14 +55,14 @@ pub struct Comment {
 
 #[derive(Debug, Args)]
 pub struct Approved {
-    /// Stack files, by the names they were planned under, or saved plans
+    /// Saved plans, or stack files with the same paths that were passed to `plan`
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
     #[command(flatten)]
     pub place: PullRequest,
 }
 
-/// Which pull or merge request.
+/// The flags that identify a pull or merge request.
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Pull request")]
 pub struct PullRequest {
@@ -72,7 +72,7 @@ pub struct PullRequest {
     /// The repository: OWNER/NAME on GitHub, the project's path or ID on GitLab
     #[arg(long, value_name = "REPOSITORY")]
     pub repository: Option<String>,
-    /// The pull request's number; defaults to that of the CI run, or of its merge commit
+    /// The pull request's number; by default, detected from the CI run or its merge commit
     #[arg(long, value_name = "N")]
     pub number: Option<u64>,
     /// How long to wait in total if the server says to try again later
@@ -80,7 +80,7 @@ pub struct PullRequest {
     pub patience: Duration,
 }
 
-/// A forge.
+/// A service that hosts pull requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum On {
     /// GitHub.

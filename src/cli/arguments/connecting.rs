@@ -24,13 +24,13 @@ pub struct Connect {
     pub command: Vec<std::ffi::OsString>,
 }
 
-/// What `connect` starts this program with. Nobody types it, and it is not a hidden
-/// subcommand because shells would complete that.
+/// Internal arguments with which `connect` runs this binary again. This is not a hidden subcommand, because
+/// shell completion would offer it.
 #[derive(Debug, Parser)]
 pub struct Attached {
     #[command(flatten)]
     pub global: Global,
-    /// The command ends when this process does
+    /// Send SIGHUP to the command when this parent process exits
     #[arg(long, value_name = "PID")]
     pub to: u32,
     /// The command and its arguments, after --

@@ -20,19 +20,19 @@ pub struct Init {
     /// Write a file with a pinned version, backups, alerts, a guard and a network policy
     #[arg(long, conflicts_with_all = ["from", "chart"])]
     pub production: bool,
-    /// What to describe: the StatefulSet of a running cluster, as NAMESPACE/NAME
+    /// The StatefulSet of a running cluster to adopt, as NAMESPACE/NAME; or, with --chart, a values file
     ///
-    /// With --chart, it is a file with the values of that chart; `-` reads standard input. The file
-    /// may also have the values of a parent chart, a Flux HelmRelease, an Argo CD Application or a
-    /// k3s HelmChart. Can then be repeated: later files override earlier ones, as with `helm -f`.
+    /// With --chart, `-` reads standard input. The file may also contain the values of a parent chart, a Flux
+    /// HelmRelease, an Argo CD Application or a k3s HelmChart. Repeat --from to merge several values files:
+    /// later files override earlier ones, as with `helm -f`.
     #[arg(long, value_name = "SOURCE")]
     pub from: Vec<String>,
-    /// The Helm chart whose values --from names
+    /// The Helm chart that the values in --from were written for
     #[arg(long, value_name = "CHART", value_parser = PossibleValuesParser::new(CHARTS.map(|chart| chart.name)))]
     pub chart: Option<String>,
-    /// The path of etcd's table in the values, such as `milvus.etcd`; `.` is the top level
+    /// The path of the etcd section in the values, such as `milvus.etcd`; `.` is the top level
     ///
-    /// By default, the table is searched for. With a path, it is read even if etcd is switched off.
+    /// By default, the section is detected. A section that you select is read even if the values disable etcd.
     #[arg(long, value_name = "PATH", requires = "chart")]
     pub values_path: Option<String>,
     /// Which HelmRelease, Application or HelmChart to read, if several have values for etcd

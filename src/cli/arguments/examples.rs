@@ -6,7 +6,7 @@ Examples:
   etcdctl-stack plan stacks/
       every stack in a folder
   etcdctl-stack plan stacks/ -R --changed-since main
-      in subfolders too, what a branch changes
+      only the stacks that this branch changes, including subfolders
   etcdctl-stack plan orders.toml --detailed-exitcode
       exit with 2 if there are changes
   etcdctl-stack plan stacks/ --drift
@@ -43,7 +43,7 @@ Examples:
   etcdctl-stack apply stacks/
       every stack in a folder
   etcdctl-stack apply orders.toml --auto-approve --json
-      events for programs
+      print progress as JSON events
 
   replace a member with a broken disk: delete its data, and let it join again
     etcdctl-stack apply orders.toml --replace orders-1
@@ -86,7 +86,7 @@ Examples:
   also delete the namespace, if this tool created it and nothing else is in it
     etcdctl-stack destroy orders.toml --delete Namespace/etcd-orders,...
 
-Exit codes are those of apply.";
+Exit codes are the same as for apply.";
 
 pub(super) const RELEASE: &str = "\
 Examples:
@@ -94,7 +94,7 @@ Examples:
   etcdctl-stack plan orders.toml --release         what would be released
   etcdctl-stack release orders.toml --expect 7f3a-91c2
 
-Exit codes are those of apply.";
+Exit codes are the same as for apply.";
 
 pub(super) const COMMENT: &str = "\
 Examples:
@@ -145,8 +145,8 @@ Examples:
   etcdctl-stack probe -n etcd-orders orders
   etcdctl-stack probe orders.toml --from shop
 
-Exits with 0 if it worked, and with 1 if not. With --from, it exits with 2 if
-a link fails, and with 1 if not every link could be checked.";
+Exits with 0 on success, and with 1 on failure. With --from, it exits with 2
+if a stage fails, and with 1 if not every stage could be checked.";
 
 pub(super) const BACKUP: &str = "\
 Examples:
@@ -154,8 +154,8 @@ Examples:
   etcdctl-stack backup orders.toml --snapshot-dir /backups
   etcdctl-stack apply orders.toml --restore /backups/monday.db
 
-Prints the file or its address in the bucket, and exits with 0 if it is saved
-and proven.";
+Prints the snapshot's path or bucket URL, and exits with 0 if the snapshot was
+saved and passed its trial restore.";
 
 pub(super) const DRILL: &str = "\
 Examples:
@@ -165,7 +165,7 @@ Examples:
   etcdctl-stack drill orders.toml @end
       the end of the continuous backup
 
-Exits with 0 if all of it could be read, and with 1 if not.";
+Exits with 0 if all the restored data could be read, and with 1 if not.";
 
 pub(super) const BACKUPS: &str = "\
 Examples:
@@ -179,7 +179,7 @@ Examples:
   etcdctl-stack changes orders.toml --deleted
   etcdctl-stack changes orders.toml --prefix /app/ --since 2026-12-29T14:00:00Z
   etcdctl-stack plan orders.toml --restore @48113 --prefix /app/
-      what putting them back would do";
+      what restoring those keys would do";
 
 pub(super) const IMAGE: &str = "\
 Examples:

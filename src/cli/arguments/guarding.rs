@@ -11,18 +11,18 @@ const LONGEST_PAUSE: Duration = Duration::from_secs(7 * 24 * 3600);
 
 #[derive(Debug, Subcommand)]
 pub enum Guard {
-    /// Keep the guard from repairing for a while
+    /// Pause the guard's repairs for a limited time
     ///
-    /// A repair that is under way stops after its current step. The guard still reports.
+    /// A repair that is under way stops after its current step. The guard still reports problems.
     Pause {
         /// The stack file
         #[arg(default_value = "stack.toml", value_name = "FILE")]
         file: PathBuf,
-        /// How long, such as 30m or 2h; at most 168h
+        /// How long to pause, such as 30m or 2h; at most 168h
         #[arg(long = "for", default_value = "1h", value_name = "TIME", value_parser = parse_pause_duration)]
         time: Duration,
     },
-    /// End a pause, and allow the repairs that the circuit breaker has stopped
+    /// End a pause, and re-enable any repairs that the circuit breaker has disabled
     Resume {
         /// The stack file
         #[arg(default_value = "stack.toml", value_name = "FILE")]

@@ -13,7 +13,7 @@ pub struct Status {
     pub files: Vec<PathBuf>,
     #[command(flatten)]
     pub depth: Depth,
-    /// Show every stack of the Kubernetes cluster, without their files
+    /// Show every stack in the Kubernetes cluster; needs no stack files
     #[arg(long, short = 'A', conflicts_with_all = ["files", "recursive", "watch", "against"])]
     pub all_namespaces: bool,
     /// Exit with 2 if a cluster is not healthy, or if something needs attention
@@ -23,7 +23,7 @@ pub struct Status {
     pub against: Against,
     /// The output format
     ///
-    /// Standard output contains nothing else. HTML is one file that needs no server.
+    /// Standard output contains only the status. HTML output is a single self-contained page.
     #[arg(long, value_enum, default_value_t = StatusFormat::Text, value_name = "FORMAT", conflicts_with = "json")]
     format: StatusFormat,
     /// The same as --format json
@@ -47,16 +47,16 @@ impl Status {
 /// How a status is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum StatusFormat {
-    /// For a person.
+    /// Human-readable text.
     Text,
-    /// For a program.
+    /// Machine-readable JSON.
     Json,
-    /// Only plans have it. It is refused with the exit code of an error, not that of a wrong flag.
+    /// Only supported for plans. It is parsed so that `status` can reject it with a specific message.
     #[value(hide = true)]
     Markdown,
     /// A page for a browser.
     Html,
-    /// Metrics, as a guard serves them.
+    /// Prometheus metrics, in the format that the guard serves.
     Prometheus,
 }
 
@@ -82,7 +82,7 @@ pub struct Check {
     pub files: Vec<PathBuf>,
     #[command(flatten)]
     pub depth: Depth,
-    /// Also list what a file lacks for production, and exit with 2 if it lacks anything
+    /// Also list the production settings that each file lacks, and exit with 2 if there are any
     #[arg(long)]
     pub production: bool,
     /// Print the findings as JSON
@@ -102,7 +102,7 @@ pub struct Schema {
     pub of: Document,
 }
 
-/// What has a schema.
+/// A document that has a JSON Schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Document {
     /// A stack file.

@@ -23,7 +23,7 @@ pub fn operations() -> impl Iterator<Item = &'static str> {
     OPERATIONS.iter().map(|operation| operation.name)
 }
 
-/// What a stack file cannot describe, because it happens once.
+/// The one-time operations, which are requested with flags instead of in the stack file.
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "One-time operations")]
 pub struct Intents {
@@ -33,7 +33,7 @@ pub struct Intents {
     /// Restart every member, one by one
     #[arg(long)]
     pub restart: bool,
-    /// Replace a certificate authority (CA) with a new one, without cutting off anyone; can be repeated
+    /// Replace a certificate authority (CA) without locking out clients or members; can be repeated
     #[arg(long, value_name = "client|peer", value_parser = ca_side_parser())]
     pub rotate_ca: Vec<Side>,
     /// Stop trusting the old client CA, once every client has restarted
@@ -45,7 +45,7 @@ pub struct Intents {
     /// Remove an unknown member, by the ID that `etcdctl member list` prints; can be repeated
     #[arg(long, value_name = "ID", value_parser = parse_member_id)]
     pub remove: Vec<Id>,
-    /// Take ownership of a field from another manager, which loses it; can be repeated
+    /// Take ownership of a field from another field manager; can be repeated
     #[arg(long, value_name = "KIND/NAME:FIELD@MANAGER")]
     pub take: Vec<Owned>,
     /// Adopt an object that another tool created; can be repeated
@@ -54,40 +54,42 @@ pub struct Intents {
     /// Adopt the stack's objects and PVCs after a backup tool, such as Velero, has restored them
     #[arg(long)]
     pub adopt_restored: bool,
-    /// Delete the old values of all keys, defragment, and let a full database accept writes again
+    /// Compact the key history, defragment, and let a full database accept writes again
     #[arg(long)]
     pub maintain: bool,
     /// Restore a snapshot or a point in time; `previous` undoes the last restore
     ///
-    /// Takes a file, s3://BUCKET/NAME, pvc://PVC/NAME, or `latest`. With `backup.continuous`, also
-    /// @REVISION, @TIME or @end. All members stop, and the old data stays on the volumes.
+    /// Takes a file, s3://BUCKET/NAME, pvc://PVC/NAME, or `latest`. With `backup.continuous`, also takes
+    /// @REVISION, @TIME or @end. All members stop, and the old data stays on the volumes. With --prefix, or if
+    /// the members have no PVCs, the keys are written to the running cluster instead.
     #[arg(long, help_heading = RESTORING_HEADING, value_name = "SNAPSHOT|@POINT|latest|previous")]
     pub restore: Option<Asked>,
     /// With --restore: accept a database without a checksum, such as a copy of member/snap/db
     #[arg(long, help_heading = RESTORING_HEADING, requires = "restore")]
     pub skip_hash_check: bool,
-    /// With --restore: only put back the missing keys with this prefix, while the cluster serves
+    /// With --restore: restore only the missing keys with this prefix, without downtime
     #[arg(long, help_heading = RESTORING_HEADING, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
     pub prefix: Option<Key>,
     /// With --prefix: also reset keys that have changed, and delete newer ones
     #[arg(long, help_heading = RESTORING_HEADING, requires = "prefix")]
     pub overwrite: bool,
-    /// With --prefix: leave keys alone that have changed after this revision; a plan prints it
+    /// With --prefix: skip keys that changed after this revision; `plan` prints the value to use
     #[arg(long, help_heading = RESTORING_HEADING, requires = "restore", value_name = "REVISION", value_parser = clap::value_parser!(i64).range(1..i64::MAX))]
     pub planned_at: Option<i64>,
-    /// With --restore: show which keys it changes; this downloads the snapshot
+    /// With --restore: show which keys would change; this downloads the snapshot
     #[arg(long, help_heading = RESTORING_HEADING, requires = "restore")]
     pub keys: bool,
-    /// Recover a cluster without a quorum from what its members and their volumes still have
+    /// Recover a cluster that has lost quorum, using the data left on its members and their volumes
     #[arg(long, help_heading = RESTORING_HEADING, conflicts_with_all = ["restore", "skip_snapshot"])]
     pub recover: bool,
-    /// Create the stack with the data of the etcd that ETCDCTL_ENDPOINTS names; its writes pause
+    /// Create the stack with the data of the etcd cluster at ETCDCTL_ENDPOINTS; writes pause during the move
     #[arg(long, help_heading = RESTORING_HEADING, conflicts_with_all = ["restore", "recover", "abandon"])]
     pub move_in: bool,
     /// Do not save a snapshot before a restore, or before members or data are deleted
     #[arg(long, help_heading = PLANNING_HEADING)]
     pub skip_snapshot: bool,
-    /// In a restore, stop the members before the snapshot is sent, if no pod fits beside them
+    /// In a restore, stop the members before sending the snapshot; use this if there is no room for an extra
+    /// pod
     #[arg(long, help_heading = RESTORING_HEADING)]
     pub stop_first: bool,
     /// Do not resume an unfinished run; drop its one-time operations
@@ -98,15 +100,15 @@ pub struct Intents {
     pub verify: bool,
     #[command(flatten)]
     pub allowed: Allowed,
-    /// How the stack ends, if it does: the command decides.
+    /// Whether to destroy or release the stack. Set by those commands, and by the matching flags of `plan`.
     #[arg(skip)]
     pub end: Option<Ending>,
-    /// What is deleted along with the stack.
+    /// The extra objects that `destroy` should delete, from `--delete`.
     #[arg(skip)]
     pub delete: Vec<Named>,
 }
 
-/// Allowances that a plan may say it needs.
+/// The flags that permit risky steps.
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Allowances")]
 pub struct Allowed {
@@ -120,19 +122,19 @@ pub struct Allowed {
     pub allow_rollback: bool,
 }
 
-/// Allowances to delete.
+/// The flags that permit deleting data or objects.
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Allowances")]
 pub struct Deletion {
     /// Allow the data of these PVCs to be deleted or put at risk: the names from the plan, or `all`
     #[arg(long, value_name = "PVC,...|all", value_delimiter = ',')]
     pub allow_data_loss: Vec<String>,
-    /// Allow these objects, or users and roles of etcd, to be deleted for good
+    /// Allow these Kubernetes objects, etcd users or etcd roles to be deleted permanently
     #[arg(long, value_name = "KIND/NAME,...", value_delimiter = ',')]
     pub allow_delete: Vec<Named>,
 }
 
-/// Plans the end of the stack, instead of what the stack file describes.
+/// The flags that make `plan` preview `destroy` or `release`.
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Deleting or releasing a stack")]
 pub struct End {

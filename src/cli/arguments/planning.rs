@@ -13,17 +13,17 @@ use super::{Against, Depth, End, Intents, intents::operations};
 pub struct Plan {
     /// Stack files, or folders of stack files
     ///
-    /// Defaults to stack.toml or the folder stacks/, whichever exists. `-` plans the stack in the output of
-    /// `helm template`, from standard input.
+    /// Defaults to stack.toml or the folder stacks/, whichever exists. With `-`, reads the output of `helm
+    /// template` from standard input and plans the stack in it.
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
     #[command(flatten)]
     pub depth: Depth,
     /// Plan only the stacks that differ from the merge base with this Git commit or branch
     ///
-    /// A stack differs if its own file has changed, or if a shared file now gives it other
-    /// values. Git knows nothing about drift, due certificates or a failed apply: use this on
-    /// pull requests, and plan everything after the merge.
+    /// A stack differs if its own file has changed, or if an edit to a shared file changes its values. Git
+    /// cannot detect drift, expiring certificates or a failed apply, so use this on pull requests, and plan
+    /// everything after the merge.
     #[arg(long, value_name = "REF", conflicts_with = "drift")]
     pub changed_since: Option<String>,
     /// Exit with 2 if there are changes or an unfinished apply
@@ -47,15 +47,15 @@ pub struct Plan {
     pub drift: bool,
     /// Save the plan for `apply`, `show` and `comment`
     ///
-    /// For several stack files or a folder, name a folder: the plan of orders.toml is saved
-    /// there as orders.json, and that of eu/orders.toml as eu/orders.json. A saved plan holds the text of the stack file and the one-time
-    /// operations that were requested, but no secrets. It can be applied once, and only if
-    /// the plan has not changed.
+    /// For several stack files or a folder, name a folder: the plan for orders.toml is saved there as
+    /// orders.json, and the plan for eu/orders.toml as eu/orders.json. A saved plan holds the text of the stack
+    /// file and the requested one-time operations, but no secrets. It can be applied once, and only if the plan
+    /// has not changed.
     #[arg(long, short, value_name = "FILE", conflicts_with = "drift", value_parser = PathBufValueParser::new().try_map(reject_format_name))]
     pub out: Option<PathBuf>,
     #[command(flatten)]
     pub printed: Printed,
-    /// How many stacks of each context to plan in parallel
+    /// How many stacks to plan in parallel in each context
     #[arg(long, env = "ESTACK_PARALLELISM", default_value_t = 10, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub parallelism: u16,
     #[command(flatten)]
@@ -84,8 +84,8 @@ fn reject_format_name(path: PathBuf) -> Result<PathBuf, String> {
 pub struct Printed {
     /// The output format
     ///
-    /// Standard output contains nothing else. Markdown is meant for job summaries and comments:
-    /// details are folded, and it never exceeds 1 MB. HTML is one file that needs no server.
+    /// Standard output contains only the plan. Markdown is meant for job summaries and comments: details are
+    /// collapsed, and it never exceeds 1 MB. HTML output is a single self-contained page.
     #[arg(long, value_enum, default_value_t = Format::Text, value_name = "FORMAT", conflicts_with = "json")]
     pub format: Format,
     /// The same as --format json
@@ -106,9 +106,9 @@ impl Printed {
 /// How a plan is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// For a person.
+    /// Human-readable text.
     Text,
-    /// For a program.
+    /// Machine-readable JSON.
     Json,
     /// For a comment or a job summary.
     Markdown,

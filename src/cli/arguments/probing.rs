@@ -9,13 +9,14 @@ pub struct Probe {
     /// The stack file
     #[arg(default_value = "stack.toml", value_name = "FILE")]
     pub file: PathBuf,
-    /// Take an application's way instead, from a short-lived pod in this namespace
+    /// Test an application's connection instead, from a short-lived pod in this namespace
     ///
     /// The pod mounts the application's Secret, reads one key through the Service and from each member, and is
-    /// deleted. The output names the first link that fails: name, connection, TLS, quorum, login or member.
+    /// then deleted. The output shows the first stage that fails: name, connection, TLS, quorum, login or
+    /// member.
     #[arg(long, value_name = "NAMESPACE")]
     pub from: Option<String>,
-    /// With --from: the user from [[tls.users]], if that namespace has several
+    /// With --from: which user from [[tls.users]] to connect as, if the namespace has several
     #[arg(long, value_name = "NAME", requires = "from")]
     pub user: Option<String>,
     /// With --from: give the pod this label, for NetworkPolicies that select by it; can be repeated

@@ -44,7 +44,7 @@ pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
                 && uids(first, first_plan).into_iter().zip(uids(second, second_plan)).any(|(a, b)| a.is_some() && a == b)
         })?;
         let what = format!(
-            "{}: contexts `{}` and `{}` lead to the same Kubernetes cluster",
+            "{}: contexts `{}` and `{}` point to the same Kubernetes cluster",
             duplicate_stack_message(&first.file, &second.file, &second.checked.stack),
             first_plan.target.context,
             second_plan.target.context
@@ -66,7 +66,7 @@ pub fn same_snapshots<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<I
     clashing_pairs(stacks, shares_snapshots).map(|(first, second, Stack { name, namespace, .. })| {
         let what = format!(
             "`{first}` and `{second}` keep the snapshots of two stacks `{name}` in namespace `{namespace}` in \
-             the same place, so each could restore or delete those of the other"
+             the same place, so each could restore or delete the other's snapshots"
         );
         (second, Refusal { what, help: "give each cluster its own prefix in `backup.bucket`" })
     })

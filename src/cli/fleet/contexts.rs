@@ -22,12 +22,12 @@ pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Ou
         let what = format!("none of these stacks is for context `{wanted}`");
         return Err(Refusal {
             what,
-            help: "leave out --context and ESTACK_CONTEXT: each stack names its own",
+            help: "leave out --context and ESTACK_CONTEXT: each stack names its own context",
         });
     }
     if entries.len() < all {
         output.say(&format!(
-            "Skipped {} of other contexts than `{wanted}`.",
+            "Skipped {} whose context is not `{wanted}`.",
             count(all - entries.len(), "stack")
         ));
     }
@@ -63,7 +63,7 @@ pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) ->
     };
     if named.len() > 1 {
         return refuse(
-            format!("{}, and would get {fallback}", describe_files_without_context(&unnamed)),
+            format!("{}, and would use {fallback}", describe_files_without_context(&unnamed)),
             NAME_ALL,
         );
     }
@@ -90,12 +90,12 @@ pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], fallback: &str) -> Option<(&'a
     let without_context = describe_files_without_context(&unnamed);
     Some((
         first,
-        format!("some stacks name a context ({contexts}), but {without_context}, and will get {fallback}"),
+        format!("some stacks name a context ({contexts}), but {without_context}, and will use {fallback}"),
     ))
 }
 
 fn describe_files_without_context(files: &[&str]) -> String {
-    format!("{} {} none", listed(files), if files.len() == 1 { "names" } else { "name" })
+    format!("{} {} no context", listed(files), if files.len() == 1 { "names" } else { "name" })
 }
 
 /// Formats the first ten names as a list, followed by the number of names left out.

@@ -39,7 +39,7 @@ pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> R
     let entries: Vec<Entry> = entries.collect::<Vec<_>>().await.into_iter().flatten().collect();
     output.say(match entries.is_empty() {
         true => "No stacks were found.",
-        false => "Using the stack files of their last runs.",
+        false => "Using the stack file from each stack's last run.",
     });
     Ok(entries)
 }
