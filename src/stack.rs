@@ -71,8 +71,8 @@ pub struct Checked {
 /// [`parse_extended`] for a file with `extends`.
 pub fn parse_and_check(name: &str, text: &str) -> Result<Checked, Findings> {
     let help = "use the merged text, which `etcdctl-stack check --print FILE` prints";
-    let not_here = |_: &str| Err(Unusable::new("only a file on disk can extend others", help));
-    parse_extended(name, text, not_here).map(|read| read.checked)
+    let reject_extends = |_: &str| Err(Unusable::new("only a file on disk can extend others", help));
+    parse_extended(name, text, reject_extends).map(|read| read.checked)
 }
 
 /// Parses a stack file that is stored in a journal or a saved plan.
@@ -82,22 +82,22 @@ pub fn parse_and_check(name: &str, text: &str) -> Result<Checked, Findings> {
 pub fn parse_stored(name: &str, text: &str) -> Result<Checked, Findings> {
     let (tree, mut finder) = walk::walk(name, text);
     finder.unworkable = Severity::Warning;
-    checked(tree, finder, text)
+    validate_tree(tree, finder, text)
 }
 
 /// Validates the tree that the schema check returned for a file without `extends`.
-fn checked(tree: Value, mut finder: finding::Finder, text: &str) -> Result<Checked, Findings> {
-    let stack = check::check(walk::typed(tree), &mut finder);
+fn validate_tree(tree: Value, mut finder: finding::Finder, text: &str) -> Result<Checked, Findings> {
+    let stack = check::check(walk::to_stack_file(tree), &mut finder);
     let (found, mut places) = finder.finish();
     // A merged text has the name of the user's file but different line numbers, so its positions would mislead.
     if merged::is_merged(text) {
         places.keys.clear();
     }
-    Checked::unless_wrong(stack, found, places)
+    Checked::from_findings(stack, found, places)
 }
 
 impl Checked {
-    fn unless_wrong(stack: Stack, found: Vec<Finding>, places: Places) -> Result<Self, Findings> {
+    fn from_findings(stack: Stack, found: Vec<Finding>, places: Places) -> Result<Self, Findings> {
         if found.iter().any(|finding| finding.severity == Severity::Error) {
             return Err(Findings { all: found });
         }

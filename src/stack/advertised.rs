@@ -24,8 +24,8 @@ impl Advertised {
         if text.contains('/') {
             return Err("write `HOST` or `HOST:PORT`; the scheme follows `tls.client.mode`".to_owned());
         }
-        let is_one_address = text.parse::<Ipv6Addr>().is_ok() || text.ends_with(']');
-        let (host, port) = match text.rsplit_once(':').filter(|_| !is_one_address) {
+        let is_ipv6_without_port = text.parse::<Ipv6Addr>().is_ok() || text.ends_with(']');
+        let (host, port) = match text.rsplit_once(':').filter(|_| !is_ipv6_without_port) {
             Some((host, port)) => {
                 let port = port.parse().ok().filter(|port| *port != 0);
                 (host, port.ok_or("the port must be from 1 to 65535")?)
@@ -34,8 +34,8 @@ impl Advertised {
                 (text, default_port.ok_or("add the node port as `HOST:PORT`, or set `service.node_port`")?)
             }
         };
-        let inside = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
-        let host = match inside.unwrap_or(host).parse::<IpAddr>() {
+        let unbracketed = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
+        let host = match unbracketed.unwrap_or(host).parse::<IpAddr>() {
             Ok(address) if address.is_unspecified() => return Err("no client can connect to it".to_owned()),
             Ok(address) => address.to_string(),
             Err(_) => syntax::dns_subdomain(host).map(|()| host.to_owned())?,
@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_a_name_or_an_ip_address_with_or_without_a_port() {
+    fn parses_dns_names_and_ip_addresses_with_an_optional_port() {
         let read = |text| Advertised::parse(text, Some(2379)).map(|address| address.to_string());
         for (text, printed) in [
             ("etcd.example.com", "etcd.example.com:2379"),

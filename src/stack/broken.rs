@@ -5,12 +5,12 @@ use std::{collections::BTreeSet, ops::Range};
 use super::{
     finding::Finder,
     invisible,
-    mask::header,
+    mask::parse_table_header,
     places::{Lines, Places, join},
 };
 
 /// A file with syntax errors, and the positions of the keys that could still be parsed.
-pub(super) struct Broken<'t> {
+pub(super) struct MalformedFile<'t> {
     pub text: &'t str,
     /// `text` with its secrets masked, which is safe to print.
     pub masked: &'t str,
@@ -19,65 +19,65 @@ pub(super) struct Broken<'t> {
 }
 
 /// The byte range of a syntax error, and the parser's message.
-pub(super) type Mistake = (Range<usize>, String);
+pub(super) type SyntaxError = (Range<usize>, String);
 
-impl Broken<'_> {
+impl MalformedFile<'_> {
     /// Reports the syntax errors, except those that follow from another error.
-    pub fn report(&self, mistakes: &[Mistake], f: &mut Finder) {
-        let duplicate = |mistake: &&Mistake| mistake.1 == "duplicate key";
-        let unclosed: BTreeSet<usize> = mistakes
+    pub fn report(&self, errors: &[SyntaxError], f: &mut Finder) {
+        let is_duplicate = |error: &&SyntaxError| error.1 == "duplicate key";
+        let unclosed: BTreeSet<usize> = errors
             .iter()
             .filter(|(_, message)| message.starts_with("unclosed table"))
             .map(|(span, _)| self.lines.line(span.start))
             .collect();
         // If a table is defined twice, we report its header and skip any duplicate keys below it.
-        let twice: BTreeSet<usize> = mistakes
+        let duplicate_headers: BTreeSet<usize> = errors
             .iter()
-            .filter(duplicate)
+            .filter(is_duplicate)
             .map(|(span, _)| self.lines.line(span.start))
-            .filter(|line| header(self.line(*line)).is_some())
+            .filter(|line| parse_table_header(self.line(*line)).is_some())
             .collect();
         // The parser assigns the keys below an unclosed header to the wrong table.
-        f.misread = unclosed.iter().map(|line| *line..self.next_header(*line)).collect();
-        let broken: BTreeSet<usize> = mistakes.iter().map(|(span, _)| self.lines.line(span.start)).collect();
-        let pasted: BTreeSet<usize> = broken.into_iter().filter(|line| self.pasted(*line, f)).collect();
-        for mistake in mistakes {
-            let line = self.lines.line(mistake.0.start);
-            let follows = duplicate(&mistake)
+        f.misparsed_lines = unclosed.iter().map(|line| *line..self.next_header(*line)).collect();
+        let error_lines: BTreeSet<usize> = errors.iter().map(|(span, _)| self.lines.line(span.start)).collect();
+        let lines_with_artifacts: BTreeSet<usize> = error_lines.into_iter().filter(|line| self.report_paste_artifact(*line, f)).collect();
+        for error in errors {
+            let line = self.lines.line(error.0.start);
+            let is_follow_up = is_duplicate(&error)
                 && (unclosed.contains(&line)
-                    || !twice.contains(&line) && self.section(line).is_some_and(|at| twice.contains(&at)));
-            if !follows && !pasted.contains(&line) {
-                self.one(mistake, line, f);
+                    || !duplicate_headers.contains(&line) && self.previous_header(line).is_some_and(|at| duplicate_headers.contains(&at)));
+            if !is_follow_up && !lines_with_artifacts.contains(&line) {
+                self.report_error(error, line, f);
             }
         }
     }
 
     /// Reports a code fence or a lookalike character on this line. Returns true if it found either.
-    fn pasted(&self, line: usize, f: &mut Finder) -> bool {
+    fn report_paste_artifact(&self, line: usize, f: &mut Finder) -> bool {
         // The parser skips a byte order mark at the start of the file.
-        let mark = if line == 0 && self.text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
-        let start = self.lines.start(line).unwrap_or_default() + mark;
-        let typed = self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
-        if invisible::is_fence(typed) {
-            f.syntax(start..start + typed.len(), "this line is a Markdown code fence, not TOML")
+        let bom_length = if line == 0 && self.text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
+        let start = self.lines.start(line).unwrap_or_default() + bom_length;
+        let raw_line = self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
+        if invisible::is_fence(raw_line) {
+            f.syntax(start..start + raw_line.len(), "this line is a Markdown code fence, not TOML")
                 .label("copied along with the file")
                 .help("delete this line");
             return true;
         }
-        let Some(odd) = invisible::in_syntax(typed) else { return false };
+        let Some(odd) = invisible::in_syntax(raw_line) else { return false };
         f.syntax(odd.span(start), &format!("this line contains {odd}")).label("here").help(odd.help());
-        if header(typed).is_some() {
-            f.misread.push(line..self.next_header(line));
+        if parse_table_header(raw_line).is_some() {
+            f.misparsed_lines.push(line..self.next_header(line));
         }
         true
     }
 
-    fn one(&self, (span, message): &Mistake, line: usize, f: &mut Finder) {
+    fn report_error(&self, (span, message): &SyntaxError, line: usize, f: &mut Finder) {
         let shown = self.line(line).trim();
         match message.as_str() {
-            "duplicate key" => self.twice(span, line, f),
+            "duplicate key" => self.report_duplicate(span, line, f),
             message if message.starts_with("unclosed table") => {
-                let name = header(shown).unwrap_or_default();
+                let name = parse_table_header(shown).unwrap_or_default();
                 f.syntax(span.clone(), &format!("the header `{shown}` has no closing bracket"))
                     .label("`]` is missing")
                     .help(format!("write `[{name}]`"));
@@ -86,19 +86,19 @@ impl Broken<'_> {
                 let key = shown.split_whitespace().next().unwrap_or_default().trim_end_matches(':');
                 f.syntax(span.clone(), message).label("`=` is missing").help(format!("write `{key} = ...`"));
             }
-            message => match self.bare_value(line).filter(|_| is_about_values(message)) {
-                Some((key, value)) => bare(f, span, key, value),
+            message => match self.split_unquoted_assignment(line).filter(|_| is_invalid_value_error(message)) {
+                Some((key, value)) => report_unquoted_value(f, span, key, value),
                 None => drop(f.syntax(span.clone(), message).label("here")),
             },
         }
     }
 
-    fn twice(&self, span: &Range<usize>, line: usize, f: &mut Finder) {
+    fn report_duplicate(&self, span: &Range<usize>, line: usize, f: &mut Finder) {
         let name = self.text.get(span.clone()).unwrap_or_default().trim_matches(['"', '\'']);
-        let table = header(self.line(line));
+        let table = parse_table_header(self.line(line));
         let path = match &table {
             Some(table) => table.clone(),
-            None => join(&self.section(line).and_then(|at| header(self.line(at))).unwrap_or_default(), name),
+            None => join(&self.previous_header(line).and_then(|at| parse_table_header(self.line(at))).unwrap_or_default(), name),
         };
         let (message, help) = match table {
             Some(_) => {
@@ -112,14 +112,14 @@ impl Broken<'_> {
     }
 
     /// Returns the line number of the nearest table header above `line`.
-    fn section(&self, line: usize) -> Option<usize> {
-        (0..line).rev().find(|line| header(self.line(*line)).is_some())
+    fn previous_header(&self, line: usize) -> Option<usize> {
+        (0..line).rev().find(|line| parse_table_header(self.line(*line)).is_some())
     }
 
     /// Returns the line number of the next table header, or the number of lines if there is no further header.
     fn next_header(&self, line: usize) -> usize {
         let last = self.lines.line(self.text.len());
-        (line + 1..=last).find(|line| header(self.line(*line)).is_some()).unwrap_or(last + 1)
+        (line + 1..=last).find(|line| parse_table_header(self.line(*line)).is_some()).unwrap_or(last + 1)
     }
 
     /// Returns the text of a line, with secrets masked.
@@ -130,15 +130,15 @@ impl Broken<'_> {
 
     /// Splits a line into key and value. Returns `None` if the value is empty or masked, or has quotes, brackets or
     /// backslashes.
-    fn bare_value(&self, line: usize) -> Option<(&str, &str)> {
+    fn split_unquoted_assignment(&self, line: usize) -> Option<(&str, &str)> {
         let (key, value) = self.line(line).split_once('=')?;
         let value = value.split('#').next().unwrap_or_default().trim();
-        let plain = !value.is_empty() && !value.contains(['"', '\'', '[', '{', '*', '\\']);
-        plain.then_some((key.trim(), value))
+        let is_unquoted = !value.is_empty() && !value.contains(['"', '\'', '[', '{', '*', '\\']);
+        is_unquoted.then_some((key.trim(), value))
     }
 }
 
-fn is_about_values(message: &str) -> bool {
+fn is_invalid_value_error(message: &str) -> bool {
     [
         "string values must be quoted",
         "invalid float",
@@ -151,7 +151,7 @@ fn is_about_values(message: &str) -> bool {
 }
 
 /// Reports either a string without quotes, or stray text after a number or boolean.
-fn bare(f: &mut Finder, span: &Range<usize>, key: &str, value: &str) {
+fn report_unquoted_value(f: &mut Finder, span: &Range<usize>, key: &str, value: &str) {
     let (first, rest) = value.split_once(char::is_whitespace).unwrap_or((value, ""));
     if !rest.is_empty() && (first.parse::<f64>().is_ok() || first == "true" || first == "false") {
         let rest = rest.trim();

@@ -74,7 +74,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         tls,
         placement: placement::placement(&name, file.placement.unwrap_or_default(), f),
         pod: pod::pod(file.pod.unwrap_or_default(), &inherited.claim, f),
-        probes: probes_of(file.probes.unwrap_or_default()),
+        probes: probes_with_defaults(file.probes.unwrap_or_default()),
         etcd,
         budget: file.disruption.and_then(|section| section.budget).unwrap_or(Budget::Quorum),
         network: file.network.and_then(|section| network::network(f, section)),
@@ -106,13 +106,13 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     annotations::sizes(f, &stack);
     clients::warnings(f, &stack);
     shapes::shapes(f, &stack);
-    extended_resources(f, &stack.resources);
+    check_extended_resources(f, &stack.resources);
     disk::disk(f, &stack);
     stack
 }
 
 /// Requires equal requests and limits for resources that Kubernetes never overcommits, such as huge pages and GPUs.
-fn extended_resources(f: &mut Finder, resources: &Resources) {
+fn check_extended_resources(f: &mut Finder, resources: &Resources) {
     for (name, request) in &resources.requests {
         let (key, limit_key) = (join("resources.requests", name), join("resources.limits", name));
         let is_extended =
@@ -125,7 +125,7 @@ fn extended_resources(f: &mut Finder, resources: &Resources) {
     }
 }
 
-fn probes_of(section: ProbesSection) -> Probes {
+fn probes_with_defaults(section: ProbesSection) -> Probes {
     let ProbesSection { liveness, liveness_threshold, readiness_threshold, startup_threshold } = section;
     Probes {
         liveness: liveness.unwrap_or(true),
@@ -189,7 +189,7 @@ fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: Rule) {
         if let Err(reason) = syntax::label_key(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid label or annotation key"))
                 .label(reason);
-        } else if ours(name) && (table, name.as_str()) != ("pod.labels", crate::value::object::MANAGED_BY) {
+        } else if is_reserved_label(name) && (table, name.as_str()) != ("pod.labels", crate::value::object::MANAGED_BY) {
             f.key_error("stack::reserved", &key, format!("`{name}` is set by the tool itself"))
                 .label("reserved")
                 .help("choose another name");
@@ -202,10 +202,10 @@ fn annotations(f: &mut Finder, table: &str, texts: &Texts) {
     labels(f, table, texts, |_| Ok(()));
 }
 
-fn ours(label: &str) -> bool {
-    let usual = ["name", "instance", "component", "managed-by"];
+fn is_reserved_label(label: &str) -> bool {
+    let standard_names = ["name", "instance", "component", "managed-by"];
     label.starts_with("etcdctl-stack/")
-        || label.strip_prefix("app.kubernetes.io/").is_some_and(|name| usual.contains(&name))
+        || label.strip_prefix("app.kubernetes.io/").is_some_and(|name| standard_names.contains(&name))
 }
 
 /// Parses a quantity. Returns `None` if it is missing, or after reporting that it is invalid.

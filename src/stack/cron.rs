@@ -6,10 +6,10 @@
 
 use std::collections::BTreeSet;
 
-const NAMED: [&str; 7] = ["@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
+const PREDEFINED_SCHEDULES: [&str; 7] = ["@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
 
 /// The number of days in each month of a leap year.
-const DAYS: [u64; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+const DAYS_IN_MONTH: [u64; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /// The name and valid range of one of the five cron fields.
 struct Field {
@@ -38,10 +38,10 @@ const WEEKDAY: Field = Field {
 
 /// The values that a field selects.
 #[derive(Default)]
-struct Selected {
+struct FieldValues {
     values: BTreeSet<u64>,
     /// Whether the field contains `*` or `?` with no step, or with a step of 1.
-    is_any: bool,
+    is_wildcard: bool,
 }
 
 /// The prefix of the error for a schedule that Kubernetes accepts but never runs.
@@ -53,25 +53,25 @@ pub(super) fn schedule(text: &str) -> Result<(), String> {
         return Err("it cannot have a time zone; write the time in UTC".to_owned());
     }
     if let Some(interval) = text.strip_prefix("@every ") {
-        let wrong = || "`@every` needs a duration, such as `12h` or `1h30m`".to_owned();
-        return is_duration(interval).then_some(()).ok_or_else(wrong);
+        let invalid = || "`@every` needs a duration, such as `12h` or `1h30m`".to_owned();
+        return is_duration(interval).then_some(()).ok_or_else(invalid);
     }
     if text.starts_with('@') {
-        let unknown = || format!("choose one of {}, or @every with a duration", NAMED.join(", "));
-        return NAMED.contains(&text).then_some(()).ok_or_else(unknown);
+        let unknown = || format!("choose one of {}, or @every with a duration", PREDEFINED_SCHEDULES.join(", "));
+        return PREDEFINED_SCHEDULES.contains(&text).then_some(()).ok_or_else(unknown);
     }
     let fields: Vec<&str> = text.split_whitespace().collect();
     let [minute, hour, day, month, weekday] = fields[..] else {
         return Err(format!("it needs 5 fields, such as `0 4 * * 0`, not {}", fields.len()));
     };
-    let (minutes, hours) = (MINUTE.select(minute)?, HOUR.select(hour)?);
-    let (days, months, weekdays) = (DAY.select(day)?, MONTH.select(month)?, WEEKDAY.select(weekday)?);
-    let mut lengths = (1..).zip(DAYS).filter(|(month, _)| months.values.contains(month));
+    let (minutes, hours) = (MINUTE.parse_list(minute)?, HOUR.parse_list(hour)?);
+    let (days, months, weekdays) = (DAY.parse_list(day)?, MONTH.parse_list(month)?, WEEKDAY.parse_list(weekday)?);
+    let mut lengths = (1..).zip(DAYS_IN_MONTH).filter(|(month, _)| months.values.contains(month));
     let has_day = lengths.any(|(_, length)| days.values.first().is_some_and(|first| *first <= length));
     let has_weekday = !weekdays.values.is_empty();
     // If the day of the month and the day of the week are both restricted, cron runs when either matches.
     let has_date =
-        if days.is_any || weekdays.is_any { has_day && has_weekday } else { has_day || has_weekday };
+        if days.is_wildcard || weekdays.is_wildcard { has_day && has_weekday } else { has_day || has_weekday };
     if [minutes, hours, months].iter().any(|field| field.values.is_empty()) || !has_date && !has_weekday {
         Err(format!("{NEVER_RUNS}: a field has nothing but commas"))
     } else if !has_date {
@@ -83,32 +83,32 @@ pub(super) fn schedule(text: &str) -> Result<(), String> {
 
 impl Field {
     /// Parses a list such as `1,10-20/5,*/15`.
-    fn select(&self, list: &str) -> Result<Selected, String> {
-        let mut selected = Selected::default();
+    fn parse_list(&self, list: &str) -> Result<FieldValues, String> {
+        let mut selected = FieldValues::default();
         for item in list.split(',').filter(|item| !item.is_empty()) {
             let (range, step) = match item.split_once('/') {
-                Some((range, step)) => (range, Some(self::step(step)?)),
+                Some((range, step)) => (range, Some(self::parse_step(step)?)),
                 None => (item, None),
             };
             let (from, to) = range.split_once('-').map_or((range, None), |(from, to)| (from, Some(to)));
-            let is_any = ["*", "?"].contains(&from);
+            let is_wildcard = ["*", "?"].contains(&from);
             let (from, to) = match to {
-                _ if is_any => (self.first, self.last),
-                Some(to) => (self.value(from)?, self.value(to)?),
-                None if step.is_some() => (self.value(from)?, self.last),
-                None => (self.value(from)?, self.value(from)?),
+                _ if is_wildcard => (self.first, self.last),
+                Some(to) => (self.parse_value(from)?, self.parse_value(to)?),
+                None if step.is_some() => (self.parse_value(from)?, self.last),
+                None => (self.parse_value(from)?, self.parse_value(from)?),
             };
             if from > to {
                 return Err(format!("the range `{range}` ends before it begins"));
             }
             let step = step.unwrap_or(1);
             selected.values.extend((from..=to).step_by(step));
-            selected.is_any |= is_any && step == 1;
+            selected.is_wildcard |= is_wildcard && step == 1;
         }
         Ok(selected)
     }
 
-    fn value(&self, text: &str) -> Result<u64, String> {
+    fn parse_value(&self, text: &str) -> Result<u64, String> {
         let Field { what, first, last, names } = self;
         let named = (*first..).zip(*names).find(|(_, name)| text.eq_ignore_ascii_case(name));
         let value = named.map(|(value, _)| value).or_else(|| text.parse().ok());
@@ -122,7 +122,7 @@ impl Field {
     }
 }
 
-fn step(text: &str) -> Result<usize, String> {
+fn parse_step(text: &str) -> Result<usize, String> {
     let step = text.parse::<i64>().ok().and_then(|step| usize::try_from(step).ok()).filter(|step| *step > 0);
     step.ok_or_else(|| format!("the step after `/` must be 1 or more, not `{text}`"))
 }
@@ -130,7 +130,7 @@ fn step(text: &str) -> Result<usize, String> {
 /// Returns true if Go's `time.ParseDuration` accepts the text. There is no minimum, because cron rounds short
 /// intervals up to one second.
 fn is_duration(text: &str) -> bool {
-    const SECONDS: [(&str, f64); 8] = [
+    const SECONDS_PER_UNIT: [(&str, f64); 8] = [
         ("ns", 1e-9),
         ("us", 1e-6),
         ("µs", 1e-6),
@@ -145,7 +145,7 @@ fn is_duration(text: &str) -> bool {
     let numbers = text.split(|c| !in_number(c)).filter(|number| !number.is_empty());
     let units = text.split(in_number).filter(|unit| !unit.is_empty());
     let seconds = numbers.zip(units).map(|(number, unit)| {
-        Some(number.parse::<f64>().ok()? * SECONDS.iter().find(|(name, _)| *name == unit)?.1)
+        Some(number.parse::<f64>().ok()? * SECONDS_PER_UNIT.iter().find(|(name, _)| *name == unit)?.1)
     });
     let fits = seconds.sum::<Option<f64>>().is_some_and(|seconds| seconds * 1e9 < i64::MAX as f64);
     text == "0" || text.starts_with(in_number) && !text.ends_with(in_number) && fits
@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_kubernetes_runs_is_accepted() {
+    fn valid_cronjob_schedules_are_accepted() {
         let texts = [
             "0 4 * * 0",
             " 0\t4  * * * ",
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn what_it_refuses_or_never_runs_gets_a_reason() {
+    fn invalid_or_impossible_schedules_fail_with_a_reason() {
         let table = [
             ("99 99 * * *", "the minute must be from 0 to 59, not `99`"),
             ("0 24 * * *", "the hour must be from 0 to 23, not `24`"),

@@ -8,7 +8,7 @@ use serde_json::Value;
 mod settings;
 
 use super::{
-    finding::{Finding, Severity, holds},
+    finding::{Finding, Severity, path_contains},
     parse_and_check,
     places::join,
     schema::{SCHEMA, resolve},
@@ -70,76 +70,76 @@ impl Draft {
     /// Fails if errors remain that cannot be removed this way.
     pub fn finish(mut self, origin: impl Fn(&str, &Row) -> Option<String>) -> Result<String, String> {
         loop {
-            let text = self.text();
+            let text = self.render();
             let Err(findings) = parse_and_check("the new file", &text) else { return Ok(text) };
             let errors = || findings.all.iter().filter(|finding| finding.severity == Severity::Error);
-            let wrong = errors().find_map(|error| {
-                let (table, place) = self.place(&error.key)?;
-                let name = origin(&self.tables[table].0, &self.tables[table].1[place])?;
-                Some((table, place, format!("{name}: {}", reason(error))))
+            let droppable = errors().find_map(|error| {
+                let (table, position) = self.find_row(&error.key)?;
+                let name = origin(&self.tables[table].0, &self.tables[table].1[position])?;
+                Some((table, position, format!("{name}: {}", describe_error(error))))
             });
-            let Some((table, place, why)) = wrong else {
+            let Some((table, position, why)) = droppable else {
                 return Err(errors().next().map(|error| self.error_with_source(error)).unwrap_or_default());
             };
-            self.tables[table].1.remove(place);
+            self.tables[table].1.remove(position);
             self.left.push(why);
         }
     }
 
     /// Describes an error, prefixed with the source setting of its row if that is known.
     fn error_with_source(&self, error: &Finding) -> String {
-        let row = self.place(&error.key).map(|(table, place)| &self.tables[table].1[place]);
+        let row = self.find_row(&error.key).map(|(table, position)| &self.tables[table].1[position]);
         let from = row.map(|row| row.from.as_str()).filter(|from| !from.is_empty());
-        from.map(|from| format!("{from}: ")).unwrap_or_default() + &reason(error)
+        from.map(|from| format!("{from}: ")).unwrap_or_default() + &describe_error(error)
     }
 
     /// Returns the table index and row index of the first row whose path equals, contains or lies inside `key`.
-    fn place(&self, key: &str) -> Option<(usize, usize)> {
+    fn find_row(&self, key: &str) -> Option<(usize, usize)> {
         self.tables.iter().enumerate().find_map(|(index, (table, rows))| {
-            let is_it = |row: &Row| {
+            let matches_key = |row: &Row| {
                 let path = join(table, &row.key);
-                holds(&path, key) || holds(key, &path)
+                path_contains(&path, key) || path_contains(key, &path)
             };
-            Some((index, rows.iter().position(is_it)?))
+            Some((index, rows.iter().position(matches_key)?))
         })
     }
 
-    fn text(&self) -> String {
+    fn render(&self) -> String {
         let mut text = "#:schema ./stack.schema.json\n\n".to_owned();
-        text.extend(self.head.iter().map(|line| format!("# {}\n", one_line(line))));
+        text.extend(self.head.iter().map(|line| format!("# {}\n", sanitize_comment(line))));
         let mut tables: Vec<_> = self.tables.iter().collect();
-        tables.sort_by_key(|(name, _)| order(name));
+        tables.sort_by_key(|(name, _)| schema_order(name));
         for (name, rows) in tables {
             let mut rows: Vec<&Row> = rows.iter().collect();
-            rows.sort_by_key(|row| order(&format!("{name}.{}", row.key)));
-            text.push_str(&section(name, &rows));
+            rows.sort_by_key(|row| schema_order(&format!("{name}.{}", row.key)));
+            text.push_str(&render_table(name, &rows));
         }
         if !self.left.is_empty() {
             text.push_str("\n# Not carried over:\n");
-            text.extend(self.left.iter().map(|line| format!("#   {}\n", one_line(line))));
+            text.extend(self.left.iter().map(|line| format!("#   {}\n", sanitize_comment(line))));
         }
         text
     }
 }
 
 /// Joins an error's message with its help text, or with its label if it has no help.
-fn reason(error: &Finding) -> String {
+fn describe_error(error: &Finding) -> String {
     format!("{error}; {}", error.help.as_ref().unwrap_or(&error.label))
 }
 
 /// Returns a sort key that puts tables and keys in schema order, as on the reference page.
-fn order(path: &str) -> Vec<Option<usize>> {
+fn schema_order(path: &str) -> Vec<Option<usize>> {
     let mut table = &*SCHEMA;
-    let mut place = |name: &str| {
+    let mut position = |name: &str| {
         let keys = resolve(table)["properties"].as_object()?;
         table = &keys[name];
         keys.keys().position(|key| key == name)
     };
-    path.split('.').map(&mut place).collect()
+    path.split('.').map(&mut position).collect()
 }
 
 /// Renders a table with its trailing comments aligned. Returns an empty string if there are no rows.
-fn section(name: &str, rows: &[&Row]) -> String {
+fn render_table(name: &str, rows: &[&Row]) -> String {
     if rows.is_empty() {
         return String::new();
     }
@@ -149,7 +149,7 @@ fn section(name: &str, rows: &[&Row]) -> String {
     let mut text = format!("\n[{name}]\n");
     for (line, Row { from, note, .. }) in lines.iter().zip(rows) {
         let comment = [from.as_str(), note].into_iter().filter(|part| !part.is_empty());
-        let comment = one_line(&comment.collect::<Vec<_>>().join(": "));
+        let comment = sanitize_comment(&comment.collect::<Vec<_>>().join(": "));
         let _infallible = match comment.is_empty() {
             true => writeln!(text, "{line}"),
             false => writeln!(text, "{line:width$}  # {comment}"),
@@ -159,7 +159,7 @@ fn section(name: &str, rows: &[&Row]) -> String {
 }
 
 /// Replaces control characters with spaces, so that imported text cannot break out of a TOML comment.
-fn one_line(comment: &str) -> String {
+fn sanitize_comment(comment: &str) -> String {
     comment.replace(char::is_control, " ")
 }
 

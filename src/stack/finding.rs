@@ -68,12 +68,12 @@ impl Finding {
     }
 
     /// Returns true if the finding has a position and the lines around it are short enough to print.
-    fn is_quoted(&self) -> bool {
-        self.is_placed() && self.first.iter().chain([&self.span]).all(|span| self.file.can_show(span))
+    fn can_show_source(&self) -> bool {
+        self.has_position() && self.first.iter().chain([&self.span]).all(|span| self.file.can_show(span))
     }
 
     /// Every finding has a position, except the error that the whole file is too large.
-    fn is_placed(&self) -> bool {
+    fn has_position(&self) -> bool {
         !(self.code == "stack::too_large" && self.key.is_empty())
     }
 }
@@ -91,7 +91,7 @@ impl Diagnostic for Finding {
     }
 
     fn help<'a>(&'a self) -> Option<Box<dyn Display + 'a>> {
-        if self.is_quoted() || !self.is_placed() {
+        if self.can_show_source() || !self.has_position() {
             return self.help.as_ref().map(|help| Box::new(help) as _);
         }
         let Position { line, column, .. } = self.file.position(self.span.start);
@@ -100,7 +100,7 @@ impl Diagnostic for Finding {
     }
 
     fn source_code(&self) -> Option<&dyn SourceCode> {
-        self.is_quoted().then_some(&*self.file as _)
+        self.can_show_source().then_some(&*self.file as _)
     }
 
     fn labels(&self) -> Option<Box<dyn Iterator<Item = LabeledSpan> + '_>> {
@@ -163,7 +163,7 @@ pub(super) struct Finder {
     /// The position of each key.
     pub places: Places,
     /// Zero-based ranges of lines that were misparsed after a syntax error. Findings about their keys are dropped.
-    pub misread: Vec<Range<usize>>,
+    pub misparsed_lines: Vec<Range<usize>>,
     /// The severity that the `unworkable` method uses: a warning for stored files, and otherwise an error.
     pub unworkable: Severity,
     /// The findings collected so far.
@@ -175,7 +175,7 @@ impl Finder {
     pub fn new(places: Places, file: NamedText) -> Self {
         Self {
             places,
-            misread: Vec::new(),
+            misparsed_lines: Vec::new(),
             unworkable: Severity::Error,
             found: Vec::new(),
             file: Arc::new(file),
@@ -185,11 +185,11 @@ impl Finder {
     /// Creates a collector for the merged tree of several files. `found` holds the findings of the individual
     /// files.
     pub fn merged(places: Places, last: &Finder, found: Vec<Finding>) -> Self {
-        Self { places, misread: Vec::new(), unworkable: last.unworkable, found, file: last.file.clone() }
+        Self { places, misparsed_lines: Vec::new(), unworkable: last.unworkable, found, file: last.file.clone() }
     }
 
     /// Adds a finding from the check of the merged tree, and attributes it to this file.
-    pub fn adopt(&mut self, finding: Finding) {
+    pub fn add_from_merged(&mut self, finding: Finding) {
         self.found.push(Finding { file: self.file.clone(), ..finding });
     }
 
@@ -242,7 +242,7 @@ impl Finder {
     /// use this to skip a rule that compares keys when one of them is already invalid.
     pub fn right(&self, keys: &[&str]) -> bool {
         let errors = || self.found.iter().filter(|finding| finding.severity == Severity::Error);
-        !keys.iter().any(|key| errors().any(|error| holds(&error.key, key) || holds(key, &error.key)))
+        !keys.iter().any(|key| errors().any(|error| path_contains(&error.key, key) || path_contains(key, &error.key)))
     }
 
     /// Returns true if the file sets this key.
@@ -254,16 +254,16 @@ impl Finder {
     /// because the syntax error may have caused them.
     pub fn finish(mut self) -> (Vec<Finding>, Places) {
         self.explain_odd_characters();
-        self.warn_of_blanks();
+        self.warn_about_invisible_characters();
         let line = |finding: &Finding| self.file.position(finding.span.start).line;
-        let broken: BTreeSet<usize> =
+        let syntax_error_lines: BTreeSet<usize> =
             self.found.iter().filter(|finding| finding.key.is_empty()).map(line).collect();
-        let misread = |line: usize| self.misread.iter().any(|lines| lines.contains(&(line - 1)));
-        let trusted = |finding: &&Finding| {
+        let is_misparsed = |line: usize| self.misparsed_lines.iter().any(|lines| lines.contains(&(line - 1)));
+        let is_reliable = |finding: &&Finding| {
             let line = line(finding);
-            finding.key.is_empty() || !broken.contains(&line) && !misread(line)
+            finding.key.is_empty() || !syntax_error_lines.contains(&line) && !is_misparsed(line)
         };
-        let mut found: Vec<Finding> = self.found.iter().filter(trusted).cloned().collect();
+        let mut found: Vec<Finding> = self.found.iter().filter(is_reliable).cloned().collect();
         found.sort_by_key(|finding| (finding.span.start, finding.severity, finding.span.end));
         for Finding { message, label, help, .. } in &mut found {
             [message, label]
@@ -277,10 +277,10 @@ impl Finder {
     /// Names any invisible or lookalike character in a rejected key or string, which may look correct to the user.
     fn explain_odd_characters(&mut self) {
         let errors =
-            self.found.iter_mut().filter(|one| one.severity == Severity::Error && !one.key.is_empty());
+            self.found.iter_mut().filter(|finding| finding.severity == Severity::Error && !finding.key.is_empty());
         for error in errors.filter(|error| error.code != "stack::too_large") {
-            let typed = self.file.text.get(error.span.clone()).filter(|typed| typed.starts_with(['"', '\'']));
-            let Some(odd) = typed.and_then(|typed| invisible::all(typed).next()) else { continue };
+            let literal = self.file.text.get(error.span.clone()).filter(|literal| literal.starts_with(['"', '\'']));
+            let Some(odd) = literal.and_then(|literal| invisible::all(literal).next()) else { continue };
             if !error.label.contains(&odd.to_string()) {
                 error.label(format!("contains {odd}"));
             }
@@ -290,15 +290,15 @@ impl Finder {
 
     /// Warns about invisible characters and unusual spaces in otherwise valid strings, since they become part of
     /// the value. Annotations are exempt because they may contain prose.
-    fn warn_of_blanks(&mut self) {
+    fn warn_about_invisible_characters(&mut self) {
         let reported: BTreeSet<&str> = self.found.iter().map(|finding| finding.key.as_str()).collect();
         let places = self.places.keys.iter();
         let places =
             places.filter(|(key, _)| !key.contains(".annotations.") && !reported.contains(key.as_str()));
         let blanks = places.filter_map(|(key, place)| {
-            let typed =
-                self.file.text.get(place.value.clone()).filter(|typed| typed.starts_with(['"', '\'']))?;
-            Some((key.clone(), invisible::all(typed).find(|odd| odd.is_blank())?))
+            let literal =
+                self.file.text.get(place.value.clone()).filter(|literal| literal.starts_with(['"', '\'']))?;
+            Some((key.clone(), invisible::all(literal).find(|odd| odd.is_blank())?))
         });
         for (key, odd) in blanks.collect::<Vec<_>>() {
             self.warning("stack::invisible", &key, format!("`{key}` contains {odd}"))
@@ -309,7 +309,7 @@ impl Finder {
 }
 
 /// Returns true if the key path `inner` equals `outer` or is nested inside it. An empty `outer` matches nothing.
-pub(super) fn holds(outer: &str, inner: &str) -> bool {
+pub(super) fn path_contains(outer: &str, inner: &str) -> bool {
     let rest = inner.strip_prefix(outer).filter(|_| !outer.is_empty());
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
 }

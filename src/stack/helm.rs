@@ -26,7 +26,7 @@ pub const RENDERED: &str = "helm:";
 const CREATED: &str = "# Applied by the Helm release ";
 /// The header for a stack that existed before its release. The uninstall hook of an earlier chart does not
 /// recognize this line, so that hook also leaves the stack running.
-const FOUND: &str = "# Taken over by the Helm release ";
+const ADOPTED: &str = "# Taken over by the Helm release ";
 
 /// A Helm release's stack file, split into its header and body.
 #[derive(Clone, Debug)]
@@ -73,14 +73,14 @@ impl Release {
     /// Parses the header of a stack file. Returns `None` if the file has no header from the chart.
     pub fn of(text: &str) -> Option<Self> {
         let (first, rest) = text.split_once('\n')?;
-        let name = first.strip_prefix(CREATED).or(first.strip_prefix(FOUND))?.strip_suffix('.')?;
-        let second = rest
+        let name = first.strip_prefix(CREATED).or(first.strip_prefix(ADOPTED))?.strip_suffix('.')?;
+        let settings_and_body = rest
             .split_once('\n')
             .and_then(|(line, body)| Some((serde_json::from_str(line.strip_prefix("# ")?).ok()?, body)));
-        let (settings, body) = second.unzip();
+        let (settings, body) = settings_and_body.unzip();
         Some(Release {
             name: name.to_owned(),
-            has_found: first.starts_with(FOUND),
+            has_found: first.starts_with(ADOPTED),
             settings,
             body: body.unwrap_or(rest).to_owned(),
         })
@@ -88,7 +88,7 @@ impl Release {
 
     pub fn text(&self) -> String {
         let settings = self.settings.as_ref().map(|settings| format!("# {}\n", json!(settings)));
-        let mark = if self.has_found { FOUND } else { CREATED };
+        let mark = if self.has_found { ADOPTED } else { CREATED };
         format!("{mark}{}.\n{}{}", self.name, settings.unwrap_or_default(), self.body)
     }
 
@@ -98,12 +98,12 @@ impl Release {
     /// can supply. Only a new stack uses the global values. An existing stack keeps what it had.
     pub fn after(mut self, last: Option<&str>, is_running: bool) -> Self {
         let before = last.and_then(Release::of);
-        self.has_found |= is_running && before.as_ref().is_none_or(|it| it.has_found || it.name != self.name);
-        let mut kept = before.and_then(|it| it.settings).unwrap_or_default().kept;
+        self.has_found |= is_running && before.as_ref().is_none_or(|release| release.has_found || release.name != self.name);
+        let mut kept = before.and_then(|release| release.settings).unwrap_or_default().kept;
         for (key, global) in self.defaults() {
             let value = kept.entry(key.clone()).or_insert_with(|| match last {
                 None if !is_running => global,
-                Some(last) if !global.is_null() => value_of(last, &key),
+                Some(last) if !global.is_null() => lookup_toml_key(last, &key),
                 _ => Value::Null,
             });
             if let Some((table, name)) = key.split_once('.').filter(|_| !value.is_null()) {
@@ -135,12 +135,12 @@ impl Release {
     /// Returns warnings about allowances that also approve later upgrades, and about ignored `global` values.
     pub fn warnings(&self) -> Vec<String> {
         let Some(Settings { values, allow, defaults, .. }) = &self.settings else { return Vec::new() };
-        let standing = [
+        let lasting_allowances = [
             ("data_loss", "[]", !allow.data_loss.is_empty()),
             ("delete", "[]", !allow.delete.is_empty()),
             ("downtime", "false", allow.downtime),
         ];
-        let standing = standing.into_iter().filter(|(.., stands)| *stands).map(|(key, off, _)| {
+        let lasting_allowances = lasting_allowances.into_iter().filter(|(.., is_set)| *is_set).map(|(key, off, _)| {
             let key = format!("{values}tool.allow.{key}");
             format!(
                 "{} of Helm release {} also approves later upgrades: withdraw it with `--set-json {}`",
@@ -151,11 +151,11 @@ impl Release {
         });
         let ignored = defaults
             .iter()
-            .filter(|(key, global)| !global.is_null() && value_of(&self.body, key) != **global);
+            .filter(|(key, global)| !global.is_null() && lookup_toml_key(&self.body, key) != **global);
         let ignored = ignored.map(|(key, global)| {
             format!("the stack keeps its {}, because `global` only applies to new stacks: change it with `--set-json {}`", backquoted(key), in_quotes(&format!("{values}{key}={global}")))
         });
-        standing.chain(ignored).collect()
+        lasting_allowances.chain(ignored).collect()
     }
 
     /// Extracts the distinct stack files from the output of `helm template`.
@@ -177,7 +177,7 @@ impl Release {
     /// Returns the stack's namespace and name, even if other keys are invalid.
     pub fn stack(&self) -> Option<(String, String)> {
         let text = |key| {
-            value_of(&self.body, key)
+            lookup_toml_key(&self.body, key)
                 .as_str()
                 .filter(|name| super::syntax::dns_label(name, 63).is_ok())
                 .map(str::to_owned)
@@ -193,7 +193,7 @@ pub fn as_running(set: &Object) -> String {
     let image =
         set.etcd().and_then(|etcd| Some(etcd["image"].as_str()?.split('@').next()?.rsplit_once(':')?.0));
     let secrets =
-        items(&spec["template"]["spec"]["imagePullSecrets"]).map(|one| one["name"].clone()).collect();
+        items(&spec["template"]["spec"]["imagePullSecrets"]).map(|secret| secret["name"].clone()).collect();
     let class = spec["volumeClaimTemplates"][0]["spec"]["storageClassName"].clone();
     let all = [("storage.class", class), ("image.repository", json!(image)), ("image.pull_secrets", secrets)];
     all.iter()
@@ -202,7 +202,7 @@ pub fn as_running(set: &Object) -> String {
         .collect()
 }
 
-fn value_of(file: &str, key: &str) -> Value {
+fn lookup_toml_key(file: &str, key: &str) -> Value {
     let tree: Value = toml::from_str(file).unwrap_or_default();
     key.split('.').fold(&tree, |table, name| &table[name]).clone()
 }
@@ -220,9 +220,9 @@ mod tests {
     }
 
     #[test]
-    fn only_a_new_stack_follows_global_values_and_then_keeps_them() {
+    fn global_values_apply_only_when_the_stack_is_created() {
         let class =
-            |release: &Release| (value_of(&release.text(), "storage.class"), release.warnings().len());
+            |release: &Release| (lookup_toml_key(&release.text(), "storage.class"), release.warnings().len());
         for body in ["[stack]\n", "[storage]\n  size = '1Gi'\n[stack]\n", "[storage]"] {
             let new = rendered(json!("fast"), body).after(None, false);
             assert_eq!(class(&new), (json!("fast"), 0));
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rollback_returns_to_the_global_value_that_a_later_revision_has_overridden() {
+    fn rollback_restores_an_overridden_global_value() {
         let first = rendered(json!("fast"), "").after(None, false);
         let second = Release::of(&format!("{CREATED}shop.\n# {{}}\nstorage.class = 'bad'")).unwrap();
         let second = second.after(Some(&first.text()), true);
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stack_that_was_found_never_becomes_one_that_the_release_has_created() {
+    fn adopted_stack_stays_marked_as_adopted_after_an_upgrade() {
         let after = |last: &str, is_running| rendered(Value::Null, "").after(Some(last), is_running);
         assert!(!after("# Applied by the Helm release shop.\n", true).has_found);
         assert!(after("# Applied by the Helm release other.\n", true).has_found);

@@ -42,8 +42,8 @@ impl OddCharacter {
     }
 
     /// Returns the character's byte range, shifted forward by the given number of bytes.
-    pub fn span(self, before: usize) -> Range<usize> {
-        before + self.at..before + self.at + self.character.len_utf8()
+    pub fn span(self, offset: usize) -> Range<usize> {
+        offset + self.at..offset + self.at + self.character.len_utf8()
     }
 
     /// Returns true if the character is invisible or looks like a space.
@@ -95,8 +95,8 @@ pub(super) fn in_syntax(line: &str) -> Option<OddCharacter> {
 }
 
 /// Replaces lookalike characters with their ASCII equivalents, and removes invisible characters.
-pub(super) fn plain(text: &str) -> String {
-    text.char_indices().filter_map(|one| OddCharacter::of(one).map_or(Some(one.1), |odd| odd.plain)).collect()
+pub(super) fn normalize(text: &str) -> String {
+    text.char_indices().filter_map(|indexed| OddCharacter::of(indexed).map_or(Some(indexed.1), |odd| odd.plain)).collect()
 }
 
 /// Returns true if the line opens or closes a Markdown code block.
@@ -105,6 +105,6 @@ pub(super) fn is_fence(line: &str) -> bool {
 }
 
 /// Returns the byte offset of each carriage return that is not followed by a line feed.
-pub(super) fn lone_returns(text: &str) -> impl Iterator<Item = usize> {
+pub(super) fn lone_carriage_returns(text: &str) -> impl Iterator<Item = usize> {
     text.match_indices('\r').map(|(at, _)| at).filter(|at| !text[at + 1..].starts_with('\n'))
 }

@@ -21,28 +21,28 @@ use crate::value::quantity::Quantity;
 pub(crate) const USUAL_SNAPSHOT_COUNT: u64 = 10_000;
 
 /// The number of WAL files that etcd keeps by default, even if it no longer needs them.
-const USUAL_FILES: u64 = 5;
+const ETCD_DEFAULT_WAL_FILES: u64 = 5;
 
 /// The size of one WAL file.
-const FILE: u64 = 64_000_000;
+const WAL_FILE_BYTES: u64 = 64_000_000;
 
 /// Disk space for the WAL that is written between two purges. This covers more than 250 MiB per second.
-const BURST: u64 = 8 << 30;
+const WAL_BURST_BYTES: u64 = 8 << 30;
 
 /// Returns the bytes available for the WAL: half the quota, and at least one file. We also cap it at a quarter of
 /// the volume, because an adopted cluster may have a quota that its volume cannot hold.
-fn room(quota: u64, size: Quantity) -> u64 {
-    (quota / 2).min(size.bytes() / 4).max(FILE)
+fn wal_budget(quota: u64, size: Quantity) -> u64 {
+    (quota / 2).min(size.bytes() / 4).max(WAL_FILE_BYTES)
 }
 
 /// Returns the default number of entries between two Raft snapshots.
 pub(super) fn snapshot_count(quota: u64, size: Quantity, max_request: u64) -> u64 {
-    (room(quota, size) / max_request.max(1)).clamp(1, USUAL_SNAPSHOT_COUNT)
+    (wal_budget(quota, size) / max_request.max(1)).clamp(1, USUAL_SNAPSHOT_COUNT)
 }
 
 /// Returns the value for `--max-wals`, or `None` if there is room for etcd's default.
 pub(super) fn files(quota: u64, size: Quantity) -> Option<u64> {
-    Some(room(quota, size) / FILE).filter(|files| *files < USUAL_FILES)
+    Some(wal_budget(quota, size) / WAL_FILE_BYTES).filter(|files| *files < ETCD_DEFAULT_WAL_FILES)
 }
 
 impl Storage {
@@ -76,7 +76,7 @@ impl Stack {
     /// during defragmentation, and the WAL.
     pub(crate) fn lowest_disk_limit(&self) -> Quantity {
         let Etcd { quota, .. } = self.etcd;
-        let parts = [quota, quota, self.etcd.largest_log(), USUAL_FILES * FILE, BURST];
+        let parts = [quota, quota, self.etcd.largest_log(), ETCD_DEFAULT_WAL_FILES * WAL_FILE_BYTES, WAL_BURST_BYTES];
         let bytes = parts.into_iter().fold(0, u64::saturating_add).max(self.storage.size.bytes());
         in_gibibytes(Quantity::from_bytes(bytes))
     }

@@ -14,39 +14,39 @@ use super::{Stack, Storage, StorageKind};
 use crate::value::quantity::Quantity;
 
 /// The heap size, as a percentage of the quota, when the database is full of values of 200 bytes or more.
-const FULL_PERCENT: u64 = 110;
+const TYPICAL_HEAP_PERCENT_OF_QUOTA: u64 = 110;
 
 /// The heap size, as a percentage of the quota, when the database is full of short keys with empty values. The
 /// default memory limit covers this case.
-const TINY_PERCENT: u64 = 375;
+const WORST_HEAP_PERCENT_OF_QUOTA: u64 = 375;
 
 /// The additional heap that a member needs for connections and buffers, in bytes.
-const OVERHEAD: u64 = 64 << 20;
+const HEAP_OVERHEAD_BYTES: u64 = 64 << 20;
 
 /// How much of the memory limit the Go runtime may use, in percent. The rest is for the kernel,
 /// and for pages of the database that have not been written yet.
-const HEAP_PERCENT: u64 = 90;
+const HEAP_PERCENT_OF_LIMIT: u64 = 90;
 
 /// Returns the smallest memory limit for a database that fills `quota`, assuming that its values are not tiny.
 /// `in_memory` is the size of the data volume if that is memory-backed, and otherwise zero.
 pub(super) fn needed(quota: u64, in_memory: Quantity) -> Quantity {
-    limit_for(quota, FULL_PERCENT) + in_memory
+    memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA) + in_memory
 }
 
 /// Returns the memory limit that `needed` computes, but rounds up to whole GiB before adding `in_memory`.
 pub(super) fn rounded_up_limit(quota: u64, in_memory: Quantity) -> Quantity {
-    in_gibibytes(limit_for(quota, FULL_PERCENT)) + in_memory
+    in_gibibytes(memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA)) + in_memory
 }
 
 /// Returns a memory limit that is enough even for a database full of tiny values.
 pub(super) fn default_limit(quota: u64, in_memory: Quantity) -> Quantity {
-    in_gibibytes(limit_for(quota, TINY_PERCENT)) + in_memory
+    in_gibibytes(memory_limit_for(quota, WORST_HEAP_PERCENT_OF_QUOTA)) + in_memory
 }
 
 /// Returns the memory limit for a heap of `percent` of the quota plus overhead, rounded down to whole MiB.
-fn limit_for(quota: u64, percent: u64) -> Quantity {
-    let heap = (quota / 100).saturating_mul(percent).saturating_add(OVERHEAD);
-    let bytes = (heap / HEAP_PERCENT).saturating_mul(100);
+fn memory_limit_for(quota: u64, percent: u64) -> Quantity {
+    let heap = (quota / 100).saturating_mul(percent).saturating_add(HEAP_OVERHEAD_BYTES);
+    let bytes = (heap / HEAP_PERCENT_OF_LIMIT).saturating_mul(100);
     Quantity::from_bytes((bytes >> 20) << 20)
 }
 
@@ -57,12 +57,12 @@ pub(super) fn in_gibibytes(amount: Quantity) -> Quantity {
 
 /// Returns the largest quota that fits in a memory limit, in whole MiB, or `None` if that is less than 16 MiB.
 pub(super) fn largest_quota(limit: Quantity, in_memory: Quantity) -> Option<Quantity> {
-    let mebibytes = (heap(limit, in_memory).checked_sub(OVERHEAD)? / FULL_PERCENT * 100) >> 20;
+    let mebibytes = (heap_budget(limit, in_memory).checked_sub(HEAP_OVERHEAD_BYTES)? / TYPICAL_HEAP_PERCENT_OF_QUOTA * 100) >> 20;
     (mebibytes >= 16).then(|| Quantity::from_bytes(mebibytes << 20))
 }
 
-fn heap(limit: Quantity, in_memory: Quantity) -> u64 {
-    let bytes = u128::from(limit.bytes().saturating_sub(in_memory.bytes())) * u128::from(HEAP_PERCENT) / 100;
+fn heap_budget(limit: Quantity, in_memory: Quantity) -> u64 {
+    let bytes = u128::from(limit.bytes().saturating_sub(in_memory.bytes())) * u128::from(HEAP_PERCENT_OF_LIMIT) / 100;
     u64::try_from(bytes).unwrap_or(u64::MAX)
 }
 
@@ -102,6 +102,6 @@ impl Stack {
     pub fn heap_limit(&self) -> Option<u64> {
         let limit = *self.resources.limits.get("memory")?;
         let usual = self.limit_without_tiny_values(self.etcd.quota).unwrap_or(limit);
-        Some(heap(limit.min(usual), self.storage.in_memory()))
+        Some(heap_budget(limit.min(usual), self.storage.in_memory()))
     }
 }

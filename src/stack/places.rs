@@ -109,8 +109,8 @@ impl Places {
 
 /// Appends a key to a table's path, quoting the key if necessary.
 pub(super) fn join(table: &str, key: &str) -> String {
-    let bare = !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
-    match (table.is_empty(), bare) {
+    let is_bare = !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
+    match (table.is_empty(), is_bare) {
         (true, true) => key.to_owned(),
         (true, false) => format!("{key:?}"),
         (false, true) => format!("{table}.{key}"),

@@ -31,14 +31,14 @@ pub(super) fn resolve(mut schema: &Value) -> &Value {
 /// Returns the schema of a stack file, in JSON Schema's draft 7.
 pub fn schema() -> Value {
     let schema = SchemaSettings::draft07()
-        .with_transform(RecursiveTransform(without_null))
+        .with_transform(RecursiveTransform(simplify_for_editors))
         .into_generator()
         .into_root_schema_for::<StackFile>()
         .to_value();
     crate::value::canonical::head_first(schema)
 }
 
-fn without_null(schema: &mut Schema) {
+fn simplify_for_editors(schema: &mut Schema) {
     let Some(object) = schema.as_object_mut() else { return };
     if let Some(Value::Array(types)) = object.get_mut("type") {
         types.retain(|name| name != "null");
@@ -50,8 +50,8 @@ fn without_null(schema: &mut Schema) {
     if let Some(Value::Array(choices)) = object.get_mut("enum") {
         choices.retain(|choice| !choice.is_null());
     }
-    without_null_choice(object);
-    one_list_of_choices(object);
+    remove_null_choice(object);
+    convert_one_of_to_enum(object);
     // Editors do not know the formats that are generated for Rust's integers, so express `int32` as a range.
     if object.remove("format").is_some_and(|format| format == "int32") {
         object.entry("minimum").or_insert(i32::MIN.into());
@@ -59,7 +59,7 @@ fn without_null(schema: &mut Schema) {
     }
 }
 
-fn without_null_choice(object: &mut Map<String, Value>) {
+fn remove_null_choice(object: &mut Map<String, Value>) {
     let Some(Value::Array(mut choices)) = object.remove("anyOf") else { return };
     choices.retain(|choice| choice["type"] != "null");
     // Draft 7 ignores the siblings of a `$ref`, so a single remaining choice stays wrapped in an `allOf`.
@@ -68,7 +68,7 @@ fn without_null_choice(object: &mut Map<String, Value>) {
 }
 
 /// Converts a `oneOf` of constants to an `enum`. Otherwise editors report an invalid value once per constant.
-fn one_list_of_choices(object: &mut Map<String, Value>) {
+fn convert_one_of_to_enum(object: &mut Map<String, Value>) {
     let Some(choices) = object.get("oneOf").and_then(Value::as_array) else { return };
     let names: Option<Vec<Value>> = choices.iter().map(|choice| choice.get("const").cloned()).collect();
     if let Some(names) = names {

@@ -6,13 +6,13 @@
 use serde_json::{Value, json};
 
 use super::{
-    Checked, Finding, Findings, Places, check, checked,
-    finding::{Finder, holds},
+    Checked, Finding, Findings, Places, check, validate_tree,
+    finding::{Finder, path_contains},
     merged, walk,
 };
 
 /// The keys that a shared file cannot set, each with the help text for its error.
-const OF_ONE_STACK: [(&str, &str); 3] = [
+const UNSHAREABLE_KEYS: [(&str, &str); 3] = [
     ("extends", "list all shared files in `extends` of the stack file"),
     ("stack.name", "set it in each stack file"),
     ("inherited", "set it in the stack file of the adopted cluster"),
@@ -77,7 +77,7 @@ pub fn is_shared(file_name: &str, text: impl FnOnce() -> Option<String>) -> bool
 /// Guesses whether an invalid stack file was meant to set `stack.wave`, directly or through a shared file. Returns
 /// true if in doubt.
 pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>) -> bool {
-    let says_so = |text: &str| {
+    let mentions_wave = |text: &str| {
         let (_, finder) = walk::walk("", text);
         let mut keys = finder.places.keys.keys().filter_map(|key| key.strip_prefix("stack."));
         // Search the raw lines too, because a syntax error can hide keys from the parser.
@@ -86,13 +86,13 @@ pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>
     };
     let (tree, finder) = walk::walk("", text);
     let mut paths = tree["extends"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    let may_give =
-        |path: &str| is_well_named(path).and_then(|()| read(path)).map_or(true, |one| says_so(&one.text));
+    let may_set_wave =
+        |path: &str| require_shared_file_path(path).and_then(|()| read(path)).map_or(true, |shared| mentions_wave(&shared.text));
     // If no key could be parsed at all, we cannot rule out a wave.
     finder.places.keys.is_empty()
-        || says_so(text)
+        || mentions_wave(text)
         || finder.given("extends") && !tree["extends"].is_array()
-        || paths.any(may_give)
+        || paths.any(may_set_wave)
 }
 
 fn has_shared_name(file_name: &str) -> bool {
@@ -108,41 +108,41 @@ pub fn parse_extended(
     text: &str,
     read: impl Fn(&str) -> Result<Shared, Unusable>,
 ) -> Result<Extended, Findings> {
-    fits(name, text)?;
+    require_fits_in_journal(name, text)?;
     let (tree, mut finder) = walk::walk(name, text);
     if !finder.given("extends") {
-        let checked = checked(tree.clone(), finder, text)?;
+        let checked = validate_tree(tree.clone(), finder, text)?;
         return Ok(Extended { text: text.to_owned(), checked, tree });
     }
     let paths = tree["extends"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let mut layers: Vec<Layer> = Vec::new();
     for (index, path) in paths.enumerate() {
         let is_new = |shared: &Shared| layers.iter().all(|(_, known)| known.places.file != shared.name);
-        match is_well_named(path).and_then(|()| read(path)) {
-            Ok(shared) if is_new(&shared) => layers.push(layer(&shared)),
-            Ok(_) => refuse(&mut finder, index, path, Unusable::new("it is listed twice", "list it once")),
-            Err(why) => refuse(&mut finder, index, path, why),
+        match require_shared_file_path(path).and_then(|()| read(path)) {
+            Ok(shared) if is_new(&shared) => layers.push(parse_shared_file(&shared)),
+            Ok(_) => report_unusable_file(&mut finder, index, path, Unusable::new("it is listed twice", "list it once")),
+            Err(why) => report_unusable_file(&mut finder, index, path, why),
         }
     }
-    let has_all = finder.right(&["extends"]);
+    let has_read_all_files = finder.right(&["extends"]);
     layers.push((tree, finder));
     // If a file is unreadable or has syntax errors, skip the checks for missing and conflicting keys. That file may
     // set or override them.
-    if !has_all || layers.iter().any(|(_, finder)| finder.found.iter().any(|one| one.key.is_empty())) {
-        layers.iter_mut().for_each(|(_, finder)| finder.found.retain(|one| !is_missing_key(one)));
-        return Err(Findings { all: findings(layers) });
+    if !has_read_all_files || layers.iter().any(|(_, finder)| finder.found.iter().any(|finding| finding.key.is_empty())) {
+        layers.iter_mut().for_each(|(_, finder)| finder.found.retain(|finding| !is_missing_key(finding)));
+        return Err(Findings { all: collect_findings(layers) });
     }
     let extended = merge(name, layers)?;
-    fits(name, &extended.text).map(|()| extended)
+    require_fits_in_journal(name, &extended.text).map(|()| extended)
 }
 
-fn fits(name: &str, text: &str) -> Result<(), Findings> {
+fn require_fits_in_journal(name: &str, text: &str) -> Result<(), Findings> {
     walk::too_large(name, text).map_or(Ok(()), |finding| Err(Findings { all: vec![finding] }))
 }
 
 /// Requires a relative path to a file named `_*.toml`. If any name were allowed, `extends` could make an error
 /// message quote a file that holds credentials.
-fn is_well_named(path: &str) -> Result<(), Unusable> {
+fn require_shared_file_path(path: &str) -> Result<(), Unusable> {
     if path.starts_with('/') || path.contains('\\') {
         let help = "start at the folder of this file, as in \"../_company.toml\"";
         return Err(Unusable::new("it is not a relative path with `/`", help));
@@ -154,16 +154,16 @@ fn is_well_named(path: &str) -> Result<(), Unusable> {
     Ok(())
 }
 
-fn refuse(finder: &mut Finder, index: usize, path: &str, Unusable { why, help }: Unusable) {
+fn report_unusable_file(finder: &mut Finder, index: usize, path: &str, Unusable { why, help }: Unusable) {
     let message = format!("cannot extend `{}`", path.escape_debug());
     finder.error("stack::extends", &format!("extends[{index}]"), message).label(why).help(help);
 }
 
-fn layer(Shared { name, text }: &Shared) -> Layer {
+fn parse_shared_file(Shared { name, text }: &Shared) -> Layer {
     let (mut tree, mut finder) = walk::walk(name, text);
-    for (key, help) in OF_ONE_STACK {
+    for (key, help) in UNSHAREABLE_KEYS {
         if finder.given(key) {
-            finder.found.retain(|one| !holds(key, &one.key));
+            finder.found.retain(|finding| !path_contains(key, &finding.key));
             let message = format!("a shared file cannot set `{key}`");
             finder.key_error("stack::not_shared", key, message).label("only for a stack file").help(help);
         }
@@ -189,22 +189,22 @@ fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
     let file_of = |key: &str| places.file_of(places.nearest_key(key).unwrap_or(key));
     for (_, Finder { found, places: own, .. }) in &mut layers {
         // Report a missing key only if no file sets it, and only in the last file that has its table.
-        found.retain(|one| {
-            !is_missing_key(one) || !places.keys.contains_key(&one.key) && file_of(&one.key) == own.file
+        found.retain(|finding| {
+            !is_missing_key(finding) || !places.keys.contains_key(&finding.key) && file_of(&finding.key) == own.file
         });
     }
     let known: Vec<Finding> = layers.iter().flat_map(|(_, finder)| finder.found.clone()).collect();
     let (_, last) = layers.last().expect("the stack file is a layer");
-    let (count, mut whole) = (known.len(), Finder::merged(places.clone(), last, known));
-    let stack = check::check(walk::typed(tree.clone()), &mut whole);
-    for finding in whole.found.split_off(count) {
-        let its = layers.iter_mut().rfind(|(_, finder)| finder.places.file == file_of(&finding.key));
-        its.expect("each key is from a layer").1.adopt(finding);
+    let (count, mut merged_finder) = (known.len(), Finder::merged(places.clone(), last, known));
+    let stack = check::check(walk::to_stack_file(tree.clone()), &mut merged_finder);
+    for finding in merged_finder.found.split_off(count) {
+        let source_layer = layers.iter_mut().rfind(|(_, finder)| finder.places.file == file_of(&finding.key));
+        source_layer.expect("each key is from a layer").1.add_from_merged(finding);
     }
-    let checked = Checked::unless_wrong(stack, findings(layers), places)?;
+    let checked = Checked::from_findings(stack, collect_findings(layers), places)?;
     Ok(Extended { text: merged::text(&tree), checked, tree })
 }
 
-fn findings(layers: Vec<Layer>) -> Vec<Finding> {
+fn collect_findings(layers: Vec<Layer>) -> Vec<Finding> {
     layers.into_iter().flat_map(|(_, finder)| finder.finish().0).collect()
 }

@@ -11,16 +11,16 @@ pub(super) type Rule = fn(&str) -> Result<(), String>;
 
 /// Validates an RFC 1123 DNS label, such as the name of a namespace.
 pub(super) fn dns_label(text: &str, longest: usize) -> Result<(), String> {
-    within(text, longest)?;
+    require_length(text, longest)?;
     let allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-    only(text, "a-z, 0-9 and `-`", allowed)?;
+    require_characters(text, "a-z, 0-9 and `-`", allowed)?;
     let edge = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
-    edges(text, edge, "a lower-case letter or a digit")
+    require_first_and_last(text, edge, "a lower-case letter or a digit")
 }
 
 /// Validates a dot-separated list of DNS labels, such as the name of a Secret.
 pub(super) fn dns_subdomain(text: &str) -> Result<(), String> {
-    within(text, 253)?;
+    require_length(text, 253)?;
     text.split('.').try_for_each(|label| match label {
         "" => Err("must not have two dots in a row, or a dot at either end".to_owned()),
         label => dns_label(label, 63),
@@ -54,28 +54,28 @@ pub(super) fn label_value(text: &str) -> Result<(), String> {
 
 fn label_text(text: &str) -> Result<(), String> {
     identifier(text, 63)?;
-    edges(text, |c| c.is_ascii_alphanumeric(), "a letter or a digit")
+    require_first_and_last(text, |c| c.is_ascii_alphanumeric(), "a letter or a digit")
 }
 
 /// Validates an image name that must not have a tag or digest.
 pub(super) fn image_repository(text: &str) -> Result<(), String> {
-    within(text, 255)?;
+    require_length(text, 255)?;
     require(!text.contains("://"), "must not start with a scheme such as `https://`")?;
     require(!text.contains('@'), "put the digest in `image.digest`")?;
     let path = text.split_once('/').map_or(text, |(_, path)| path);
     require(!path.contains(':'), "put the tag in `image.tag`")?;
-    only(text, "a-z, 0-9, `-`, `_`, `.` and `/`", |c| {
+    require_characters(text, "a-z, 0-9, `-`, `_`, `.` and `/`", |c| {
         c.is_ascii_lowercase() || c.is_ascii_digit() || "-_./:".contains(c)
     })?;
-    let has_gap = text.split('/').any(str::is_empty);
-    require(!has_gap, "must not have two slashes in a row, or a slash at either end")
+    let has_empty_segment = text.split('/').any(str::is_empty);
+    require(!has_empty_segment, "must not have two slashes in a row, or a slash at either end")
 }
 
 /// Validates a full image reference, which may include a tag or digest.
 pub(super) fn image(text: &str) -> Result<(), String> {
     require(!text.contains("://"), "must not start with a scheme such as `https://`")?;
-    within(text, 512)?;
-    only(text, "a name such as `registry.example/etcdctl-stack:1`", |c| {
+    require_length(text, 512)?;
+    require_characters(text, "a name such as `registry.example/etcdctl-stack:1`", |c| {
         c.is_ascii_alphanumeric() || "-_./:@+[]".contains(c)
     })
 }
@@ -88,7 +88,7 @@ pub(super) fn image_tag(text: &str) -> Result<(), String> {
 /// Validates an image digest: `sha256:` followed by 64 hex digits.
 pub(super) fn image_digest(text: &str) -> Result<(), String> {
     let digits = text.strip_prefix("sha256:").ok_or("must start with `sha256:`")?;
-    only(digits, "0-9 and a-f", |c| c.is_ascii_digit() || ('a'..='f').contains(&c))?;
+    require_characters(digits, "0-9 and a-f", |c| c.is_ascii_digit() || ('a'..='f').contains(&c))?;
     require(digits.len() == 64, &format!("has {} digits after `sha256:`, not 64", digits.len()))
 }
 
@@ -122,30 +122,30 @@ pub(super) fn absolute_path(text: &str) -> Result<(), String> {
 
 /// Parses a duration such as `100ms`, `60s` or `1h30m` into milliseconds.
 pub(super) fn milliseconds(text: &str) -> Result<u64, String> {
-    let wrong = || "write a number and a unit: ms, s, m or h".to_owned();
+    let invalid = || "write a number and a unit: ms, s, m or h".to_owned();
     let (mut rest, mut sum) = (text, 0_u64);
     while !rest.is_empty() {
-        let digits = rest.find(|c: char| !c.is_ascii_digit()).ok_or_else(wrong)?;
-        let number: u64 = rest[..digits].parse().map_err(|_| wrong())?;
+        let digits = rest.find(|c: char| !c.is_ascii_digit()).ok_or_else(invalid)?;
+        let number: u64 = rest[..digits].parse().map_err(|_| invalid())?;
         rest = &rest[digits..];
         let (unit, factor) = [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000)]
             .into_iter()
             .find(|(unit, _)| {
                 rest.strip_prefix(unit).is_some_and(|next| !next.starts_with(char::is_alphabetic))
             })
-            .ok_or_else(wrong)?;
+            .ok_or_else(invalid)?;
         rest = &rest[unit.len()..];
-        sum = number.checked_mul(factor).and_then(|part| sum.checked_add(part)).ok_or_else(wrong)?;
+        sum = number.checked_mul(factor).and_then(|part| sum.checked_add(part)).ok_or_else(invalid)?;
     }
-    if text.is_empty() { Err(wrong()) } else { Ok(sum) }
+    if text.is_empty() { Err(invalid()) } else { Ok(sum) }
 }
 
 fn identifier(text: &str, longest: usize) -> Result<(), String> {
-    within(text, longest)?;
-    only(text, "letters, digits, `-`, `_` and `.`", |c| c.is_ascii_alphanumeric() || "-_.".contains(c))
+    require_length(text, longest)?;
+    require_characters(text, "letters, digits, `-`, `_` and `.`", |c| c.is_ascii_alphanumeric() || "-_.".contains(c))
 }
 
-fn within(text: &str, longest: usize) -> Result<(), String> {
+fn require_length(text: &str, longest: usize) -> Result<(), String> {
     match text.chars().count() {
         0 => Err("must not be empty".to_owned()),
         length if length > longest => Err(format!("has {length} characters; the maximum is {longest}")),
@@ -153,7 +153,7 @@ fn within(text: &str, longest: usize) -> Result<(), String> {
     }
 }
 
-fn only(text: &str, what: &str, allowed: impl Fn(char) -> bool) -> Result<(), String> {
+fn require_characters(text: &str, what: &str, allowed: impl Fn(char) -> bool) -> Result<(), String> {
     match text.chars().find(|c| !allowed(*c)) {
         Some(c) => Err(format!("{}; use {what}", not_allowed(c))),
         None => Ok(()),
@@ -169,14 +169,14 @@ pub(super) fn not_allowed(c: char) -> String {
     }
 }
 
-fn edges(text: &str, allowed: impl Fn(char) -> bool, what: &str) -> Result<(), String> {
+fn require_first_and_last(text: &str, allowed: impl Fn(char) -> bool, what: &str) -> Result<(), String> {
     let fits = text.starts_with(&allowed) && text.ends_with(&allowed);
     require(fits, &format!("must start and end with {what}"))
 }
 
 /// Fails with the given reason unless the condition is true.
-pub(super) fn require(holds: bool, otherwise: &str) -> Result<(), String> {
-    if holds { Ok(()) } else { Err(otherwise.to_owned()) }
+pub(super) fn require(condition: bool, reason: &str) -> Result<(), String> {
+    if condition { Ok(()) } else { Err(reason.to_owned()) }
 }
 
 #[cfg(test)]
@@ -184,7 +184,7 @@ mod tests {
     use super::*;
 
     /// Returns the texts that a rule refuses.
-    fn refused<'t>(rule: impl Fn(&str) -> Result<(), String>, texts: &[&'t str]) -> Vec<&'t str> {
+    fn rejected_by<'t>(rule: impl Fn(&str) -> Result<(), String>, texts: &[&'t str]) -> Vec<&'t str> {
         texts.iter().copied().filter(|text| rule(text).is_err()).collect()
     }
 
@@ -192,26 +192,26 @@ mod tests {
     fn labels_follow_the_rules_of_kubernetes() {
         let long = "a".repeat(64);
         let texts = ["a", "A.b_c-1", "", "-a", "a-", "a b", "a/b", long.as_str()];
-        assert_eq!(refused(label_value, &texts), ["-a", "a-", "a b", "a/b", long.as_str()]);
+        assert_eq!(rejected_by(label_value, &texts), ["-a", "a-", "a b", "a/b", long.as_str()]);
         let texts = ["a", "example.com/a", "/a", "example.com/", "Example.com/a", "a/b/c"];
-        assert_eq!(refused(label_key, &texts), ["/a", "example.com/", "Example.com/a", "a/b/c"]);
+        assert_eq!(rejected_by(label_key, &texts), ["/a", "example.com/", "Example.com/a", "a/b/c"]);
         assert_eq!(label_key("a/b/c"), Err("only one `/` is allowed".to_owned()));
     }
 
     #[test]
     fn names_are_dns_labels() {
         let texts = ["a", "a-b", "1a", "a.b", "A", "-a", "a-", "", "ä"];
-        assert_eq!(refused(|text| dns_label(text, 63), &texts), ["a.b", "A", "-a", "a-", "", "ä"]);
+        assert_eq!(rejected_by(|text| dns_label(text, 63), &texts), ["a.b", "A", "-a", "a-", "", "ä"]);
         let texts = ["a.b", "*.a.b", "*", "a.*.b", "a..b", "10.0.0.1", "::1"];
-        assert_eq!(refused(certificate_dns_name, &texts), ["*", "a.*.b", "a..b", "10.0.0.1", "::1"]);
+        assert_eq!(rejected_by(certificate_dns_name, &texts), ["*", "a.*.b", "a..b", "10.0.0.1", "::1"]);
     }
 
     #[test]
-    fn an_image_name_has_no_tag_or_digest() {
+    fn image_repository_rejects_tags_and_digests() {
         let texts =
             ["etcd", "localhost:5000/etcd", "a.b/c/d", "a/b:tag", "a@sha256:0", "https://a/b", "a//b", "A/b"];
         assert_eq!(
-            refused(image_repository, &texts),
+            rejected_by(image_repository, &texts),
             ["a/b:tag", "a@sha256:0", "https://a/b", "a//b", "A/b"]
         );
     }
@@ -220,15 +220,15 @@ mod tests {
     fn a_cidr_block_has_a_valid_prefix_length() {
         let texts =
             ["10.0.0.0/8", "::/0", "fd00::/128", "10.0.0.0", "10.0.0.0/33", "10.0.0/8", "::/129", "a/8"];
-        assert_eq!(refused(cidr, &texts), ["10.0.0.0", "10.0.0.0/33", "10.0.0/8", "::/129", "a/8"]);
+        assert_eq!(rejected_by(cidr, &texts), ["10.0.0.0", "10.0.0.0/33", "10.0.0/8", "::/129", "a/8"]);
     }
 
     #[test]
-    fn a_duration_is_numbers_with_units() {
+    fn durations_require_whole_numbers_with_units() {
         let read = ["0s", "100ms", "60s", "1m", "1h30m", "1h1ms"].map(|text| milliseconds(text).ok());
         assert_eq!(read, [0, 100, 60_000, 60_000, 5_400_000, 3_600_001].map(Some));
         let texts =
             ["", "1", "s", "1 s", "1.5s", "-1s", "1d", "1mss", "99999999999999999999h", "9999999999999999h"];
-        assert_eq!(refused(|text| milliseconds(text).map(|_| ()), &texts), texts);
+        assert_eq!(rejected_by(|text| milliseconds(text).map(|_| ()), &texts), texts);
     }
 }

@@ -11,11 +11,11 @@ use toml::{
 };
 
 use super::{
-    broken::{Broken, Mistake},
+    broken::{MalformedFile, SyntaxError},
     file::StackFile,
     finding::{Finder, Finding},
     invisible,
-    mask::{masked, secret},
+    mask::{masked, is_secret},
     places::{Lines, Place, Places, join},
     schema::{SCHEMA, resolve},
     source::NamedText,
@@ -35,49 +35,49 @@ pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
 /// Parses a file and checks it against the schema. Returns the valid keys as JSON, along with the findings.
 pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
     // Treat a lone CR as a line break. Otherwise the file would be one line, and masking would miss its secrets.
-    let lone_return = invisible::lone_returns(text).next();
+    let lone_return = invisible::lone_carriage_returns(text).next();
     let text = &*with_line_feeds(text);
     let (tree, syntax_errors) = DeTable::parse_recoverable(text);
-    if let Some(finder) = syntax_errors.first().and_then(|_| super::yaml::mistaken(name, text)) {
+    if let Some(finder) = syntax_errors.first().and_then(|_| super::yaml::detect_yaml(name, text)) {
         return (walk(name, "").0, finder);
     }
-    let mut recorder = Recorder { text, lines: Lines::of(text), keys: BTreeMap::new() };
+    let mut recorder = PositionRecorder { text, lines: Lines::of(text), keys: BTreeMap::new() };
     recorder.table("", tree.get_ref());
-    let Recorder { lines, keys, .. } = recorder;
+    let PositionRecorder { lines, keys, .. } = recorder;
     let places = Places { file: name.to_owned(), keys, shared: BTreeMap::new() };
-    let whole = syntax_errors.is_empty();
-    let masked = masked(text, &places, whole);
+    let is_valid_toml = syntax_errors.is_empty();
+    let masked = masked(text, &places, is_valid_toml);
     let mut finder = Finder::new(places.clone(), NamedText::new(name, masked.clone(), lines.clone()));
-    let mistakes: Vec<Mistake> = syntax_errors
+    let errors: Vec<SyntaxError> = syntax_errors
         .iter()
-        .map(|error| (within(text, error.span().unwrap_or(0..0)), error.message().to_owned()))
+        .map(|error| (visible_span(text, error.span().unwrap_or(0..0)), error.message().to_owned()))
         .collect();
-    Broken { text, masked: &masked, lines: &lines, places: &places }.report(&mistakes, &mut finder);
+    MalformedFile { text, masked: &masked, lines: &lines, places: &places }.report(&errors, &mut finder);
     if let Some(at) = lone_return {
         finder
             .syntax(at..at + 1, "a line ends with only a carriage return (CR), which TOML does not allow")
             .label("the first such line")
             .help("save the file with LF or CRLF line endings");
     }
-    let mut walk = Walk { text, finder, whole };
+    let mut walk = SchemaValidator { text, finder, is_valid_toml };
     let tree = walk.table("", &SCHEMA, tree.get_ref());
     (tree, walk.finder)
 }
 
 /// Deserializes a tree that `walk` returned, or a merge of several such trees.
-pub(super) fn typed(tree: Value) -> StackFile {
+pub(super) fn to_stack_file(tree: Value) -> StackFile {
     serde_json::from_value(tree).expect("the walk left out what the schema refuses")
 }
 
 /// Replaces each lone CR with LF. Byte offsets do not change.
 fn with_line_feeds(text: &str) -> String {
-    let mut mended = text.to_owned();
-    invisible::lone_returns(text).for_each(|at| mended.replace_range(at..=at, "\n"));
-    mended
+    let mut normalized = text.to_owned();
+    invisible::lone_carriage_returns(text).for_each(|at| normalized.replace_range(at..=at, "\n"));
+    normalized
 }
 
 /// Clamps a span to the text, and widens an empty span to one character so that there is something to underline.
-fn within(text: &str, span: Range<usize>) -> Range<usize> {
+fn visible_span(text: &str, span: Range<usize>) -> Range<usize> {
     let start = span.start.min(text.len());
     if span.end > start || start == text.len() {
         return start..span.end.clamp(start, text.len());
@@ -86,13 +86,13 @@ fn within(text: &str, span: Range<usize>) -> Range<usize> {
 }
 
 /// Records where each key is.
-struct Recorder<'t> {
+struct PositionRecorder<'t> {
     text: &'t str,
     lines: Lines,
     keys: BTreeMap<String, Place>,
 }
 
-impl Recorder<'_> {
+impl PositionRecorder<'_> {
     fn table(&mut self, path: &str, table: &DeTable<'_>) {
         for (key, value) in table {
             self.value(join(path, key.get_ref()), key.span(), value);
@@ -114,31 +114,31 @@ impl Recorder<'_> {
     }
 }
 
-struct Walk<'a> {
+struct SchemaValidator<'a> {
     text: &'a str,
     finder: Finder,
     /// Whether the file parsed without errors. If not, a key that seems to be missing may just be unparsed.
-    whole: bool,
+    is_valid_toml: bool,
 }
 
-impl<'a> Walk<'a> {
+impl<'a> SchemaValidator<'a> {
     /// Converts a value to JSON. If the value does not match the schema, reports it and returns `None`.
     fn value(&mut self, path: &str, schema: &'a Value, value: &Spanned<DeValue<'_>>) -> Option<Value> {
         let schema = resolve(schema);
         let got = value.get_ref();
         let wanted = schema["type"].as_str().unwrap_or("string");
         if !has_type(got, wanted) {
-            self.wrong_type(path, schema, got);
+            self.report_wrong_type(path, schema, got);
             return None;
         }
         match got {
             DeValue::Table(table) => {
-                self.newer_syntax(path, table, value.span());
+                self.warn_about_toml_1_1(path, table, value.span());
                 Some(self.table(path, schema, table))
             }
-            DeValue::Array(items) => self.items(path, &schema["items"], items.iter()),
-            DeValue::Integer(_) | DeValue::Float(_) => self.integer(path, schema, got),
-            DeValue::String(text) => self.text(path, schema, text),
+            DeValue::Array(items) => self.check_items(path, &schema["items"], items.iter()),
+            DeValue::Integer(_) | DeValue::Float(_) => self.check_integer(path, schema, got),
+            DeValue::String(text) => self.check_string(path, schema, text),
             DeValue::Boolean(value) => Some(json!(value)),
             DeValue::Datetime(_) => None,
         }
@@ -146,9 +146,9 @@ impl<'a> Walk<'a> {
 
     /// Warns about a line break or trailing comma in an inline table. We accept both, but TOML 1.0 does not, so
     /// most editors mark them as errors.
-    fn newer_syntax(&mut self, path: &str, table: &DeTable<'_>, span: Range<usize>) {
+    fn warn_about_toml_1_1(&mut self, path: &str, table: &DeTable<'_>, span: Range<usize>) {
         let inline = self.text.get(span.clone()).is_some_and(|text| text.starts_with('{'));
-        if !inline || !self.whole {
+        if !inline || !self.is_valid_toml {
             return;
         }
         let mut starts: Vec<usize> = table.iter().map(|(key, _)| key.span().start).collect();
@@ -165,42 +165,42 @@ impl<'a> Walk<'a> {
         }
     }
 
-    fn items<'v>(
+    fn check_items<'v>(
         &mut self,
         path: &str,
         schema: &'a Value,
         items: impl Iterator<Item = &'v Spanned<DeValue<'v>>>,
     ) -> Option<Value> {
-        let each: Vec<Option<Value>> = items
+        let checked_items: Vec<Option<Value>> = items
             .enumerate()
             .map(|(index, item)| self.value(&format!("{path}[{index}]"), schema, item))
             .collect();
         // Drop the whole list if any item is invalid. Dropping only that item would shift the others' indexes.
-        each.into_iter().collect::<Option<Vec<Value>>>().map(Value::Array)
+        checked_items.into_iter().collect::<Option<Vec<Value>>>().map(Value::Array)
     }
 
     fn table(&mut self, path: &str, schema: &'a Value, table: &DeTable<'_>) -> Value {
-        let (mut right, mut meant) = (Map::new(), Vec::new());
+        let (mut valid, mut suggested_keys) = (Map::new(), Vec::new());
         for (key, value) in table {
             let name = key.get_ref().as_ref();
             let path = join(path, name);
             let known = schema["properties"].get(name).or(Some(&schema["additionalProperties"]));
             match known.filter(|schema| schema.is_object()) {
                 Some(schema) => {
-                    right.extend(self.value(&path, schema, value).map(|value| (name.to_owned(), value)))
+                    valid.extend(self.value(&path, schema, value).map(|value| (name.to_owned(), value)))
                 }
-                None => meant.extend(self.unknown_key(&path, name, schema)),
+                None => suggested_keys.extend(self.report_unknown_key(&path, name, schema)),
             }
         }
-        if self.whole {
-            self.missing_keys(path, schema, table, &meant);
+        if self.is_valid_toml {
+            self.report_missing_keys(path, schema, table, &suggested_keys);
         }
-        Value::Object(right)
+        Value::Object(valid)
     }
 
     /// Reports an unknown key. If it looks like a typo, returns the key that was probably intended.
-    fn unknown_key(&mut self, path: &str, name: &str, schema: &'a Value) -> Option<&'a str> {
-        let known = keys(schema);
+    fn report_unknown_key(&mut self, path: &str, name: &str, schema: &'a Value) -> Option<&'a str> {
+        let known = allowed_keys(schema);
         let near = if path == "cluster.replicas" { Some("members") } else { nearest(name, &known) };
         let (label, help) = match near {
             None if name == "extends" => {
@@ -212,7 +212,7 @@ impl<'a> Walk<'a> {
                 ("not supported".to_owned(), Some(why.to_owned()))
             }
             Some(near) => (format!("did you mean `{near}`?"), None),
-            None => ("no such key".to_owned(), Some(format!("valid keys: {}", listed(&known)))),
+            None => ("no such key".to_owned(), Some(format!("valid keys: {}", backquoted_list(&known)))),
         };
         let finding =
             self.finder.key_error("stack::unknown_key", path, format!("unknown key `{path}`")).label(label);
@@ -221,9 +221,9 @@ impl<'a> Walk<'a> {
     }
 
     /// Reports missing required keys, except those already suggested as the fix for a typo.
-    fn missing_keys(&mut self, path: &str, schema: &'a Value, table: &DeTable<'_>, meant: &[&str]) {
+    fn report_missing_keys(&mut self, path: &str, schema: &'a Value, table: &DeTable<'_>, suggested_keys: &[&str]) {
         for name in schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str) {
-            if !meant.contains(&name) && table.iter().all(|(key, _)| key.get_ref() != name) {
+            if !suggested_keys.contains(&name) && table.iter().all(|(key, _)| key.get_ref() != name) {
                 let key = join(path, name);
                 let table = resolve(&schema["properties"][name])["type"] == "object";
                 let (message, help) = if table {
@@ -239,19 +239,19 @@ impl<'a> Walk<'a> {
         }
     }
 
-    fn wrong_type(&mut self, path: &str, schema: &Value, got: &DeValue<'_>) {
+    fn report_wrong_type(&mut self, path: &str, schema: &Value, got: &DeValue<'_>) {
         let wanted = schema["type"].as_str().unwrap_or("string");
-        let choices = choices(schema);
-        let (wanted_word, got_word) = (toml_word(wanted), toml_word(got.type_str()));
+        let choices = allowed_values(schema);
+        let (wanted_word, got_word) = (describe_type(wanted), describe_type(got.type_str()));
         let message = format!("`{path}` must be {wanted_word}, not {got_word}");
         let finding =
             self.finder.error("stack::wrong_type", path, message).label(format!("this is {got_word}"));
         finding.help = match got {
-            _ if secret(path) => None,
+            _ if is_secret(path) => None,
             _ if wanted == "object" => {
-                let known = keys(schema);
+                let known = allowed_keys(schema);
                 (!known.is_empty())
-                    .then(|| format!("write a table `[{path}]`; valid keys: {}", listed(&known)))
+                    .then(|| format!("write a table `[{path}]`; valid keys: {}", backquoted_list(&known)))
             }
             _ if !choices.is_empty() => {
                 let quoted: Vec<String> = choices.iter().map(|choice| format!("{choice:?}")).collect();
@@ -264,7 +264,7 @@ impl<'a> Walk<'a> {
                 Some(format!("write it without quotes: {text}"))
             }
             DeValue::Integer(number) if wanted == "string" => {
-                let unit = unit(path, number.as_str());
+                let unit = guess_unit(path, number.as_str());
                 Some(format!(
                     "write it in quotes{}: \"{number}{unit}\"",
                     if unit.is_empty() { "" } else { ", with a unit" }
@@ -281,8 +281,8 @@ impl<'a> Walk<'a> {
         };
     }
 
-    fn integer(&mut self, path: &str, schema: &Value, value: &DeValue<'_>) -> Option<Value> {
-        let (number, radix) = whole(value)?;
+    fn check_integer(&mut self, path: &str, schema: &Value, value: &DeValue<'_>) -> Option<Value> {
+        let (number, radix) = integer_digits(value)?;
         let parsed = i64::from_str_radix(&number.replace('_', ""), radix).ok();
         let (low, high) = (schema["minimum"].as_i64(), schema["maximum"].as_i64());
         let fits = |n: &i64| low.is_none_or(|low| *n >= low) && high.is_none_or(|high| *n <= high);
@@ -299,8 +299,8 @@ impl<'a> Walk<'a> {
         None
     }
 
-    fn text(&mut self, path: &str, schema: &Value, text: &str) -> Option<Value> {
-        let choices = choices(schema);
+    fn check_string(&mut self, path: &str, schema: &Value, text: &str) -> Option<Value> {
+        let choices = allowed_values(schema);
         if choices.is_empty() || choices.contains(&text) {
             return Some(json!(text));
         }
@@ -309,13 +309,13 @@ impl<'a> Walk<'a> {
         self.finder
             .error("stack::unknown_choice", path, format!("`{path}` cannot be {text:?}"))
             .label(label)
-            .help(format!("choose one of {}", listed(&choices)));
+            .help(format!("choose one of {}", backquoted_list(&choices)));
         None
     }
 }
 
 /// Returns the digits and radix of a whole number. Accepts floats too, because Helm renders the value 3 as `3.0`.
-fn whole(value: &DeValue<'_>) -> Option<(String, u32)> {
+fn integer_digits(value: &DeValue<'_>) -> Option<(String, u32)> {
     match value {
         DeValue::Integer(number) => Some((number.as_str().to_owned(), number.radix())),
         DeValue::Float(number) => {
@@ -328,7 +328,7 @@ fn whole(value: &DeValue<'_>) -> Option<(String, u32)> {
 
 fn has_type(value: &DeValue<'_>, wanted: &str) -> bool {
     match wanted {
-        "integer" => whole(value).is_some(),
+        "integer" => integer_digits(value).is_some(),
         "boolean" => value.is_bool(),
         "array" => value.is_array(),
         "object" => value.is_table(),
@@ -337,20 +337,20 @@ fn has_type(value: &DeValue<'_>, wanted: &str) -> bool {
 }
 
 /// Guesses the unit for a number that lacks one. A large size gets no unit, because it is probably in bytes.
-fn unit(path: &str, number: &str) -> &'static str {
-    let small = number.parse().is_ok_and(|number: u64| number < 1 << 20);
+fn guess_unit(path: &str, number: &str) -> &'static str {
+    let is_small = number.parse().is_ok_and(|number: u64| number < 1 << 20);
     match path {
         "etcd.heartbeat" | "etcd.election_timeout" => "ms",
         "etcd.auto_compaction" => "h",
-        "storage.size" | "etcd.quota" if small => "Gi",
-        "etcd.max_request" if small => "Mi",
-        _ if small && (path.ends_with(".memory") || path.ends_with(".ephemeral-storage")) => "Gi",
+        "storage.size" | "etcd.quota" if is_small => "Gi",
+        "etcd.max_request" if is_small => "Mi",
+        _ if is_small && (path.ends_with(".memory") || path.ends_with(".ephemeral-storage")) => "Gi",
         _ => "",
     }
 }
 
 /// Converts a JSON Schema or TOML type name to a phrase for an error message.
-fn toml_word(name: &str) -> &'static str {
+fn describe_type(name: &str) -> &'static str {
     match name {
         "integer" => "an integer",
         "boolean" => "a boolean",
@@ -363,11 +363,11 @@ fn toml_word(name: &str) -> &'static str {
 }
 
 /// Returns the keys that a table's schema defines.
-fn keys(schema: &Value) -> Vec<&str> {
+fn allowed_keys(schema: &Value) -> Vec<&str> {
     schema["properties"].as_object().into_iter().flatten().map(|(key, _)| key.as_str()).collect()
 }
 
-fn choices(schema: &Value) -> Vec<&str> {
+fn allowed_values(schema: &Value) -> Vec<&str> {
     schema["enum"].as_array().into_iter().flatten().filter_map(Value::as_str).collect()
 }
 
@@ -379,6 +379,6 @@ pub(super) fn nearest<'n>(word: &str, names: &[&'n str]) -> Option<&'n str> {
     close.min_by_key(|name| distance(name)).copied()
 }
 
-fn listed(names: &[&str]) -> String {
+fn backquoted_list(names: &[&str]) -> String {
     names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
 }

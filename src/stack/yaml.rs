@@ -7,7 +7,7 @@ use super::{
 };
 
 /// Returns a `Finder` with a single error if the text starts with a YAML key and has no TOML table header.
-pub(super) fn mistaken(name: &str, text: &str) -> Option<Finder> {
+pub(super) fn detect_yaml(name: &str, text: &str) -> Option<Finder> {
     let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim).enumerate();
     let (number, first) =
         lines.find(|(_, line)| !line.is_empty() && !line.starts_with(['#', '%']) && *line != "---")?;
@@ -21,7 +21,7 @@ pub(super) fn mistaken(name: &str, text: &str) -> Option<Finder> {
     let (span, lines) = (number..shown.len(), Lines::of(&shown));
     let places = Places { file: name.to_owned(), ..Places::default() };
     let mut finder = Finder::new(places, NamedText::new(name, shown, lines));
-    finder.misread.push(0..number + 1);
+    finder.misparsed_lines.push(0..number + 1);
     finder.syntax(span, "this looks like YAML, but a stack file is TOML").label("TOML has `[table]` and `key = value`").help(
         "`etcdctl-stack init` writes a file to start from. With `--from VALUES --chart CHART`, it translates the \
          values of a Helm chart",

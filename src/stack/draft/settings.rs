@@ -18,31 +18,31 @@ pub fn etcd_rows(options: &mut Options) -> Vec<Row> {
     // With an unknown mode, the retention could be a duration or a revision count. We leave both options for
     // `other_options`, which lists them as not carried over.
     options.retain(|name, _| !is_known || name != "auto-compaction-mode");
-    let kept = is_known.then(|| options.remove("auto-compaction-retention")).flatten();
+    let retention_option = is_known.then(|| options.remove("auto-compaction-retention")).flatten();
     let mut take = |name: &str| options.remove(name);
     let mut rows = Vec::new();
-    let mut add = |key: &str, given: Option<(String, String)>, written: &dyn Fn(String) -> String| {
+    let mut add = |key: &str, given: Option<(String, String)>, to_toml: &dyn Fn(String) -> String| {
         let row =
-            |(value, from)| Row { key: key.to_owned(), value: written(value), from, note: String::new() };
+            |(value, from)| Row { key: key.to_owned(), value: to_toml(value), from, note: String::new() };
         rows.extend(given.map(row));
     };
     let milliseconds = |value: String| quoted(&format!("{value}ms"));
-    add("quota", take("quota-backend-bytes"), &bytes);
-    add("auto_compaction", kept, &|value| quoted(&retention(value, by_revision)));
+    add("quota", take("quota-backend-bytes"), &bytes_to_toml);
+    add("auto_compaction", retention_option, &|value| quoted(&auto_compaction_value(value, by_revision)));
     add("heartbeat", take("heartbeat-interval"), &milliseconds);
     add("election_timeout", take("election-timeout"), &milliseconds);
-    add("max_request", take("max-request-bytes"), &bytes);
+    add("max_request", take("max-request-bytes"), &bytes_to_toml);
     add("log_level", take("log-level"), &|value| quoted(&value));
     add("snapshot_count", take("snapshot-count"), &|value| value);
     rows
 }
 
-fn bytes(value: String) -> String {
+fn bytes_to_toml(value: String) -> String {
     quoted(&value.parse().map_or(value, |bytes| Quantity::from_bytes(bytes).to_string()))
 }
 
 /// Converts etcd's retention to a value for `etcd.auto_compaction`. In periodic mode, a bare number means hours.
-fn retention(value: String, by_revision: bool) -> String {
+fn auto_compaction_value(value: String, by_revision: bool) -> String {
     match value.as_str() {
         "0" | "" => "off".to_owned(),
         revisions if by_revision => format!("{revisions} revisions"),
@@ -54,7 +54,7 @@ fn retention(value: String, by_revision: bool) -> String {
 /// Converts the remaining options to rows, using their names in this etcd version. Also returns a reason for each
 /// option that cannot be imported.
 pub fn other_options(options: Options, version: Version) -> (Vec<Row>, Vec<String>) {
-    let (mut rows, mut left) = (Vec::new(), Vec::new());
+    let (mut rows, mut omitted) = (Vec::new(), Vec::new());
     for (name, (value, from)) in options {
         let key = match flag_known(version, &name) {
             _ if value.contains('$') => Err("it contains a variable".to_owned()),
@@ -70,8 +70,8 @@ pub fn other_options(options: Options, version: Version) -> (Vec<Row>, Vec<Strin
         };
         match key {
             Ok(key) => rows.push(Row { key, value: quoted(&value), from, note: String::new() }),
-            Err(why) => left.push(format!("{from}: {why}")),
+            Err(why) => omitted.push(format!("{from}: {why}")),
         }
     }
-    (rows, left)
+    (rows, omitted)
 }
