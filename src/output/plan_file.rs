@@ -122,21 +122,24 @@ impl Saved {
             None => "it contains no plan",
         };
         let hash = hash.ok_or_else(|| not_a_plan(reason_if_no_hash))?;
-        value.as_object_mut().map(|fields| fields.remove("sha256"));
+        if let Some(fields) = value.as_object_mut() {
+            fields.remove("sha256");
+        }
         if sha256(&value) != hash {
             return Err(Unreadable::Damaged("it has changed since it was saved".to_owned()));
         }
         earlier::translate(&mut value);
         let saved: Saved = serde_json::from_value(value).map_err(|error| {
-            match Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
-                true => Unreadable::Newer(version),
-                false => Unreadable::Damaged(error.to_string()),
+            if Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
+                Unreadable::Newer(version)
+            } else {
+                Unreadable::Damaged(error.to_string())
             }
         })?;
-        match saved.made().is_none_or(|made| made.plan.has_its_digest()) {
-            true => Ok(saved),
-            false => Err(Unreadable::Damaged("its digest does not match its plan".to_owned())),
+        if saved.made().is_some_and(|made| !made.plan.has_its_digest()) {
+            return Err(Unreadable::Damaged("its digest does not match its plan".to_owned()));
         }
+        Ok(saved)
     }
 
     /// Returns true if `text` may be a saved plan. Stack files are TOML, so they never start with `{`.

@@ -76,8 +76,13 @@ fn empties_a_member(step: &Step, claim: &str) -> bool {
 pub fn remark(step: &Step) -> Option<&'static str> {
     let is_down = |cost: &Cost| matches!(cost, Cost::Downtime { .. });
     let restarts = |cost: &Cost| matches!(cost, Cost::Restart { .. });
-    let downtime = step.costs.iter().any(is_down).then_some("DOWNTIME");
-    downtime.or_else(|| step.costs.iter().any(restarts).then_some("while one restarts"))
+    if step.costs.iter().any(is_down) {
+        Some("DOWNTIME")
+    } else if step.costs.iter().any(restarts) {
+        Some("while one restarts")
+    } else {
+        None
+    }
 }
 
 /// Summarizes the plan's impact in one line, such as `No restart. No data is deleted.`

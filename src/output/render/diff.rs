@@ -23,12 +23,12 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     let keys = plan.changes.iter().map(|change| &change.key).chain(deleted.iter().map(|claim| &claim.key));
     let longest = keys.map(|key| key.to_string().chars().count()).max().unwrap_or(0);
     // Labels such as "verified" form a column next to the names if there is room. Otherwise they go below.
-    let column = Some(longest).filter(|longest| longest + 15 <= style.width);
+    let column = if longest + 15 <= style.width { Some(longest) } else { None };
     let mut group_size = 1;
     for (index, change) in plan.changes.iter().enumerate() {
         text.push_str(&object_summary(change, &badge(plan, change), column, detail, style));
-        let next = plan.changes.get(index + 1).filter(|_| detail < Detail::Whole);
-        if next.is_some_and(|next| has_same_field_changes(change, next)) {
+        let next = plan.changes.get(index + 1);
+        if detail < Detail::Whole && next.is_some_and(|next| has_same_field_changes(change, next)) {
             group_size += 1;
             continue;
         }
@@ -69,7 +69,8 @@ fn new_objects_notice(plan: &Plan, detail: Detail, style: Style) -> String {
 fn deleted_data_line(claim: &Deleted, column: Option<usize>, style: Style) -> String {
     let Deleted { key, recreated } = claim;
     let (symbol, after) = if *recreated { ("±", ", recreated empty") } else { ("-", "") };
-    let (symbol, fate) = (style.bad(symbol), style.bad("DELETES DATA"));
+    let symbol = style.bad(symbol);
+    let fate = style.bad("DELETES DATA");
     match column {
         Some(column) => {
             let first = format!("  {symbol} {}  {fate}", padded(&key.to_string(), column));

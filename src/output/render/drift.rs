@@ -90,16 +90,18 @@ fn describe_field_manager(by: Option<&SetBy>) -> String {
 fn format_totals(drift: &Drift) -> String {
     let Drift { fields, gone, added, removed, access, unread } = drift;
     let counts = [
-        (fields.len(), "field"),
-        (gone.len(), "object"),
-        (added.len() + removed.len(), "member"),
-        (access.len(), "access setting"),
-        (unread.len(), "read"),
+        (fields.len(), "field", "changed"),
+        (gone.len(), "object", "deleted"),
+        (added.len() + removed.len(), "member", "added or removed"),
+        (access.len(), "access setting", "changed"),
+        (unread.len(), "read", "failed"),
     ];
-    let words = ["changed", "deleted", "added or removed", "changed", "failed"];
-    let counted = counts.into_iter().zip(words).filter(|((number, _), _)| *number > 0);
-    let parts: Vec<String> =
-        counted.map(|((number, what), word)| format!("{} {word}", count(number, what))).collect();
+    let mut parts: Vec<String> = Vec::new();
+    for (number, noun, verb) in counts {
+        if number > 0 {
+            parts.push(format!("{} {verb}", count(number, noun)));
+        }
+    }
     parts.join(", ")
 }
 

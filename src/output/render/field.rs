@@ -73,7 +73,8 @@ fn render_labelled_field(
     style: Style,
 ) -> String {
     let FieldChange { path, before, after, source: _ } = change;
-    let (symbol, line) = (symbol(before, after, style), difference(path, before, after));
+    let symbol = symbol(before, after, style);
+    let line = difference(path, before, after);
     let first = format!("{}{label}{symbol} ", " ".repeat(indent));
     let below = indent + 4;
     let head = || style.wrap(&first, below, &format!("{path}:{remark}"));
@@ -173,15 +174,13 @@ fn align_list_items<'a>(
     let [old, new] = [before, after].map(|items| items.iter().map(Value::to_string).collect::<Vec<_>>());
     let mut pairs = Vec::new();
     for operation in capture_diff_slices(Algorithm::Myers, &old, &new) {
-        let (old_range, new_range) = (operation.old_range(), operation.new_range());
+        let old_range = operation.old_range();
+        let new_range = operation.new_range();
         for offset in 0..old_range.len().max(new_range.len()) {
-            let (before, after) =
-                (before[old_range.clone()].get(offset), after[new_range.clone()].get(offset));
-            pairs.push((
-                offset + if after.is_some() { new_range.start } else { old_range.start },
-                before,
-                after,
-            ));
+            let old_item = before[old_range.clone()].get(offset);
+            let new_item = after[new_range.clone()].get(offset);
+            let start = if new_item.is_some() { new_range.start } else { old_range.start };
+            pairs.push((start + offset, old_item, new_item));
         }
     }
     pairs
@@ -283,7 +282,8 @@ mod tests {
     #[test]
     fn inserting_or_removing_an_item_does_not_show_later_items_as_changed() {
         let rules = |kinds: &[&str]| Some(kinds.iter().map(|kind| json!({ "resource": kind })).collect());
-        let (few, more) = (["pods", "secrets", "leases"], ["pods", "cronjobs", "secrets", "leases"]);
+        let few = ["pods", "secrets", "leases"];
+        let more = ["pods", "cronjobs", "secrets", "leases"];
         let expected = "~ spec.affinity:\n    + [1]: {\"resource\":\"cronjobs\"}";
         assert_eq!(render_affinity_change(rules(&few), rules(&more)), expected);
         assert_eq!(render_affinity_change(rules(&more), rules(&few)), expected.replace('+', "-"));

@@ -28,7 +28,8 @@ fn format_apply_count(runs: &[Entry]) -> String {
 
 fn render_run(run: &Entry, style: Style) -> String {
     let Entry { started_at, finished_at: _, who, digest, tool_version, steps, ended, .. } = run;
-    let (all, done) = (steps.all, steps.done);
+    let all = steps.all;
+    let done = steps.done;
     let state = match ended {
         Ended::Finished => style.good("finished"),
         Ended::Stopped => style.mind("stopped"),

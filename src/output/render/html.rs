@@ -73,7 +73,8 @@ fn badge(tone: Tone, words: &str) -> Markup {
 
 /// Converts text in backquotes to `<code>` elements. An unmatched backquote is kept as text.
 fn prose(text: &str) -> Markup {
-    let (mut parts, mut rest) = (Vec::new(), text);
+    let mut parts = Vec::new();
+    let mut rest = text;
     while let Some((words, after)) = rest.split_once('`')
         && let Some((quoted, after)) = after.split_once('`')
     {

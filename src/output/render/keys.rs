@@ -58,11 +58,15 @@ fn group_keys(changes: &KeyChanges, detail: Detail) -> BTreeMap<(Fate, String), 
     for (fate, Key(key), size) in &changes.listed {
         // Skip a slash directly after the prefix. Otherwise the prefix `/app` would give just one group, `/app/`.
         let from = changes.prefix.0.len() + 1;
-        let slash =
-            key.iter().skip(from).position(|byte| *byte == b'/').filter(|_| detail == Detail::Counted);
+        let slash = if detail == Detail::Counted {
+            key.iter().skip(from).position(|byte| *byte == b'/')
+        } else {
+            None
+        };
         let name = Key(key[..slash.map_or(key.len(), |slash| from + slash + 1)].to_vec());
-        let group = groups.entry((*fate, name.to_string())).or_default();
-        *group = (group.0 + 1, group.1 + size);
+        let (key_count, total_size) = groups.entry((*fate, name.to_string())).or_default();
+        *key_count += 1;
+        *total_size += size;
     }
     groups
 }

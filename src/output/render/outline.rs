@@ -15,7 +15,9 @@ pub(crate) fn outline(plan: &mut Plan) {
     let shown_whole = [Kind::CronJob, Kind::NetworkPolicy, Kind::Service];
     for change in &mut plan.changes {
         if change.verb == Verb::Update && !shown_whole.contains(&change.key.kind) {
-            (change.before, change.after, change.wanted) = (None, Value::Null, Value::Null);
+            change.before = None;
+            change.after = Value::Null;
+            change.wanted = Value::Null;
         }
     }
 }

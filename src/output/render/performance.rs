@@ -26,7 +26,9 @@ pub fn performance(status: &ClusterStatus, style: Style) -> String {
 }
 
 fn format_p99(latency: Latency) -> String {
-    let (sign, microseconds) =
-        latency.p99_at_most_microseconds.map_or(('>', latency.p99_above_microseconds), |most| ('≤', most));
+    let (sign, microseconds) = match latency.p99_at_most_microseconds {
+        Some(upper_bound) => ('≤', upper_bound),
+        None => ('>', latency.p99_above_microseconds),
+    };
     format!("{sign} {} ms", microseconds as f64 / 1000.0)
 }

@@ -199,7 +199,9 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
         leader,
     ];
     // Recordings omit volatile values such as the database size. A size of 0 means that no member reported one.
-    parts.extend((plan.against.is_none() && etcd.db_size > 0).then(|| format_database_size(etcd)));
+    if plan.against.is_none() && etcd.db_size > 0 {
+        parts.push(format_database_size(etcd));
+    }
     if !learners.is_empty() {
         parts.insert(2, count(learners.len(), "learner"));
     }

@@ -31,7 +31,9 @@ pub fn status_with(status: &ClusterStatus, target: &str, show_metrics: bool, sty
     if !status.members.is_empty() {
         text.push('\n');
     }
-    text.extend(show_metrics.then(|| performance(status, style)));
+    if show_metrics {
+        text.push_str(&performance(status, style));
+    }
     for Fact { name, mark, words } in facts(status, style) {
         text += &style.line(&format!("{name:<14}{mark}"), 14, &words);
     }
@@ -105,7 +107,10 @@ fn header(status: &ClusterStatus, style: Style) -> Vec<String> {
 
 /// Describes the quorum and how many more voters can fail. Returns `None` if that is unknown.
 pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option<String> {
-    let quorum = status.quorum.filter(|_| status.state != State::Unknown)?;
+    if status.state == State::Unknown {
+        return None;
+    }
+    let quorum = status.quorum?;
     Some(match status.can_lose? {
         _ if status.voters_up? < quorum && status.has_quorum != Some(true) => style.bad("no quorum"),
         0 => style.mind(&format!("quorum {quorum}, can lose 0")),

@@ -76,7 +76,8 @@ impl Table {
         let room = style.width.min(110).saturating_sub(TALLY_WIDTH + 2);
         let remarks_fit_inline = room >= remark_width + 1 + MIN_TITLE_WIDTH;
         let column = if remarks_fit_inline && remark_width > 0 { room - remark_width - 1 } else { room };
-        Table { style, column: Some(column).filter(|_| has_tallies && style.width >= 80), remarks_fit_inline }
+        let column = if has_tallies && style.width >= 80 { Some(column) } else { None };
+        Table { style, column, remarks_fit_inline }
     }
 
     fn head(&self) -> String {
@@ -112,7 +113,7 @@ impl Table {
 
     fn row_with_tally_columns(&self, title: &str, tally: Tally, column: usize, remark: &str) -> String {
         let Tally { voters, quorum, can_lose } = tally;
-        let (before, last) = title.rsplit_once('\n').map_or(("", title), |(before, last)| (before, last));
+        let (before, last) = title.rsplit_once('\n').unwrap_or(("", title));
         let before = if before.is_empty() { String::new() } else { format!("{before}\n") };
         let numbers = format!("{before}{}{voters:>7}{quorum:>8}{can_lose:>10}", padded(last, column));
         let remark = self.style.mind(remark);

@@ -281,7 +281,8 @@ fn terraform_action(verb: Verb) -> &'static str {
 }
 
 fn planned_change_line(key: &ObjectKey, action: &'static str, now: Timestamp) -> Value {
-    let (addr, resource_name) = (key.to_string(), key.name.clone());
+    let addr = key.to_string();
+    let resource_name = key.name.clone();
     let resource = Resource { resource: addr.clone(), addr, resource_type: key.kind, resource_name };
     let change = Planned { resource, action };
     line("info", &format!("{key}: plan to {action}"), now, Line::PlannedChange { change })

@@ -113,7 +113,9 @@ impl Style {
 
 /// Splits a line at spaces, keeping each command in backquotes together.
 fn split_words(line: &str) -> Vec<&str> {
-    let (mut words, mut start, mut in_command) = (Vec::new(), 0, false);
+    let mut words = Vec::new();
+    let mut start = 0;
+    let mut in_command = false;
     for (at, mark) in line.match_indices([' ', '`']) {
         let rest = &line[at + 1..];
         if mark == "`" {
@@ -159,7 +161,8 @@ pub fn padded(text: &str, width: usize) -> String {
 /// Formats a size, such as `20 KiB` or `1.2 GiB`.
 pub fn bytes(count: u64) -> String {
     let units = ["B", "KiB", "MiB", "GiB", "TiB"];
-    let (mut value, mut unit) = (count as f64, 0);
+    let mut value = count as f64;
+    let mut unit = 0;
     while value >= 1024.0 && unit + 1 < units.len() {
         value /= 1024.0;
         unit += 1;

@@ -22,9 +22,11 @@ type Part = (String, bool);
 /// parts are only kept next to a difference.
 fn diff_parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) {
     let split = |text| str::split_inclusive(text, SEPARATORS).collect::<Vec<&str>>();
-    let (old, new) = (split(before), split(after));
+    let old = split(before);
+    let new = split(after);
     let fits = before.chars().count().max(after.chars().count()) <= room;
-    let (mut minus, mut plus) = (Vec::new(), Vec::new());
+    let mut minus = Vec::new();
+    let mut plus = Vec::new();
     let to_parts =
         |parts: &[&str], differ| parts.iter().map(|part| ((*part).to_owned(), differ)).collect::<Vec<_>>();
     for (tag, old_range, new_range) in diff_operations(&old, &new) {
@@ -89,7 +91,8 @@ fn render_parts(
 
 /// Renders a line-by-line diff with one line of context.
 pub fn lines(before: &str, after: &str, indent: usize, style: Style) -> String {
-    let (old, new): (Vec<&str>, Vec<&str>) = (before.lines().collect(), after.lines().collect());
+    let old: Vec<&str> = before.lines().collect();
+    let new: Vec<&str> = after.lines().collect();
     let mut text = Vec::new();
     let mut add = |sign: &str, line: &str| {
         text.push(style.wrap(&format!("{}{sign} ", " ".repeat(indent)), indent + 4, line));
@@ -134,7 +137,8 @@ mod tests {
 
     #[test]
     fn a_multiline_diff_shows_changed_lines_with_one_line_of_context() {
-        let (before, after) = ("one\ntwo\nthree\nfour\nfive\nsix", "one\ntwo\nthree\n4\nfive\nsix");
+        let before = "one\ntwo\nthree\nfour\nfive\nsix";
+        let after = "one\ntwo\nthree\n4\nfive\nsix";
         assert_eq!(lines(before, after, 2, STYLE), "    …\n    three\n  - four\n  + 4\n    five\n    …");
         assert_eq!(lines("a\nb", "a\nb\nc", 0, STYLE), "  …\n  b\n+ c");
     }
