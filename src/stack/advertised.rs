@@ -25,7 +25,8 @@ impl Advertised {
             return Err("write `HOST` or `HOST:PORT`; the scheme follows `tls.client.mode`".to_owned());
         }
         let is_ipv6_without_port = text.parse::<Ipv6Addr>().is_ok() || text.ends_with(']');
-        let (host, port) = match text.rsplit_once(':').filter(|_| !is_ipv6_without_port) {
+        let host_and_port = if is_ipv6_without_port { None } else { text.rsplit_once(':') };
+        let (host, port) = match host_and_port {
             Some((host, port)) => {
                 let port = port.parse().ok().filter(|port| *port != 0);
                 (host, port.ok_or("the port must be from 1 to 65535")?)

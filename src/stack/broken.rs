@@ -39,13 +39,16 @@ impl MalformedFile<'_> {
             .collect();
         // The parser assigns the keys below an unclosed header to the wrong table.
         f.misparsed_lines = unclosed.iter().map(|line| *line..self.next_header(*line)).collect();
-        let error_lines: BTreeSet<usize> = errors.iter().map(|(span, _)| self.lines.line(span.start)).collect();
-        let lines_with_artifacts: BTreeSet<usize> = error_lines.into_iter().filter(|line| self.report_paste_artifact(*line, f)).collect();
+        let error_lines: BTreeSet<usize> =
+            errors.iter().map(|(span, _)| self.lines.line(span.start)).collect();
+        let lines_with_artifacts: BTreeSet<usize> =
+            error_lines.into_iter().filter(|line| self.report_paste_artifact(*line, f)).collect();
         for error in errors {
             let line = self.lines.line(error.0.start);
             let is_follow_up = is_duplicate(&error)
                 && (unclosed.contains(&line)
-                    || !duplicate_headers.contains(&line) && self.previous_header(line).is_some_and(|at| duplicate_headers.contains(&at)));
+                    || !duplicate_headers.contains(&line)
+                        && self.previous_header(line).is_some_and(|at| duplicate_headers.contains(&at)));
             if !is_follow_up && !lines_with_artifacts.contains(&line) {
                 self.report_error(error, line, f);
             }
@@ -55,7 +58,8 @@ impl MalformedFile<'_> {
     /// Reports a code fence or a lookalike character on this line. Returns true if it found either.
     fn report_paste_artifact(&self, line: usize, f: &mut Finder) -> bool {
         // The parser skips a byte order mark at the start of the file.
-        let bom_length = if line == 0 && self.text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
+        let bom_length =
+            if line == 0 && self.text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
         let start = self.lines.start(line).unwrap_or_default() + bom_length;
         let raw_line = self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
         if invisible::is_fence(raw_line) {
@@ -86,9 +90,13 @@ impl MalformedFile<'_> {
                 let key = shown.split_whitespace().next().unwrap_or_default().trim_end_matches(':');
                 f.syntax(span.clone(), message).label("`=` is missing").help(format!("write `{key} = ...`"));
             }
-            message => match self.split_unquoted_assignment(line).filter(|_| is_invalid_value_error(message)) {
-                Some((key, value)) => report_unquoted_value(f, span, key, value),
-                None => drop(f.syntax(span.clone(), message).label("here")),
+            message => match self.split_unquoted_assignment(line) {
+                Some((key, value)) if is_invalid_value_error(message) => {
+                    report_unquoted_value(f, span, key, value)
+                }
+                _ => {
+                    f.syntax(span.clone(), message).label("here");
+                }
             },
         }
     }
@@ -98,7 +106,13 @@ impl MalformedFile<'_> {
         let table = parse_table_header(self.line(line));
         let path = match &table {
             Some(table) => table.clone(),
-            None => join(&self.previous_header(line).and_then(|at| parse_table_header(self.line(at))).unwrap_or_default(), name),
+            None => join(
+                &self
+                    .previous_header(line)
+                    .and_then(|at| parse_table_header(self.line(at)))
+                    .unwrap_or_default(),
+                name,
+            ),
         };
         let (message, help) = match table {
             Some(_) => {

@@ -114,7 +114,8 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
 /// Requires equal requests and limits for resources that Kubernetes never overcommits, such as huge pages and GPUs.
 fn check_extended_resources(f: &mut Finder, resources: &Resources) {
     for (name, request) in &resources.requests {
-        let (key, limit_key) = (join("resources.requests", name), join("resources.limits", name));
+        let key = join("resources.requests", name);
+        let limit_key = join("resources.limits", name);
         let is_extended =
             name.starts_with("hugepages-") || name.contains('/') && !name.contains("kubernetes.io/");
         if is_extended && resources.limits.get(name) != Some(request) && f.right(&[&key, &limit_key]) {
@@ -172,12 +173,13 @@ fn each(f: &mut Finder, list: &str, values: &[String], what: &str, rule: Rule) {
 /// Reports a schedule that Kubernetes would refuse, or that never runs.
 fn schedule(f: &mut Finder, key: &str, value: &str) {
     let Err(reason) = cron::schedule(value) else { return };
-    match reason.starts_with(cron::NEVER_RUNS) {
+    let finding = if reason.starts_with(cron::NEVER_RUNS) {
         // Only a warning, because some users pause a CronJob by giving it an impossible date.
-        true => f.warning("stack::never_runs", key, format!("`{key}` never starts a job")),
-        false => f.unworkable("stack::bad_text", key, format!("`{key}` is not a valid cron expression")),
-    }
-    .label(reason);
+        f.warning("stack::never_runs", key, format!("`{key}` never starts a job"))
+    } else {
+        f.unworkable("stack::bad_text", key, format!("`{key}` is not a valid cron expression"))
+    };
+    finding.label(reason);
 }
 
 /// Reports labels or annotations that Kubernetes would reject, or that the tool sets itself.
@@ -189,7 +191,9 @@ fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: Rule) {
         if let Err(reason) = syntax::label_key(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid label or annotation key"))
                 .label(reason);
-        } else if is_reserved_label(name) && (table, name.as_str()) != ("pod.labels", crate::value::object::MANAGED_BY) {
+        } else if is_reserved_label(name)
+            && (table, name.as_str()) != ("pod.labels", crate::value::object::MANAGED_BY)
+        {
             f.key_error("stack::reserved", &key, format!("`{name}` is set by the tool itself"))
                 .label("reserved")
                 .help("choose another name");

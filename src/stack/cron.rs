@@ -6,7 +6,8 @@
 
 use std::collections::BTreeSet;
 
-const PREDEFINED_SCHEDULES: [&str; 7] = ["@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
+const PREDEFINED_SCHEDULES: [&str; 7] =
+    ["@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
 
 /// The number of days in each month of a leap year.
 const DAYS_IN_MONTH: [u64; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
@@ -57,21 +58,28 @@ pub(super) fn schedule(text: &str) -> Result<(), String> {
         return is_duration(interval).then_some(()).ok_or_else(invalid);
     }
     if text.starts_with('@') {
-        let unknown = || format!("choose one of {}, or @every with a duration", PREDEFINED_SCHEDULES.join(", "));
+        let unknown =
+            || format!("choose one of {}, or @every with a duration", PREDEFINED_SCHEDULES.join(", "));
         return PREDEFINED_SCHEDULES.contains(&text).then_some(()).ok_or_else(unknown);
     }
     let fields: Vec<&str> = text.split_whitespace().collect();
     let [minute, hour, day, month, weekday] = fields[..] else {
         return Err(format!("it needs 5 fields, such as `0 4 * * 0`, not {}", fields.len()));
     };
-    let (minutes, hours) = (MINUTE.parse_list(minute)?, HOUR.parse_list(hour)?);
-    let (days, months, weekdays) = (DAY.parse_list(day)?, MONTH.parse_list(month)?, WEEKDAY.parse_list(weekday)?);
+    let minutes = MINUTE.parse_list(minute)?;
+    let hours = HOUR.parse_list(hour)?;
+    let days = DAY.parse_list(day)?;
+    let months = MONTH.parse_list(month)?;
+    let weekdays = WEEKDAY.parse_list(weekday)?;
     let mut lengths = (1..).zip(DAYS_IN_MONTH).filter(|(month, _)| months.values.contains(month));
     let has_day = lengths.any(|(_, length)| days.values.first().is_some_and(|first| *first <= length));
     let has_weekday = !weekdays.values.is_empty();
     // If the day of the month and the day of the week are both restricted, cron runs when either matches.
-    let has_date =
-        if days.is_wildcard || weekdays.is_wildcard { has_day && has_weekday } else { has_day || has_weekday };
+    let has_date = if days.is_wildcard || weekdays.is_wildcard {
+        has_day && has_weekday
+    } else {
+        has_day || has_weekday
+    };
     if [minutes, hours, months].iter().any(|field| field.values.is_empty()) || !has_date && !has_weekday {
         Err(format!("{NEVER_RUNS}: a field has nothing but commas"))
     } else if !has_date {
@@ -87,7 +95,7 @@ impl Field {
         let mut selected = FieldValues::default();
         for item in list.split(',').filter(|item| !item.is_empty()) {
             let (range, step) = match item.split_once('/') {
-                Some((range, step)) => (range, Some(self::parse_step(step)?)),
+                Some((range, step)) => (range, Some(parse_step(step)?)),
                 None => (item, None),
             };
             let (from, to) = range.split_once('-').map_or((range, None), |(from, to)| (from, Some(to)));

@@ -185,7 +185,13 @@ impl Finder {
     /// Creates a collector for the merged tree of several files. `found` holds the findings of the individual
     /// files.
     pub fn merged(places: Places, last: &Finder, found: Vec<Finding>) -> Self {
-        Self { places, misparsed_lines: Vec::new(), unworkable: last.unworkable, found, file: last.file.clone() }
+        Self {
+            places,
+            misparsed_lines: Vec::new(),
+            unworkable: last.unworkable,
+            found,
+            file: last.file.clone(),
+        }
     }
 
     /// Adds a finding from the check of the merged tree, and attributes it to this file.
@@ -233,7 +239,9 @@ impl Finder {
         span: Range<usize>,
         message: String,
     ) -> &mut Finding {
-        let (key, label, file) = (key.to_owned(), String::new(), self.file.clone());
+        let key = key.to_owned();
+        let label = String::new();
+        let file = self.file.clone();
         self.found.push(Finding { code, severity, message, help: None, label, key, span, first: None, file });
         self.found.last_mut().expect("one was pushed")
     }
@@ -242,7 +250,9 @@ impl Finder {
     /// use this to skip a rule that compares keys when one of them is already invalid.
     pub fn right(&self, keys: &[&str]) -> bool {
         let errors = || self.found.iter().filter(|finding| finding.severity == Severity::Error);
-        !keys.iter().any(|key| errors().any(|error| path_contains(&error.key, key) || path_contains(key, &error.key)))
+        !keys
+            .iter()
+            .any(|key| errors().any(|error| path_contains(&error.key, key) || path_contains(key, &error.key)))
     }
 
     /// Returns true if the file sets this key.
@@ -276,10 +286,13 @@ impl Finder {
 
     /// Names any invisible or lookalike character in a rejected key or string, which may look correct to the user.
     fn explain_odd_characters(&mut self) {
-        let errors =
-            self.found.iter_mut().filter(|finding| finding.severity == Severity::Error && !finding.key.is_empty());
+        let errors = self
+            .found
+            .iter_mut()
+            .filter(|finding| finding.severity == Severity::Error && !finding.key.is_empty());
         for error in errors.filter(|error| error.code != "stack::too_large") {
-            let literal = self.file.text.get(error.span.clone()).filter(|literal| literal.starts_with(['"', '\'']));
+            let literal =
+                self.file.text.get(error.span.clone()).filter(|literal| literal.starts_with(['"', '\'']));
             let Some(odd) = literal.and_then(|literal| invisible::all(literal).next()) else { continue };
             if !error.label.contains(&odd.to_string()) {
                 error.label(format!("contains {odd}"));
@@ -310,6 +323,8 @@ impl Finder {
 
 /// Returns true if the key path `inner` equals `outer` or is nested inside it. An empty `outer` matches nothing.
 pub(super) fn path_contains(outer: &str, inner: &str) -> bool {
-    let rest = inner.strip_prefix(outer).filter(|_| !outer.is_empty());
-    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    if outer.is_empty() {
+        return false;
+    }
+    inner.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
 }

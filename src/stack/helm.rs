@@ -98,7 +98,8 @@ impl Release {
     /// can supply. Only a new stack uses the global values. An existing stack keeps what it had.
     pub fn after(mut self, last: Option<&str>, is_running: bool) -> Self {
         let before = last.and_then(Release::of);
-        self.has_found |= is_running && before.as_ref().is_none_or(|release| release.has_found || release.name != self.name);
+        self.has_found |= is_running
+            && before.as_ref().is_none_or(|release| release.has_found || release.name != self.name);
         let mut kept = before.and_then(|release| release.settings).unwrap_or_default().kept;
         for (key, global) in self.defaults() {
             let value = kept.entry(key.clone()).or_insert_with(|| match last {
@@ -106,8 +107,11 @@ impl Release {
                 Some(last) if !global.is_null() => lookup_toml_key(last, &key),
                 _ => Value::Null,
             });
-            if let Some((table, name)) = key.split_once('.').filter(|_| !value.is_null()) {
-                let (head, body) = (format!("\n[{table}]\n"), format!("\n{}\n", self.body.trim()));
+            if let Some((table, name)) = key.split_once('.')
+                && !value.is_null()
+            {
+                let head = format!("\n[{table}]\n");
+                let body = format!("\n{}\n", self.body.trim());
                 let (above, below) = body.split_once(&head).unwrap_or((&body, ""));
                 self.body = format!("{above}{head}  {name} = {value}\n{below}");
             }
@@ -140,15 +144,16 @@ impl Release {
             ("delete", "[]", !allow.delete.is_empty()),
             ("downtime", "false", allow.downtime),
         ];
-        let lasting_allowances = lasting_allowances.into_iter().filter(|(.., is_set)| *is_set).map(|(key, off, _)| {
-            let key = format!("{values}tool.allow.{key}");
-            format!(
-                "{} of Helm release {} also approves later upgrades: withdraw it with `--set-json {}`",
-                backquoted(&key),
-                inert(&self.name),
-                in_quotes(&format!("{key}={off}"))
-            )
-        });
+        let lasting_allowances =
+            lasting_allowances.into_iter().filter(|(.., is_set)| *is_set).map(|(key, off, _)| {
+                let key = format!("{values}tool.allow.{key}");
+                format!(
+                    "{} of Helm release {} also approves later upgrades: withdraw it with `--set-json {}`",
+                    backquoted(&key),
+                    inert(&self.name),
+                    in_quotes(&format!("{key}={off}"))
+                )
+            });
         let ignored = defaults
             .iter()
             .filter(|(key, global)| !global.is_null() && lookup_toml_key(&self.body, key) != **global);

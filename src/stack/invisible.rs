@@ -78,14 +78,22 @@ pub(super) fn all(text: &str) -> impl Iterator<Item = OddCharacter> {
 /// Such characters are harmless in comments and strings, with two exceptions: ASCII control characters, and a
 /// typographic quote that was meant to close the string.
 pub(super) fn in_syntax(line: &str) -> Option<OddCharacter> {
-    let (mut quote, mut is_escaped, mut closing) = (None, false, None);
+    let mut quote = None;
+    let mut is_escaped = false;
+    let mut closing = None;
     for (at, character) in line.char_indices() {
         let odd = OddCharacter::of((at, character));
         match (quote, character) {
             (None, '#') => break,
-            (None, '"' | '\'') => (quote, closing) = (Some(character), None),
+            (None, '"' | '\'') => {
+                quote = Some(character);
+                closing = None;
+            }
             (None, _) if odd.is_some() => return odd,
-            (Some(open), _) if open == character && !is_escaped => (quote, closing) = (None, None),
+            (Some(open), _) if open == character && !is_escaped => {
+                quote = None;
+                closing = None;
+            }
             (Some(_), _) => closing = odd.filter(|odd| matches!(odd.plain, Some('"' | '\''))).or(closing),
             (None, _) => {}
         }
@@ -96,7 +104,11 @@ pub(super) fn in_syntax(line: &str) -> Option<OddCharacter> {
 
 /// Replaces lookalike characters with their ASCII equivalents, and removes invisible characters.
 pub(super) fn normalize(text: &str) -> String {
-    text.char_indices().filter_map(|indexed| OddCharacter::of(indexed).map_or(Some(indexed.1), |odd| odd.plain)).collect()
+    text.char_indices()
+        .filter_map(|(at, character)| {
+            OddCharacter::of((at, character)).map_or(Some(character), |odd| odd.plain)
+        })
+        .collect()
 }
 
 /// Returns true if the line opens or closes a Markdown code block.

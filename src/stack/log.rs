@@ -76,7 +76,8 @@ impl Stack {
     /// during defragmentation, and the WAL.
     pub(crate) fn lowest_disk_limit(&self) -> Quantity {
         let Etcd { quota, .. } = self.etcd;
-        let parts = [quota, quota, self.etcd.largest_log(), ETCD_DEFAULT_WAL_FILES * WAL_FILE_BYTES, WAL_BURST_BYTES];
+        let parts =
+            [quota, quota, self.etcd.largest_log(), ETCD_DEFAULT_WAL_FILES * WAL_FILE_BYTES, WAL_BURST_BYTES];
         let bytes = parts.into_iter().fold(0, u64::saturating_add).max(self.storage.size.bytes());
         in_gibibytes(Quantity::from_bytes(bytes))
     }

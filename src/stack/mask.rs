@@ -45,16 +45,21 @@ fn mask_range(bytes: &mut [u8], value: Range<usize>) {
 
 /// Finds the byte ranges of secret values without the TOML parser. If in doubt, it treats text as secret.
 fn scan_for_secrets(text: &str) -> Vec<Range<usize>> {
-    let (mut found, mut section, mut in_secret, mut start) = (Vec::new(), String::new(), false, 0);
+    let mut found = Vec::new();
+    let mut section = String::new();
+    let mut in_secret = false;
+    let mut start = 0;
     // The closing quotes of the multi-line string that we are inside, if any.
     let mut open_quotes: Option<&str> = None;
     for line in text.split_inclusive('\n') {
-        let (at, content) = (start, line.trim_end());
+        let at = start;
+        let content = line.trim_end();
         start += line.len();
         let from = match (open_quotes, parse_table_header(content), content.split_once('=')) {
             (Some(_), ..) => Some(0),
             (None, Some(name), _) => {
-                (section, in_secret) = (name, false);
+                section = name;
+                in_secret = false;
                 None
             }
             (None, None, Some((key, _))) if is_key(key) => {

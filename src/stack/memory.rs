@@ -57,12 +57,16 @@ pub(super) fn in_gibibytes(amount: Quantity) -> Quantity {
 
 /// Returns the largest quota that fits in a memory limit, in whole MiB, or `None` if that is less than 16 MiB.
 pub(super) fn largest_quota(limit: Quantity, in_memory: Quantity) -> Option<Quantity> {
-    let mebibytes = (heap_budget(limit, in_memory).checked_sub(HEAP_OVERHEAD_BYTES)? / TYPICAL_HEAP_PERCENT_OF_QUOTA * 100) >> 20;
+    let mebibytes = (heap_budget(limit, in_memory).checked_sub(HEAP_OVERHEAD_BYTES)?
+        / TYPICAL_HEAP_PERCENT_OF_QUOTA
+        * 100)
+        >> 20;
     (mebibytes >= 16).then(|| Quantity::from_bytes(mebibytes << 20))
 }
 
 fn heap_budget(limit: Quantity, in_memory: Quantity) -> u64 {
-    let bytes = u128::from(limit.bytes().saturating_sub(in_memory.bytes())) * u128::from(HEAP_PERCENT_OF_LIMIT) / 100;
+    let bytes =
+        u128::from(limit.bytes().saturating_sub(in_memory.bytes())) * u128::from(HEAP_PERCENT_OF_LIMIT) / 100;
     u64::try_from(bytes).unwrap_or(u64::MAX)
 }
 

@@ -6,9 +6,9 @@
 use serde_json::{Value, json};
 
 use super::{
-    Checked, Finding, Findings, Places, check, validate_tree,
+    Checked, Finding, Findings, Places, check,
     finding::{Finder, path_contains},
-    merged, walk,
+    merged, validate_tree, walk,
 };
 
 /// The keys that a shared file cannot set, each with the help text for its error.
@@ -86,8 +86,11 @@ pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>
     };
     let (tree, finder) = walk::walk("", text);
     let mut paths = tree["extends"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    let may_set_wave =
-        |path: &str| require_shared_file_path(path).and_then(|()| read(path)).map_or(true, |shared| mentions_wave(&shared.text));
+    let may_set_wave = |path: &str| {
+        require_shared_file_path(path)
+            .and_then(|()| read(path))
+            .map_or(true, |shared| mentions_wave(&shared.text))
+    };
     // If no key could be parsed at all, we cannot rule out a wave.
     finder.places.keys.is_empty()
         || mentions_wave(text)
@@ -120,7 +123,12 @@ pub fn parse_extended(
         let is_new = |shared: &Shared| layers.iter().all(|(_, known)| known.places.file != shared.name);
         match require_shared_file_path(path).and_then(|()| read(path)) {
             Ok(shared) if is_new(&shared) => layers.push(parse_shared_file(&shared)),
-            Ok(_) => report_unusable_file(&mut finder, index, path, Unusable::new("it is listed twice", "list it once")),
+            Ok(_) => report_unusable_file(
+                &mut finder,
+                index,
+                path,
+                Unusable::new("it is listed twice", "list it once"),
+            ),
             Err(why) => report_unusable_file(&mut finder, index, path, why),
         }
     }
@@ -128,7 +136,9 @@ pub fn parse_extended(
     layers.push((tree, finder));
     // If a file is unreadable or has syntax errors, skip the checks for missing and conflicting keys. That file may
     // set or override them.
-    if !has_read_all_files || layers.iter().any(|(_, finder)| finder.found.iter().any(|finding| finding.key.is_empty())) {
+    if !has_read_all_files
+        || layers.iter().any(|(_, finder)| finder.found.iter().any(|finding| finding.key.is_empty()))
+    {
         layers.iter_mut().for_each(|(_, finder)| finder.found.retain(|finding| !is_missing_key(finding)));
         return Err(Findings { all: collect_findings(layers) });
     }
@@ -170,7 +180,9 @@ fn parse_shared_file(Shared { name, text }: &Shared) -> Layer {
     }
     // `[inherited]` has been reported above. Drop it, or its keys would cause different follow-up errors in each
     // stack.
-    tree.as_object_mut().map(|tables| tables.shift_remove("inherited"));
+    if let Some(tables) = tree.as_object_mut() {
+        tables.shift_remove("inherited");
+    }
     (tree, finder)
 }
 
@@ -180,22 +192,27 @@ fn is_missing_key(finding: &Finding) -> bool {
 
 /// Merges the files in order and validates the result. The last layer is the stack file itself.
 fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
-    let (mut tree, mut places) = (json!({}), Places { file: name.to_owned(), ..Places::default() });
+    let mut tree = json!({});
+    let mut places = Places { file: name.to_owned(), ..Places::default() };
     for (part, finder) in &mut layers {
         merged::add(&mut tree, part.take());
         places.override_with(&finder.places);
     }
-    tree.as_object_mut().map(|tables| tables.shift_remove("extends"));
+    if let Some(tables) = tree.as_object_mut() {
+        tables.shift_remove("extends");
+    }
     let file_of = |key: &str| places.file_of(places.nearest_key(key).unwrap_or(key));
     for (_, Finder { found, places: own, .. }) in &mut layers {
         // Report a missing key only if no file sets it, and only in the last file that has its table.
         found.retain(|finding| {
-            !is_missing_key(finding) || !places.keys.contains_key(&finding.key) && file_of(&finding.key) == own.file
+            !is_missing_key(finding)
+                || !places.keys.contains_key(&finding.key) && file_of(&finding.key) == own.file
         });
     }
     let known: Vec<Finding> = layers.iter().flat_map(|(_, finder)| finder.found.clone()).collect();
     let (_, last) = layers.last().expect("the stack file is a layer");
-    let (count, mut merged_finder) = (known.len(), Finder::merged(places.clone(), last, known));
+    let count = known.len();
+    let mut merged_finder = Finder::merged(places.clone(), last, known);
     let stack = check::check(walk::to_stack_file(tree.clone()), &mut merged_finder);
     for finding in merged_finder.found.split_off(count) {
         let source_layer = layers.iter_mut().rfind(|(_, finder)| finder.places.file == file_of(&finding.key));

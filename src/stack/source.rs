@@ -61,7 +61,9 @@ impl SourceCode for NamedText {
         let inside = SourceSpan::from((span.offset() - start, span.len()));
         let found = window.read_span(&inside, before, after)?;
         let moved = SourceSpan::from((found.span().offset() + start, found.span().len()));
-        let (line, column, count) = (found.line() + first, found.column(), found.line_count());
+        let line = found.line() + first;
+        let column = found.column();
+        let count = found.line_count();
         let contents =
             MietteSpanContents::new_named(self.name.clone(), found.data(), moved, line, column, count);
         Ok(Box::new(contents.with_language("toml")))

@@ -123,7 +123,8 @@ pub(super) fn absolute_path(text: &str) -> Result<(), String> {
 /// Parses a duration such as `100ms`, `60s` or `1h30m` into milliseconds.
 pub(super) fn milliseconds(text: &str) -> Result<u64, String> {
     let invalid = || "write a number and a unit: ms, s, m or h".to_owned();
-    let (mut rest, mut sum) = (text, 0_u64);
+    let mut rest = text;
+    let mut sum = 0_u64;
     while !rest.is_empty() {
         let digits = rest.find(|c: char| !c.is_ascii_digit()).ok_or_else(invalid)?;
         let number: u64 = rest[..digits].parse().map_err(|_| invalid())?;
@@ -142,7 +143,9 @@ pub(super) fn milliseconds(text: &str) -> Result<u64, String> {
 
 fn identifier(text: &str, longest: usize) -> Result<(), String> {
     require_length(text, longest)?;
-    require_characters(text, "letters, digits, `-`, `_` and `.`", |c| c.is_ascii_alphanumeric() || "-_.".contains(c))
+    require_characters(text, "letters, digits, `-`, `_` and `.`", |c| {
+        c.is_ascii_alphanumeric() || "-_.".contains(c)
+    })
 }
 
 fn require_length(text: &str, longest: usize) -> Result<(), String> {

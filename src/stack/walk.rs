@@ -15,7 +15,7 @@ use super::{
     file::StackFile,
     finding::{Finder, Finding},
     invisible,
-    mask::{masked, is_secret},
+    mask::{is_secret, masked},
     places::{Lines, Place, Places, join},
     schema::{SCHEMA, resolve},
     source::NamedText,
@@ -38,7 +38,9 @@ pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
     let lone_return = invisible::lone_carriage_returns(text).next();
     let text = &*with_line_feeds(text);
     let (tree, syntax_errors) = DeTable::parse_recoverable(text);
-    if let Some(finder) = syntax_errors.first().and_then(|_| super::yaml::detect_yaml(name, text)) {
+    if !syntax_errors.is_empty()
+        && let Some(finder) = super::yaml::detect_yaml(name, text)
+    {
         return (walk(name, "").0, finder);
     }
     let mut recorder = PositionRecorder { text, lines: Lines::of(text), keys: BTreeMap::new() };
@@ -180,7 +182,8 @@ impl<'a> SchemaValidator<'a> {
     }
 
     fn table(&mut self, path: &str, schema: &'a Value, table: &DeTable<'_>) -> Value {
-        let (mut valid, mut suggested_keys) = (Map::new(), Vec::new());
+        let mut valid = Map::new();
+        let mut suggested_keys = Vec::new();
         for (key, value) in table {
             let name = key.get_ref().as_ref();
             let path = join(path, name);
@@ -221,7 +224,13 @@ impl<'a> SchemaValidator<'a> {
     }
 
     /// Reports missing required keys, except those already suggested as the fix for a typo.
-    fn report_missing_keys(&mut self, path: &str, schema: &'a Value, table: &DeTable<'_>, suggested_keys: &[&str]) {
+    fn report_missing_keys(
+        &mut self,
+        path: &str,
+        schema: &'a Value,
+        table: &DeTable<'_>,
+        suggested_keys: &[&str],
+    ) {
         for name in schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             if !suggested_keys.contains(&name) && table.iter().all(|(key, _)| key.get_ref() != name) {
                 let key = join(path, name);
@@ -242,7 +251,8 @@ impl<'a> SchemaValidator<'a> {
     fn report_wrong_type(&mut self, path: &str, schema: &Value, got: &DeValue<'_>) {
         let wanted = schema["type"].as_str().unwrap_or("string");
         let choices = allowed_values(schema);
-        let (wanted_word, got_word) = (describe_type(wanted), describe_type(got.type_str()));
+        let wanted_word = describe_type(wanted);
+        let got_word = describe_type(got.type_str());
         let message = format!("`{path}` must be {wanted_word}, not {got_word}");
         let finding =
             self.finder.error("stack::wrong_type", path, message).label(format!("this is {got_word}"));
@@ -271,7 +281,7 @@ impl<'a> SchemaValidator<'a> {
                 ))
             }
             DeValue::Float(number) if wanted == "string" => {
-                let version = Version::newest(number.as_str()).filter(|_| path == "cluster.version");
+                let version = if path == "cluster.version" { Version::newest(number.as_str()) } else { None };
                 let text = version.map_or(number.to_string(), |version| version.to_string());
                 Some(format!("write it in quotes: \"{text}\""))
             }
@@ -284,7 +294,8 @@ impl<'a> SchemaValidator<'a> {
     fn check_integer(&mut self, path: &str, schema: &Value, value: &DeValue<'_>) -> Option<Value> {
         let (number, radix) = integer_digits(value)?;
         let parsed = i64::from_str_radix(&number.replace('_', ""), radix).ok();
-        let (low, high) = (schema["minimum"].as_i64(), schema["maximum"].as_i64());
+        let low = schema["minimum"].as_i64();
+        let high = schema["maximum"].as_i64();
         let fits = |n: &i64| low.is_none_or(|low| *n >= low) && high.is_none_or(|high| *n <= high);
         if let Some(number) = parsed.filter(fits) {
             return Some(json!(number));

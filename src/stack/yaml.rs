@@ -18,7 +18,8 @@ pub(super) fn detect_yaml(name: &str, text: &str) -> Option<Finder> {
     }
     // Print only the first key. The file may be Helm values with passwords that we would not know to mask.
     let shown = format!("{}{key}", "\n".repeat(number));
-    let (span, lines) = (number..shown.len(), Lines::of(&shown));
+    let span = number..shown.len();
+    let lines = Lines::of(&shown);
     let places = Places { file: name.to_owned(), ..Places::default() };
     let mut finder = Finder::new(places, NamedText::new(name, shown, lines));
     finder.misparsed_lines.push(0..number + 1);

@@ -14,11 +14,16 @@ pub type Options = BTreeMap<String, (String, String)>;
 /// Removes the options that have a dedicated key in `[etcd]`, and returns them as rows.
 pub fn etcd_rows(options: &mut Options) -> Vec<Row> {
     let mode = options.get("auto-compaction-mode").map_or("", |(mode, _)| mode);
-    let (by_revision, is_known) = (mode == "revision", ["", "periodic", "revision"].contains(&mode));
+    let by_revision = mode == "revision";
+    let is_known = ["", "periodic", "revision"].contains(&mode);
     // With an unknown mode, the retention could be a duration or a revision count. We leave both options for
     // `other_options`, which lists them as not carried over.
-    options.retain(|name, _| !is_known || name != "auto-compaction-mode");
-    let retention_option = is_known.then(|| options.remove("auto-compaction-retention")).flatten();
+    let retention_option = if is_known {
+        options.remove("auto-compaction-mode");
+        options.remove("auto-compaction-retention")
+    } else {
+        None
+    };
     let mut take = |name: &str| options.remove(name);
     let mut rows = Vec::new();
     let mut add = |key: &str, given: Option<(String, String)>, to_toml: &dyn Fn(String) -> String| {
@@ -54,7 +59,8 @@ fn auto_compaction_value(value: String, by_revision: bool) -> String {
 /// Converts the remaining options to rows, using their names in this etcd version. Also returns a reason for each
 /// option that cannot be imported.
 pub fn other_options(options: Options, version: Version) -> (Vec<Row>, Vec<String>) {
-    let (mut rows, mut omitted) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut omitted = Vec::new();
     for (name, (value, from)) in options {
         let key = match flag_known(version, &name) {
             _ if value.contains('$') => Err("it contains a variable".to_owned()),
