@@ -22,7 +22,7 @@ impl Advertised {
     /// Parses `HOST` or `HOST:PORT`. The port is required if `default_port` is `None`.
     pub(super) fn parse(text: &str, default_port: Option<u16>) -> Result<Self, String> {
         if text.contains('/') {
-            return Err("write `HOST` or `HOST:PORT`; the scheme follows `tls.client.mode`".to_owned());
+            return Err("write `HOST` or `HOST:PORT`; the scheme is set by `tls.client.mode`".to_owned());
         }
         let is_ipv6_without_port = text.parse::<Ipv6Addr>().is_ok() || text.ends_with(']');
         let host_and_port = if is_ipv6_without_port { None } else { text.rsplit_once(':') };
@@ -37,7 +37,9 @@ impl Advertised {
         };
         let unbracketed = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
         let host = match unbracketed.unwrap_or(host).parse::<IpAddr>() {
-            Ok(address) if address.is_unspecified() => return Err("no client can connect to it".to_owned()),
+            Ok(address) if address.is_unspecified() => {
+                return Err("clients cannot connect to a wildcard address".to_owned());
+            }
             Ok(address) => address.to_string(),
             Err(_) => syntax::dns_subdomain(host).map(|()| host.to_owned())?,
         };

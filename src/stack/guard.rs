@@ -37,13 +37,13 @@ pub struct Guard {
     pub stack_sha256: String,
 }
 
-/// Whether the guard repairs, or only says what it would do.
+/// Whether the guard makes repairs, or only reports what it would do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum GuardMode {
-    /// It makes the repairs that are named.
+    /// The guard makes the repairs that the stack file enables.
     Repair,
-    /// It can write nothing but Events.
+    /// The guard makes no repairs, and can only write Events.
     Report,
 }
 

@@ -102,14 +102,14 @@ shape! {
 }
 
 shape! {
-    /// Who can connect: pods, or addresses.
+    /// Pods or IP addresses that are allowed to connect.
     Source {
-        /// Pods, by their labels. Without `namespaceSelector`, those in the stack's
-        /// namespace.
+        /// Selects pods by label. Without `namespaceSelector`, only pods in the
+        /// stack's namespace match.
         pod_selector: LabelSelector,
-        /// Namespaces, by their labels. Without `podSelector`, all of their pods.
+        /// Selects namespaces by label. Without `podSelector`, all of their pods match.
         namespace_selector: LabelSelector,
-        /// Addresses, such as those of clients outside of the Kubernetes cluster.
+        /// A range of IP addresses, for example for clients outside the Kubernetes cluster.
         ip_block: IpBlock,
     }
 }
@@ -120,7 +120,7 @@ shape! {
         /// The range as a CIDR block, such as `10.0.0.0/8`.
         #[schemars(required)]
         cidr: String,
-        /// Smaller ranges that are left out of it.
+        /// CIDR blocks to exclude from the range.
         except: Vec<String>,
     }
 }
@@ -219,12 +219,12 @@ shape! {
 }
 
 shape! {
-    /// Selects pods, and says what counts as near.
+    /// Selects pods, and the topology domain in which pods count as co-located.
     PodTerm {
-        /// Node label whose value is the same for nodes that are near each other.
+        /// Node label that defines the topology domain, such as a host or a zone.
         #[schemars(required)]
         topology_key: String,
-        /// Which pods, by their labels.
+        /// Selects pods by label.
         label_selector: LabelSelector,
         /// Namespaces to look for pods in. Defaults to the pod's own.
         namespaces: Vec<String>,
@@ -357,7 +357,7 @@ shape! {
 shape! {
     /// An existing PersistentVolumeClaim.
     ClaimSource {
-        /// Name of the claim.
+        /// Name of the PVC.
         #[schemars(required)]
         claim_name: String,
         /// Whether the volume is mounted read-only. Defaults to `false`.
@@ -397,8 +397,8 @@ shape! {
         name: String,
         /// Keys to mount. Defaults to all of them.
         items: Vec<KeyToPath>,
-        /// Whether the pod starts without it if it does not exist. Defaults to
-        /// `false`.
+        /// Whether the pod can start if the ConfigMap or Secret does not exist.
+        /// Defaults to `false`.
         optional: bool,
     }
 }
@@ -409,7 +409,7 @@ shape! {
         /// Relative path of the file.
         #[schemars(required)]
         path: String,
-        /// Who can accept the token. Defaults to the API server.
+        /// Intended audience of the token. Defaults to the API server.
         audience: String,
         /// Seconds that the token is valid. Defaults to `3600`.
         #[schemars(range(min = 600))]

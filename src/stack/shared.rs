@@ -154,12 +154,12 @@ fn require_fits_in_journal(name: &str, text: &str) -> Result<(), Findings> {
 /// message quote a file that holds credentials.
 fn require_shared_file_path(path: &str) -> Result<(), Unusable> {
     if path.starts_with('/') || path.contains('\\') {
-        let help = "start at the folder of this file, as in \"../_company.toml\"";
-        return Err(Unusable::new("it is not a relative path with `/`", help));
+        let help = "write the path relative to this file, such as \"../_company.toml\"";
+        return Err(Unusable::new("the path must be relative and use forward slashes", help));
     }
     if !path.rsplit('/').next().is_some_and(has_shared_name) {
         let help = "move the shared keys into a file such as `_defaults.toml`";
-        return Err(Unusable::new("the name of a shared file starts with `_` and ends in `.toml`", help));
+        return Err(Unusable::new("the name of a shared file must start with `_` and end in `.toml`", help));
     }
     Ok(())
 }
@@ -175,7 +175,10 @@ fn parse_shared_file(Shared { name, text }: &Shared) -> Layer {
         if finder.given(key) {
             finder.found.retain(|finding| !path_contains(key, &finding.key));
             let message = format!("a shared file cannot set `{key}`");
-            finder.key_error("stack::not_shared", key, message).label("only for a stack file").help(help);
+            finder
+                .key_error("stack::not_shared", key, message)
+                .label("only allowed in a stack file")
+                .help(help);
         }
     }
     // `[inherited]` has been reported above. Drop it, or its keys would cause different follow-up errors in each

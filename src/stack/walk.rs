@@ -210,8 +210,8 @@ impl<'a> SchemaValidator<'a> {
                 ("no such key in this table".to_owned(), Some("move it above the first table".to_owned()))
             }
             _ if path == "pod.host_network" => {
-                let why = "members find each other by their pods' names in DNS, so they need the pod network and \
-                           cannot be the store of a network plugin";
+                let why = "members find each other by their pods' DNS names, so they need the pod network and \
+                           cannot serve as the datastore of a CNI plugin";
                 ("not supported".to_owned(), Some(why.to_owned()))
             }
             Some(near) => (format!("did you mean `{near}`?"), None),

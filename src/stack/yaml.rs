@@ -23,7 +23,7 @@ pub(super) fn detect_yaml(name: &str, text: &str) -> Option<Finder> {
     let places = Places { file: name.to_owned(), ..Places::default() };
     let mut finder = Finder::new(places, NamedText::new(name, shown, lines));
     finder.misparsed_lines.push(0..number + 1);
-    finder.syntax(span, "this looks like YAML, but a stack file is TOML").label("TOML has `[table]` and `key = value`").help(
+    finder.syntax(span, "this looks like YAML, but a stack file is TOML").label("TOML uses `[table]` and `key = value`").help(
         "`etcdctl-stack init` writes a file to start from. With `--from VALUES --chart CHART`, it translates the \
          values of a Helm chart",
     );

@@ -66,7 +66,7 @@ pub fn other_options(options: Options, version: Version) -> (Vec<Row>, Vec<Strin
             _ if value.contains('$') => Err("it contains a variable".to_owned()),
             // `etcd_rows` has already removed both compaction options, unless the mode is unknown.
             _ if name.starts_with("auto-compaction-") => {
-                Err("the mode of compaction must be `periodic` or `revision`".to_owned())
+                Err("the compaction mode must be `periodic` or `revision`".to_owned())
             }
             Known::Renamed(other) => Ok(other),
             Known::Yes => Ok(name),
