@@ -151,9 +151,9 @@ pub(crate) fn cluster_down_with(
 pub(super) fn recovery_options(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static str, &str)> {
     let back = match way_back {
         None => None,
-        Some(WayBack::Abandon) => Some(("To start the members with the data that they had", " --abandon")),
+        Some(WayBack::Abandon) => Some(("To start the members with their previous data", " --abandon")),
         Some(WayBack::Previous) => Some((
-            "To return to the data that they had, which gives up any writes to the restored data",
+            "To return to the previous data, which gives up any writes since the restore",
             " --restore previous --allow-downtime --allow-rollback",
         )),
         Some(WayBack::Revert) => {

@@ -87,10 +87,10 @@ fn backup_pod_facts(what: &str, pod: &Value) -> Vec<Fact> {
         flag("--bucket=").map(|to| format!("copies {what} to {to}, using {}", words(&container["image"]))),
         flag("--encrypt-to=").map(|_| "encrypts the data first".to_owned()),
         server.map(|variable| format!("the bucket is on the server {}", words(&variable["value"]))),
-        secret.map(|name| format!("takes its variables from Secret `{name}`")),
+        secret.map(|name| format!("takes its environment variables from Secret `{name}`")),
         pod["serviceAccountName"].as_str().map(|name| format!("runs as ServiceAccount `{name}`")),
         flag("--keep=").map(|keep| format!("deletes older snapshots, keeping {keep}")),
-        flag("--continuous=").map(|_| "proves the change log, and deletes its old parts".to_owned()),
+        flag("--continuous=").map(|_| "verifies the change log, and deletes its old parts".to_owned()),
     ];
     facts.into_iter().flatten().map(|text| fact("", text)).collect()
 }

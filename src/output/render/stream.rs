@@ -38,8 +38,7 @@ use crate::{
 /// The format version of the JSON stream, reported as `ui`.
 const STREAM_VERSION: &str = "1.0";
 
-/// One line of the stream; `type` says which kind. A reader ignores types and
-/// keys that it does not know.
+/// One line of the stream, identified by `type`. Consumers should ignore unknown types and keys.
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "type")]
 #[schemars(title = "A line of what `etcdctl-stack apply --json` prints")]
@@ -73,12 +72,11 @@ pub enum Line {
         /// What is wrong, and what to do about it.
         diagnostic: Diagnostic,
     },
-    /// The plan in numbers; again at the end, if everything was done.
+    /// The plan's totals. Repeated at the end of the run if every step completed.
     ChangeSummary {
-        /// Objects and claims, as Terraform counts them.
+        /// The number of affected objects, including PVCs, counted as in Terraform.
         changes: Changes,
-        /// The digest that an approval is bound to; null if something could not be
-        /// read.
+        /// The digest used to approve this plan. Null if part of the cluster's state could not be read.
         #[schemars(regex(pattern = "^[0-9a-f]{64}$"))]
         digest: Option<String>,
     },
@@ -86,81 +84,81 @@ pub enum Line {
     Lock {
         /// The state of the lock.
         state: Lock,
-        /// Who holds it, or why it was lost.
+        /// Who holds the lock, or why the lock was lost.
         holder: String,
     },
     /// A step begins.
     StepStart {
-        /// Its number, from 1.
+        /// The step number, starting at 1.
         number: usize,
-        /// How many there are.
+        /// The total number of steps.
         of: usize,
-        /// What it does.
+        /// The step's title.
         title: String,
     },
-    /// A step is waiting for something new.
+    /// A step is waiting. Sent whenever the condition that it waits for changes.
     StepProgress {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// What it is waiting for.
+        /// The condition that the step is waiting for.
         waiting_for: String,
         /// How long ago the step began.
         elapsed_seconds: u64,
     },
-    /// A step moves a snapshot. This comes about once a second, and when all of it has arrived.
+    /// The progress of a snapshot transfer. Sent about once a second, and on completion.
     StepTransfer {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// What is being done, for people.
+        /// A human-readable description of the transfer.
         what: String,
-        /// How many bytes have moved.
+        /// The number of bytes transferred so far.
         bytes: u64,
-        /// How many there are.
+        /// The total number of bytes to transfer.
         total_bytes: u64,
-        /// From 0 to 100, rounded down.
+        /// The percentage transferred, from 0 to 100, rounded down.
         percent: u64,
-        /// The rate of the last seconds; at the end, that of the whole transfer.
+        /// The rate over the last few seconds or, on completion, over the whole transfer.
         bytes_per_second: u64,
-        /// How long the rest takes at that rate; null while nothing moves.
+        /// The estimated time remaining at the current rate. Null while the transfer is stalled.
         seconds_left: Option<u64>,
     },
     /// A step has saved a snapshot and checked it.
     StepSaved {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// The file, or its address in a bucket.
+        /// The snapshot's file path or bucket URL.
         path: String,
     },
     /// A step is done.
     StepComplete {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// What it did.
+        /// The step's title.
         title: String,
-        /// How long it took.
+        /// How long the step took.
         milliseconds: u64,
     },
     /// A step failed or was interrupted.
     StepErrored {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// What it should have done.
+        /// The step's title.
         title: String,
-        /// Why it was not done.
+        /// Why the step did not complete.
         reason: String,
         /// More details.
         details: Vec<String>,
     },
     /// The last line.
     ApplySummary {
-        /// Where clients in the Kubernetes cluster connect, after an `apply` that is complete.
+        /// The address for clients inside the Kubernetes cluster. Only present after a completed `apply`.
         #[serde(skip_serializing_if = "Option::is_none")]
         address: Option<String>,
-        /// How it ended.
+        /// The outcome of the run.
         outcome: Outcome,
         /// How many steps are done.
         done: usize,
-        /// The titles of the steps that are not.
+        /// The titles of the remaining steps.
         left: Vec<String>,
     },
 }
@@ -170,37 +168,37 @@ pub enum Line {
 pub struct Planned {
     /// The object.
     pub resource: Resource,
-    /// What happens to it.
+    /// The action planned for the object.
     #[schemars(extend("enum" = ["create", "update", "delete", "replace", "forget"]))]
     pub action: &'static str,
 }
 
-/// An object, with the names of Terraform's stream.
+/// A Kubernetes object, described with Terraform's key names.
 #[derive(Serialize, JsonSchema)]
 pub struct Resource {
     /// As in `resource_changes[].address` of a plan.
     pub addr: String,
-    /// The same, because there are no modules.
+    /// Always equal to `addr`. In Terraform, the two only differ inside modules.
     pub resource: String,
-    /// The kind.
+    /// The object's kind.
     pub resource_type: Kind,
-    /// The name.
+    /// The object's name.
     pub resource_name: String,
 }
 
-/// Objects and claims, as Terraform counts them: one that is recreated counts as
-/// both added and removed.
+/// The number of affected objects, including PVCs. As in Terraform, a recreated object counts as both added and
+/// removed.
 #[derive(Clone, Copy, Serialize, JsonSchema)]
 pub struct Changes {
-    /// Created.
+    /// The number of objects created.
     pub add: usize,
-    /// Changed in place.
+    /// The number of objects changed in place.
     pub change: usize,
-    /// Deleted.
+    /// The number of objects deleted.
     pub remove: usize,
-    /// Released.
+    /// The number of objects released, which the stack no longer manages.
     pub forget: usize,
-    /// `plan`, or the operation that was done.
+    /// `plan` before the run starts, or the completed operation afterwards.
     #[schemars(extend("enum" = ["plan", "apply", "destroy", "forget"]))]
     pub operation: &'static str,
 }
@@ -209,11 +207,11 @@ pub struct Changes {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Lock {
-    /// Another run holds it, and this one waits.
+    /// This run is waiting for another run to release the lock.
     Waiting,
-    /// This run holds it.
+    /// This run holds the lock.
     Held,
-    /// Another run took it.
+    /// This run has lost the lock.
     Lost,
 }
 
