@@ -263,6 +263,8 @@ fn paragraph(lines: String) -> String {
 }
 
 /// Returns the names of the checks that could not run, grouped by reason.
+///
+/// Some checks are repeated for each member. Their name is listed only once per reason.
 pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
     for Check { name, outcome, detail } in checks {
@@ -271,6 +273,7 @@ pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
         }
         let name = Check::in_words(name);
         match reasons.iter_mut().find(|(reason, _)| reason == detail) {
+            Some((_, names)) if names.contains(&name) => {}
             Some((_, names)) => names.push(name),
             None => reasons.push((detail, vec![name])),
         }
@@ -366,4 +369,22 @@ pub fn command(plan: &Plan, digest: &str, target: &str, flags: &[String]) -> (&'
     };
     let command = report::command(end);
     (first, format!("etcdctl-stack {command} {target}{flags} --expect {digest}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Check, Outcome, open};
+
+    #[test]
+    fn a_check_that_was_skipped_for_several_members_is_listed_once_per_reason() {
+        let checks = [
+            ("nodes", "forbidden"),
+            ("nodes", "forbidden"),
+            ("volumes", "forbidden"),
+            ("nodes", "forbidden"),
+            ("nodes", "timed out"),
+        ]
+        .map(|(name, reason)| Check::new(name, Outcome::Unchecked, reason));
+        assert_eq!(open(&checks), [("forbidden", vec!["nodes", "volumes"]), ("timed out", vec!["nodes"])]);
+    }
 }
