@@ -96,7 +96,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Check(arguments) => check::check(&arguments, output),
         Command::Schema(arguments) => check::schema(arguments.of, output),
         Command::Init(arguments) => match init::running_cluster(&arguments, output)? {
-            Some(from) => run_async(init::adopt_cluster(&arguments, &from, &global, output), output),
+            Some(from) => runtime(init::adopt_cluster(&arguments, &from, &global, output), output),
             None => init::init(&arguments, output),
         },
         Command::Man { folder } => {
@@ -111,30 +111,30 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
             clap_complete::generate(shell, &mut Arguments::command(), "etcdctl-stack", &mut text);
             Ok(output.answer(&String::from_utf8_lossy(&text)))
         }
-        Command::Plan(arguments) => run_async(plan::plan(&arguments, &global, output), output),
+        Command::Plan(arguments) => runtime(plan::plan(&arguments, &global, output), output),
         Command::Show(arguments) => show::show(&arguments, &global, output),
-        Command::Apply(arguments) => run_async(apply::applies(arguments, &global, output), output),
-        Command::Destroy(arguments) => run_async(apply::destroy(arguments, &global, output), output),
-        Command::Release(arguments) => run_async(apply::apply(&arguments.into(), &global, output), output),
-        Command::Comment(arguments) => run_async(comment::comment(&arguments, output), output),
-        Command::Approved(arguments) => run_async(approved::approved(&arguments, output), output),
-        Command::Backup(arguments) => run_async(backup::backup(&arguments, &global, output), output),
-        Command::Drill(arguments) => run_async(backup::drill(&arguments, &global, output), output),
-        Command::Backups(arguments) => run_async(backups::backups(&arguments, &global, output), output),
-        Command::Changes(arguments) => run_async(changes::changes(&arguments, &global, output), output),
-        Command::Status(arguments) => run_async(status::status(&arguments, &global, output), output),
-        Command::Probe(arguments) => run_async(probe::probe(&arguments, &global, output), output),
+        Command::Apply(arguments) => runtime(apply::applies(arguments, &global, output), output),
+        Command::Destroy(arguments) => runtime(apply::destroy(arguments, &global, output), output),
+        Command::Release(arguments) => runtime(apply::apply(&arguments.into(), &global, output), output),
+        Command::Comment(arguments) => runtime(comment::comment(&arguments, output), output),
+        Command::Approved(arguments) => runtime(approved::approved(&arguments, output), output),
+        Command::Backup(arguments) => runtime(backup::backup(&arguments, &global, output), output),
+        Command::Drill(arguments) => runtime(backup::drill(&arguments, &global, output), output),
+        Command::Backups(arguments) => runtime(backups::backups(&arguments, &global, output), output),
+        Command::Changes(arguments) => runtime(changes::changes(&arguments, &global, output), output),
+        Command::Status(arguments) => runtime(status::status(&arguments, &global, output), output),
+        Command::Probe(arguments) => runtime(probe::probe(&arguments, &global, output), output),
         Command::Image(arguments) => image::image(&arguments, output),
-        Command::Record(arguments) => run_async(recording::record(&arguments, &global, output), output),
-        Command::History(arguments) => run_async(history::history(&arguments, &global, output), output),
-        Command::Unlock(arguments) => run_async(unlock::unlock(&arguments, &global, output), output),
-        Command::Guard(arguments) => run_async(guard::guard(&arguments, &global, output), output),
-        Command::Connect(arguments) => run_async(connect::connect(&arguments, &global, output), output),
+        Command::Record(arguments) => runtime(recording::record(&arguments, &global, output), output),
+        Command::History(arguments) => runtime(history::history(&arguments, &global, output), output),
+        Command::Unlock(arguments) => runtime(unlock::unlock(&arguments, &global, output), output),
+        Command::Guard(arguments) => runtime(guard::guard(&arguments, &global, output), output),
+        Command::Connect(arguments) => runtime(connect::connect(&arguments, &global, output), output),
     }
 }
 
 /// Runs an async command on a new Tokio runtime.
-fn run_async(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -> Result<Exit, Exit> {
+fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -> Result<Exit, Exit> {
     check_credential_files(output)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(|error| output.error(&format!("cannot start: {error}"), None))?;

@@ -161,7 +161,7 @@ impl Approving<'_> {
     /// Returns the digest, or digest prefix, that the plan must match. Fails if a saved plan has no digest or
     /// disagrees with `--expect`.
     fn expected_digest(&self, output: &Output) -> Result<Option<String>, Exit> {
-        let typed = self.arguments.how.expect.as_deref().map(digits);
+        let typed = self.arguments.how.expect.as_deref().map(normalize_digest);
         let Some(made) = self.saved else { return Ok(typed) };
         let Some(digest) = &made.plan.digest else {
             let why = match &made.plan.against {
