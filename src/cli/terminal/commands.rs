@@ -33,7 +33,7 @@ pub struct Commands {
     /// The flags that select the Kubernetes cluster. A context from the stack file is only passed to kubectl.
     connection: [String; 2],
     /// A hash of the Helm values, if the stack file was rendered by Helm.
-    values: Option<String>,
+    values_hash: Option<String>,
 }
 
 /// A stack's desired and observed state, and the current time. Used to plan a suggested command.
@@ -49,8 +49,9 @@ impl Commands {
         };
         let typed = global.context.as_deref();
         let connection = [flags(typed), flags(typed.or(loaded.checked.stack.context.as_deref()))];
-        let values = Release::of(&loaded.text).filter(|_| is_from_helm(loaded)).map(|release| release.hash());
-        Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection, values }
+        let values_hash =
+            Release::of(&loaded.text).filter(|_| is_from_helm(loaded)).map(|release| release.hash());
+        Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection, values_hash }
     }
 
     /// Completes every command in `text`. `--allow` flags are only added if `found` is provided.
@@ -58,8 +59,8 @@ impl Commands {
     /// A command that gains `--allow-rollback` is followed by a note about the writes that it would lose.
     pub fn in_text(&self, text: &str, found: Option<Found<'_>>) -> String {
         let rollbacks = RefCell::new(BTreeMap::new());
-        let mut text = with_commands(text, |words| {
-            let Completed { command, given_up } = self.whole(words, found)?;
+        let mut text = with_commands(text, |quoted_text| {
+            let Completed { command, given_up } = self.complete(quoted_text, found)?;
             rollbacks.borrow_mut().extend(given_up.map(|writes| (command.clone(), writes)));
             Some(command)
         });
@@ -74,16 +75,16 @@ impl Commands {
         let (mut blocked, mut warnings) = (take(&mut planned.plan.blocked), take(&mut planned.plan.warnings));
         let found = Some(Found(planned, now));
         let helps = blocked.iter_mut().filter_map(|blocked| blocked.help.as_mut());
-        helps
-            .chain(&mut warnings)
-            .for_each(|text| *text = self.with_new_values(self.in_text(text, found), planned));
+        helps.chain(&mut warnings).for_each(|text| {
+            *text = self.suggest_file_for_changed_values(self.in_text(text, found), planned)
+        });
         for fact in
-            blocked.iter_mut().flat_map(|one| &mut one.facts).filter(|fact| fact.label == Fact::COMMAND)
+            blocked.iter_mut().flat_map(|reason| &mut reason.facts).filter(|fact| fact.label == Fact::COMMAND)
         {
             // A fact holds only the command and cannot warn about lost writes. If it would need that warning, leave
             // out the `--allow` flags.
-            let completed = self.whole(&fact.text, found).filter(|completed| completed.given_up.is_none());
-            if let Some(completed) = completed.or_else(|| self.whole(&fact.text, None)) {
+            let completed = self.complete(&fact.text, found).filter(|completed| completed.given_up.is_none());
+            if let Some(completed) = completed.or_else(|| self.complete(&fact.text, None)) {
                 fact.text = completed.command;
             }
         }
@@ -93,7 +94,7 @@ impl Commands {
     /// Rewrites `--replace` commands to use an exported stack file, if the Helm values changed since the last run.
     ///
     /// Selecting the stack by name would use the last run's values, so the new member would get the old settings.
-    fn with_new_values(&self, text: String, planned: &Planned) -> String {
+    fn suggest_file_for_changed_values(&self, text: String, planned: &Planned) -> String {
         let last = planned
             .observed
             .live
@@ -101,12 +102,12 @@ impl Commands {
             .found()
             .and_then(|journal| Release::of(&journal.run.as_ref()?.stack));
         let (stack, connection) = (&self.stack, &self.connection[0]);
-        if self.values.is_none() || self.values == last.map(|last| last.hash()) {
+        if self.values_hash.is_none() || self.values_hash == last.map(|last| last.hash()) {
             return text;
         }
-        let with_file = with_commands(&text, |words| {
-            let (verb, flags) = verb_and_flags(words, stack)?;
-            let replaces = !requested(verb, flags)?.assumed().replace.is_empty();
+        let with_file = with_commands(&text, |quoted_text| {
+            let (verb, flags) = verb_and_flags(quoted_text, stack)?;
+            let replaces = !parse_intents(verb, flags)?.assumed().replace.is_empty();
             replaces.then(|| format!("{PROGRAM} {verb} stack.toml{flags}"))
         });
         if with_file == text {
@@ -163,7 +164,7 @@ impl Commands {
             | Remedy::Kubectl { purpose, .. }
             | Remedy::Save { purpose, .. } => *purpose = self.in_text(purpose, Some(found)),
             Remedy::Choose { choices, .. } => {
-                *choices = take(choices).into_iter().map(|one| self.in_remedy(one, found)).collect();
+                *choices = take(choices).into_iter().map(|choice| self.in_remedy(choice, found)).collect();
             }
             Remedy::Edit { .. } => {}
         }
@@ -172,9 +173,9 @@ impl Commands {
 
     /// Completes one command. Returns `None` for text that is not a command for this stack, and for kubectl
     /// commands that already select a cluster.
-    fn whole(&self, words: &str, found: Option<Found<'_>>) -> Option<Completed> {
+    fn complete(&self, quoted_text: &str, found: Option<Found<'_>>) -> Option<Completed> {
         let [connection, of_kubectl] = &self.connection;
-        if let Some(rest) = words.strip_prefix("kubectl ") {
+        if let Some(rest) = quoted_text.strip_prefix("kubectl ") {
             // A bare subcommand such as `kubectl uncordon` is a mention, and is not meant to be run.
             let is_command =
                 rest.contains(' ') && !rest.starts_with("--context") && !rest.starts_with("--kubeconfig");
@@ -182,12 +183,13 @@ impl Commands {
                 .then(|| Completed { command: format!("kubectl{of_kubectl} {rest}"), given_up: None });
         }
         // In a plan's advice, the engine has already replaced `FILE` with the file name.
-        let (verb, flags) =
-            [FILE, &self.stack, &self.file].into_iter().find_map(|stack| verb_and_flags(words, stack))?;
+        let (verb, flags) = [FILE, &self.stack, &self.file]
+            .into_iter()
+            .find_map(|stack| verb_and_flags(quoted_text, stack))?;
         let flags = flags.strip_prefix(connection.as_str()).unwrap_or(flags);
         let command = format!("{PROGRAM} {verb} {}{connection}{flags}", self.stack);
         let mut completed = Completed { command, given_up: None };
-        if let (Some(intents), Some(found)) = (requested(verb, flags), found) {
+        if let (Some(intents), Some(found)) = (parse_intents(verb, flags), found) {
             completed.add_allowances(&intents, found);
         }
         Some(completed)
@@ -231,7 +233,7 @@ pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
 }
 
 /// Parses the flags of an `apply` or `destroy` command. Returns `None` for other commands and for invalid flags.
-fn requested(verb: &str, flags: &str) -> Option<Intents> {
+fn parse_intents(verb: &str, flags: &str) -> Option<Intents> {
     let line = [PROGRAM, verb, FILE].map(str::to_owned).into_iter().chain(shell::split(flags)?);
     match Arguments::try_parse_from(line).ok()?.command {
         Command::Apply(arguments) => Some(arguments.intents),
@@ -249,7 +251,7 @@ mod tests {
     };
 
     #[test]
-    fn a_command_gets_the_stack_the_connection_and_its_allowances() {
+    fn suggested_commands_get_the_stack_context_and_allow_flags() {
         let loaded = StackFile::of("my stack.toml", include_str!("../../../stacks/quickstart.toml")).unwrap();
         let global = Arguments::parse_from([PROGRAM, "status", "--context", "eu"]).global;
         let recording = Recording::read(include_str!("../../../state/quickstart.json")).unwrap();
@@ -257,32 +259,32 @@ mod tests {
         let (now, against) = (applied_at.unwrap(), Against { file, applied_at });
         let planned = loaded.plan_offline(recording.observed(), &Intent::default(), now, against);
         let commands = Commands::of(&loaded, &global);
-        let whole = |text: &str| commands.in_text(text, Some(Found(&planned, now)));
+        let complete = |text: &str| commands.in_text(text, Some(Found(&planned, now)));
         let apply = "etcdctl-stack apply 'my stack.toml' --context eu";
         let replace =
             format!("`{apply} --replace quickstart-1 --allow-data-loss data-quickstart-1` rebuilds it");
-        assert_eq!(whole(&format!("{} rebuilds it", plan::Command::replace("quickstart-1"))), replace);
-        assert_eq!(whole(&replace), replace);
+        assert_eq!(complete(&format!("{} rebuilds it", plan::Command::replace("quickstart-1"))), replace);
+        assert_eq!(complete(&replace), replace);
         assert_eq!(
-            whole(&plan::Command::restore("a.db").to_string()),
+            complete(&plan::Command::restore("a.db").to_string()),
             format!(
                 "`{apply} --restore a.db --allow-downtime --allow-rollback` (which gives up any writes that the snapshot lacks)"
             )
         );
-        assert_eq!(whole("`kubectl delete node a`"), "`kubectl --context eu delete node a`");
+        assert_eq!(complete("`kubectl delete node a`"), "`kubectl --context eu delete node a`");
         assert_eq!(
-            whole("`etcdctl-stack backups FILE`"),
+            complete("`etcdctl-stack backups FILE`"),
             "`etcdctl-stack backups 'my stack.toml' --context eu`"
         );
         let mentions =
             "`apply`, `--replace`, `--replace NAME`, `--restore previous`, `kubectl uncordon`, `plan FILES`";
-        assert_eq!(whole(mentions), mentions);
+        assert_eq!(complete(mentions), mentions);
         let operations = "`--restore a.db`, `--replace quickstart-1`, `--recover`, `apply --restart`";
-        assert_eq!(whole(operations), operations);
+        assert_eq!(complete(operations), operations);
     }
 
     #[test]
-    fn a_command_that_is_typed_requests_what_it_was_built_from() {
+    fn printed_command_parses_back_to_the_same_intent() {
         let (none, restore) = (Intent::default, |typed: &str| Some(Restore::unread(typed.to_owned())));
         let take = ["StatefulSet/orders:spec.replicas@my `tool`".parse().unwrap()].into();
         for intent in [
@@ -315,7 +317,7 @@ mod tests {
         ] {
             let printed = plan::Command::apply(intent.clone()).to_string();
             let (verb, flags) = verb_and_flags(printed.trim_matches('`'), FILE).unwrap();
-            assert_eq!(requested(verb, flags).map(|typed| typed.assumed()), Some(intent), "{printed}");
+            assert_eq!(parse_intents(verb, flags).map(|typed| typed.assumed()), Some(intent), "{printed}");
         }
     }
 }

@@ -40,11 +40,11 @@ pub fn explain_unneeded(
     if plan.is_empty() || !plan.is_applicable() {
         return None;
     }
-    let was_done = |claim: &String| {
+    let may_be_deleted_already = |claim: &String| {
         unfinished.is_some() && (0..ORDINALS).any(|ordinal| names.claim(ordinal).name == *claim)
     };
     let (claims, objects) = allowances.beside_the_plan(plan);
-    let claims: Vec<String> = claims.into_iter().filter(|claim| !was_done(claim)).collect();
+    let claims: Vec<String> = claims.into_iter().filter(|claim| !may_be_deleted_already(claim)).collect();
     let objects = if unfinished.is_some() { Vec::new() } else { objects };
     if !claims.is_empty() {
         let what = format!("--allow-data-loss names {}, which the plan does not delete", claims.join(", "));
@@ -57,16 +57,16 @@ pub fn explain_unneeded(
         return Some((what, help));
     }
     (!objects.is_empty()).then(|| {
-        let what = format!("--allow-delete names {}, which the plan does not delete", listed(&objects));
+        let what = format!("--allow-delete names {}, which the plan does not delete", join_names(&objects));
         let help = match needed(plan).delete.as_slice() {
             [] => "leave it out: the plan deletes nothing that needs it".to_owned(),
-            objects => format!("the plan deletes {}", listed(objects)),
+            objects => format!("the plan deletes {}", join_names(objects)),
         };
         (what, help)
     })
 }
 
-fn listed(objects: &[Named]) -> String {
+fn join_names(objects: &[Named]) -> String {
     objects.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
@@ -95,21 +95,22 @@ pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<()
     let missing = allowances.missing(plan);
     let data =
         (!missing.data_loss.is_empty()).then(|| format!("the data of {}", missing.data_loss.join(", ")));
-    let objects = (!missing.delete.is_empty()).then(|| listed(&missing.delete));
-    let goes: Vec<String> = data.into_iter().chain(objects).collect();
-    let (question, yes) = if let Some(end) = plan.intended.end {
-        (ending(end, &goes, &plan.stack), plan.stack.as_str())
-    } else if goes.is_empty() && missing.rollback {
-        (rolling_back(plan), plan.stack.as_str())
-    } else if goes.is_empty() && !missing.at_risk.is_empty() {
-        let question = format!("{} Type the stack's name, `{}`, to confirm:", restarting(plan), plan.stack);
+    let objects = (!missing.delete.is_empty()).then(|| join_names(&missing.delete));
+    let deletions: Vec<String> = data.into_iter().chain(objects).collect();
+    let (question, expected_answer) = if let Some(end) = plan.intended.end {
+        (destroy_or_release_prompt(end, &deletions, &plan.stack), plan.stack.as_str())
+    } else if deletions.is_empty() && missing.rollback {
+        (rollback_prompt(plan), plan.stack.as_str())
+    } else if deletions.is_empty() && !missing.at_risk.is_empty() {
+        let question =
+            format!("{} Type the stack's name, `{}`, to confirm:", restart_notice(plan), plan.stack);
         (question.trim_start().to_owned(), plan.stack.as_str())
-    } else if goes.is_empty() {
-        (format!("Apply this plan?{} Only `yes` will be accepted:", restarting(plan)), "yes")
+    } else if deletions.is_empty() {
+        (format!("Apply this plan?{} Only `yes` will be accepted:", restart_notice(plan)), "yes")
     } else {
-        (deleting(&goes, plan), plan.stack.as_str())
+        (deletion_prompt(&deletions, plan), plan.stack.as_str())
     };
-    if says(&format!("{}{question}", risking(&missing.at_risk)), yes, output) {
+    if says(&format!("{}{question}", autoscaler_warning(&missing.at_risk)), expected_answer, output) {
         return Ok(());
     }
     output.say("Nothing was changed.");
@@ -117,7 +118,7 @@ pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<()
 }
 
 /// Returns a warning that the autoscaler may delete the data of these PVCs, or an empty string if there are none.
-fn risking(claims: &[String]) -> String {
+fn autoscaler_warning(claims: &[String]) -> String {
     match claims {
         [] => String::new(),
         claims => {
@@ -127,28 +128,28 @@ fn risking(claims: &[String]) -> String {
 }
 
 /// Builds the prompt for a plan after which clients may see older data.
-fn rolling_back(plan: &Plan) -> String {
+fn rollback_prompt(plan: &Plan) -> String {
     let stack = &plan.stack;
     format!(
         "Clients may see older data: recent writes may be missing. What the members have now stays on their volumes.{} Type the stack's name, `{stack}`, to \
          confirm:",
-        restarting(plan)
+        restart_notice(plan)
     )
 }
 
 /// Builds the prompt for a plan that permanently deletes data or objects.
-fn deleting(goes: &[String], plan: &Plan) -> String {
-    let (goes, stack) = (goes.join(", and "), &plan.stack);
+fn deletion_prompt(deletions: &[String], plan: &Plan) -> String {
+    let (deletions, stack) = (deletions.join(", and "), &plan.stack);
     let older =
         if plan.needs().rollback { " Clients may see older data: recent writes may be missing." } else { "" };
     format!(
-        "This permanently deletes {goes}.{older}{} Type the stack's name, `{stack}`, to confirm:",
-        restarting(plan)
+        "This permanently deletes {deletions}.{older}{} Type the stack's name, `{stack}`, to confirm:",
+        restart_notice(plan)
     )
 }
 
 /// Describes the plan's restarts and downtime in a sentence with a leading space. Empty if there are neither.
-fn restarting(plan: &Plan) -> String {
+fn restart_notice(plan: &Plan) -> String {
     let down = match plan.needs().downtime.len() {
         0 => "",
         1 => ", and the cluster is unavailable during the restart",
@@ -173,7 +174,7 @@ pub fn question_for_several(plans: &[&Plan]) -> String {
     let at_risk: Vec<String> = needs.iter().flat_map(|needs| needs.at_risk.clone()).collect();
     let costs = [
         ("They permanently delete the data of", data.join(", ")),
-        ("They permanently delete", listed(&objects)),
+        ("They permanently delete", join_names(&objects)),
         ("The autoscaler may delete the data of", at_risk.join(", ")),
         ("They restart", restarted.join(", ")),
         ("Clients of these stacks may see older data:", older.join(", ")),
@@ -186,13 +187,13 @@ pub fn question_for_several(plans: &[&Plan]) -> String {
 }
 
 /// Builds the prompt for a plan that destroys or releases a stack.
-fn ending(end: Ending, goes: &[String], stack: &str) -> String {
-    let what = match (end, goes) {
+fn destroy_or_release_prompt(end: Ending, deletions: &[String], stack: &str) -> String {
+    let what = match (end, deletions) {
         (Ending::Destroy, []) => format!("This deletes stack `{stack}`: its cluster becomes unavailable."),
-        (Ending::Destroy, goes) => {
-            let goes = goes.join(", and ");
+        (Ending::Destroy, deletions) => {
+            let deletions = deletions.join(", and ");
             format!(
-                "This deletes stack `{stack}`, makes its cluster unavailable, and permanently deletes {goes}."
+                "This deletes stack `{stack}`, makes its cluster unavailable, and permanently deletes {deletions}."
             )
         }
         (Ending::Release, _) => {
@@ -206,10 +207,10 @@ fn ending(end: Ending, goes: &[String], stack: &str) -> String {
 }
 
 /// Prints the question, and returns true if the user types the expected answer.
-pub fn says(question: &str, yes: &str, output: &Output) -> bool {
+pub fn says(question: &str, expected_answer: &str, output: &Output) -> bool {
     output.say(&format!("\n{}", output.progress.wrap("", 0, question)));
     match input::line(io::stdin().lock(), limit::ANSWER) {
-        Ok(answer) => answer.is_some_and(|answer| answer.trim() == yes),
+        Ok(answer) => answer.is_some_and(|answer| answer.trim() == expected_answer),
         Err(error) => {
             output.error(&format!("cannot read the answer: {error}"), None);
             false
@@ -235,7 +236,7 @@ mod tests {
     }
 
     /// Builds a plan that only deletes the data of one PVC.
-    fn deletes(claim: &str) -> Plan {
+    fn plan_deleting_pvc(claim: &str) -> Plan {
         let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
         let costs = vec![Cost::DataLoss { claim: claim.into() }];
         let step = Step { costs, ..Step::new("delete it", Vec::new()) };
@@ -249,8 +250,8 @@ mod tests {
     }
 
     #[test]
-    fn an_allowance_for_a_claim_that_is_kept_is_refused() {
-        let (plan, names) = (deletes("data-orders-4"), Names::of(&stack()));
+    fn allowing_data_loss_for_a_kept_pvc_is_rejected() {
+        let (plan, names) = (plan_deleting_pvc("data-orders-4"), Names::of(&stack()));
         let wrong = |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names, None);
         assert_eq!(wrong(&["data-orders-4"]), None);
         let (what, help) = wrong(&["data-orders-4", "data-orders-3"]).unwrap();
@@ -261,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn an_allowance_may_name_a_claim_that_an_unfinished_apply_has_deleted() {
+    fn resumed_run_accepts_an_allowance_for_an_already_deleted_pvc() {
         let unfinished = Unfinished {
             who: "ann@laptop/1".into(),
             started_at: Timestamp::UNIX_EPOCH,
@@ -270,17 +271,17 @@ mod tests {
             asked_for: Vec::new(),
             holds_lock: false,
         };
-        let (plan, names) = (deletes("data-orders-3"), Names::of(&stack()));
+        let (plan, names) = (plan_deleting_pvc("data-orders-3"), Names::of(&stack()));
         let wrong =
             |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names, Some(&unfinished)).is_some();
         assert_eq!([wrong(&["data-orders-4", "data-orders-3"]), wrong(&["data-others-4"])], [false, true]);
     }
 
     #[test]
-    fn the_question_about_a_stack_names_everything_that_is_deleted() {
-        let asked = |end, goes: &[&str]| {
-            let goes: Vec<String> = goes.iter().map(|one| (*one).to_owned()).collect();
-            ending(end, &goes, "orders")
+    fn destroy_and_release_prompts_say_what_is_deleted() {
+        let asked = |end, deletions: &[&str]| {
+            let deletions: Vec<String> = deletions.iter().map(|deletion| (*deletion).to_owned()).collect();
+            destroy_or_release_prompt(end, &deletions, "orders")
         };
         assert_eq!(
             asked(Ending::Destroy, &["the data of data-orders-0", "Secret/orders-peer-ca"]),
@@ -298,27 +299,27 @@ mod tests {
     }
 
     #[test]
-    fn the_question_about_a_plan_names_what_it_restarts_and_deletes() {
-        let plan = deletes("data-orders-4");
-        assert_eq!(restarting(&plan), "");
+    fn prompt_lists_restarts_and_deletions() {
+        let plan = plan_deleting_pvc("data-orders-4");
+        assert_eq!(restart_notice(&plan), "");
         let costs = |costs: Vec<Cost>| {
             let step = Step { costs, ..plan.steps[0].clone() };
             Plan { steps: vec![step], ..plan.clone() }
         };
         let member = |ordinal: usize| format!("orders-{ordinal}");
         let restarts = costs(vec![Cost::Restart { member: member(1) }, Cost::Restart { member: member(0) }]);
-        assert_eq!(restarting(&restarts), " This plan restarts orders-1, orders-0.");
+        assert_eq!(restart_notice(&restarts), " This plan restarts orders-1, orders-0.");
         let down = costs(vec![Cost::Downtime { member: member(0) }]);
         assert_eq!(
-            deleting(&["the data of data-orders-4".to_owned()], &down),
+            deletion_prompt(&["the data of data-orders-4".to_owned()], &down),
             "This permanently deletes the data of data-orders-4. This plan restarts orders-0, and the cluster is unavailable \
              during the restart. Type the stack's name, `orders`, to confirm:"
         );
     }
 
     #[test]
-    fn the_question_about_several_plans_adds_up_what_they_cost() {
-        let deletes = deletes("data-orders-4");
+    fn prompt_for_several_plans_lists_their_combined_costs() {
+        let deletes = plan_deleting_pvc("data-orders-4");
         let down = vec![Cost::Downtime { member: "users-0".into() }];
         let step = Step { costs: down, ..deletes.steps[0].clone() };
         let down = Plan { stack: "users".into(), steps: vec![step], ..deletes.clone() };
@@ -330,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_person_will_be_asked_needs_no_allowance_before() {
+    fn prompt_replaces_every_allow_flag_except_downtime() {
         let asked = left_to_prompt(&Allowances::default());
         let expected =
             Allowances { data_loss: Which::All, delete: Which::All, downtime: false, rollback: true };

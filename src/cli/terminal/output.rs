@@ -37,9 +37,9 @@ impl Output {
     pub fn new(global: &Global) -> Self {
         let color = if global.no_color { Color::Never } else { global.color };
         let environment = |name: &str| std::env::var(name).ok();
-        let style = |terminal: bool| Style {
-            color: colored(color, terminal, environment),
-            width: width(terminal, environment),
+        let style = |is_terminal: bool| Style {
+            color: should_use_color(color, is_terminal, environment),
+            width: output_width(is_terminal, environment),
         };
         let (stdout, stderr) = (io::stdout().is_terminal(), io::stderr().is_terminal());
         let live = stderr && !automated() && environment("TERM").is_none_or(|term| term != "dumb");
@@ -72,8 +72,8 @@ impl Output {
     pub fn resized(&self) -> Self {
         let environment = |name: &str| std::env::var(name).ok();
         let mut resized = self.clone();
-        resized.answer.width = width(io::stdout().is_terminal(), environment);
-        resized.progress.width = width(io::stderr().is_terminal(), environment);
+        resized.answer.width = output_width(io::stdout().is_terminal(), environment);
+        resized.progress.width = output_width(io::stderr().is_terminal(), environment);
         resized
     }
 
@@ -115,25 +115,25 @@ impl Output {
     }
 
     /// Prints an error and what to do about it.
-    pub fn error(&self, what: &str, help: Option<&str>) -> Exit {
-        self.say(&self.error_text(what, help));
+    pub fn error(&self, message: &str, help: Option<&str>) -> Exit {
+        self.say(&self.error_text(message, help));
         Exit::Error
     }
 
     /// Prints a warning and what to do about it.
-    pub fn warning(&self, what: &str, help: &str) {
-        self.say(&self.with_help(&self.progress.mind("warning: "), what, Some(help)));
+    pub fn warning(&self, message: &str, help: &str) {
+        self.say(&self.format_with_help(&self.progress.mind("warning: "), message, Some(help)));
     }
 
     /// Formats an error and its help text, without a trailing newline.
-    pub fn error_text(&self, what: &str, help: Option<&str>) -> String {
-        self.with_help(&self.progress.bad("error: "), what, help)
+    pub fn error_text(&self, message: &str, help: Option<&str>) -> String {
+        self.format_with_help(&self.progress.bad("error: "), message, help)
     }
 
-    fn with_help(&self, label: &str, what: &str, help: Option<&str>) -> String {
+    fn format_with_help(&self, label: &str, message: &str, help: Option<&str>) -> String {
         let help =
             help.map(|help| format!("\n{}", self.progress.wrap("  help: ", 8, &self.with_commands(help))));
-        self.progress.wrap(label, 2, &self.with_commands(what)) + &help.unwrap_or_default()
+        self.progress.wrap(label, 2, &self.with_commands(message)) + &help.unwrap_or_default()
     }
 
     /// Prints a Kubernetes error and returns the matching exit code.
@@ -151,39 +151,41 @@ impl Output {
 /// In order of precedence, this checks the flag, `NO_COLOR`, `CLICOLOR_FORCE` or `FORCE_COLOR`, `TERM` and
 /// `CLICOLOR`. The default is to use colour on terminals and in CI systems that display it. <https://no-color.org>,
 /// <https://bixense.com/clicolors/>
-fn colored(color: Color, terminal: bool, environment: impl Fn(&str) -> Option<String>) -> bool {
-    let set = |name: &str| environment(name).is_some_and(|value| !value.is_empty());
-    let is = |name: &str, wanted: &str| environment(name).is_some_and(|value| value == wanted);
-    let forced = |name: &str| set(name) && !is(name, "0");
+fn should_use_color(color: Color, is_terminal: bool, environment: impl Fn(&str) -> Option<String>) -> bool {
+    let is_set = |name: &str| environment(name).is_some_and(|value| !value.is_empty());
+    let equals = |name: &str, wanted: &str| environment(name).is_some_and(|value| value == wanted);
+    let is_forced = |name: &str| is_set(name) && !equals(name, "0");
     match color {
         Color::Always => true,
         Color::Never => false,
-        Color::Auto if set("NO_COLOR") => false,
-        Color::Auto if forced("CLICOLOR_FORCE") || forced("FORCE_COLOR") => true,
-        Color::Auto if is("TERM", "dumb") || is("CLICOLOR", "0") => false,
-        Color::Auto => terminal || ["GITHUB_ACTIONS", "GITLAB_CI", "BUILDKITE"].into_iter().any(set),
+        Color::Auto if is_set("NO_COLOR") => false,
+        Color::Auto if is_forced("CLICOLOR_FORCE") || is_forced("FORCE_COLOR") => true,
+        Color::Auto if equals("TERM", "dumb") || equals("CLICOLOR", "0") => false,
+        Color::Auto => is_terminal || ["GITHUB_ACTIONS", "GITLAB_CI", "BUILDKITE"].into_iter().any(is_set),
     }
 }
 
 /// Returns the terminal's width, falling back to `COLUMNS` and then to 100. The minimum is 40.
-fn width(terminal: bool, environment: impl Fn(&str) -> Option<String>) -> usize {
-    let set = environment("COLUMNS").and_then(|text| text.parse().ok());
-    let measured = if terminal { terminal_size::terminal_size() } else { None };
-    measured.map(|(width, _)| usize::from(width.0)).or(set).unwrap_or(100).max(40)
+fn output_width(is_terminal: bool, environment: impl Fn(&str) -> Option<String>) -> usize {
+    let configured = environment("COLUMNS").and_then(|text| text.parse().ok());
+    let measured = if is_terminal { terminal_size::terminal_size() } else { None };
+    measured.map(|(width, _)| usize::from(width.0)).or(configured).unwrap_or(100).max(40)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn decide(color: Color, terminal: bool, environment: &[(&str, &str)]) -> bool {
-        let find = |name: &str| environment.iter().find(|one| one.0 == name).map(|one| one.1.to_owned());
-        colored(color, terminal, find)
+    fn decide(color: Color, is_terminal: bool, environment: &[(&str, &str)]) -> bool {
+        let find = |name: &str| {
+            environment.iter().find(|variable| variable.0 == name).map(|variable| variable.1.to_owned())
+        };
+        should_use_color(color, is_terminal, find)
     }
 
     #[test]
     fn colour_is_decided_by_the_first_setting_that_applies() {
-        let auto = |terminal, environment: &[(&str, &str)]| decide(Color::Auto, terminal, environment);
+        let auto = |is_terminal, environment: &[(&str, &str)]| decide(Color::Auto, is_terminal, environment);
         let table = [
             (decide(Color::Always, false, &[("NO_COLOR", "1")]), true),
             (decide(Color::Never, true, &[("FORCE_COLOR", "1")]), false),

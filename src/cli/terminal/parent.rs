@@ -25,7 +25,7 @@ impl Parent {
         let listener = Arc::new(OnceLock::<UnboundedSender<u8>>::new());
         let parent = Parent(listener.clone());
         std::thread::spawn(move || {
-            read(io::stdin(), |signal| match listener.get() {
+            read_forwarded_signals(io::stdin(), |signal| match listener.get() {
                 Some(run) => drop(run.send(signal)),
                 None => std::process::exit(Exit::Signal(signal).code().into()),
             });
@@ -36,7 +36,7 @@ impl Parent {
 
 /// Reports each signal number that the parent sends. If the input closes before any arrive, reports SIGTERM. The
 /// parent's exit thus stops the run, but never escalates a stop that is already under way.
-fn read(from: impl io::Read, mut request: impl FnMut(u8)) {
+fn read_forwarded_signals(from: impl io::Read, mut request: impl FnMut(u8)) {
     let signals = input::lines(from, limit::ANSWER).map_while(|line| line.ok()?.trim().parse().ok());
     if signals.map(&mut request).count() == 0 {
         request(TERMINATE);
@@ -46,31 +46,31 @@ fn read(from: impl io::Read, mut request: impl FnMut(u8)) {
 /// A run's stop requests. A request that arrives both as a signal and from the parent counts once.
 pub struct Requests {
     signals: Signals,
-    of_parent: UnboundedReceiver<u8>,
+    forwarded: UnboundedReceiver<u8>,
     /// The number of signals received directly, minus the number forwarded by the parent.
-    lead: i32,
+    direct_minus_forwarded: i32,
 }
 
 impl Requests {
     /// Starts listening. From now on, a stop request no longer exits the process.
     pub fn listen(parent: &Parent) -> Self {
-        let (sender, of_parent) = unbounded_channel();
+        let (sender, forwarded) = unbounded_channel();
         parent.0.get_or_init(|| sender);
-        Requests { signals: Signals::listen(), of_parent, lead: 0 }
+        Requests { signals: Signals::listen(), forwarded, direct_minus_forwarded: 0 }
     }
 
     /// Waits for the next stop request and returns its signal number.
     pub async fn next(&mut self) -> u8 {
         loop {
-            let (signal, side) = tokio::select! {
+            let (signal, delta) = tokio::select! {
                 signal = self.signals.next() => (signal, 1),
-                Some(signal) = self.of_parent.recv() => (signal, -1),
+                Some(signal) = self.forwarded.recv() => (signal, -1),
             };
-            self.lead += side;
-            if self.lead.signum() == side {
+            self.direct_minus_forwarded += delta;
+            if self.direct_minus_forwarded.signum() == delta {
                 return signal;
             }
-            if side == 1 {
+            if delta == 1 {
                 self.skip_echo().await;
             }
         }
@@ -78,8 +78,8 @@ impl Requests {
 
     /// Discards duplicate signals. See [`Signals::skip_echo`].
     pub async fn skip_echo(&mut self) {
-        if self.signals.skip_echo().await && self.lead < 0 {
-            self.lead += 1;
+        if self.signals.skip_echo().await && self.direct_minus_forwarded < 0 {
+            self.direct_minus_forwarded += 1;
         }
     }
 }
@@ -89,10 +89,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_end_of_the_parent_asks_to_stop_but_not_to_hurry() {
+    fn parent_exit_counts_as_sigterm_only_if_no_signal_was_forwarded() {
         let requests = |text: &str| {
             let mut all = Vec::new();
-            read(text.as_bytes(), |signal| all.push(signal));
+            read_forwarded_signals(text.as_bytes(), |signal| all.push(signal));
             all
         };
         assert_eq!(["", "2\n", "2\n15\n"].map(requests), [vec![15], vec![2], vec![2, 15]]);

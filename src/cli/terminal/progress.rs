@@ -25,10 +25,10 @@ use crate::{
 /// Displays the events of one run.
 pub struct Progress {
     output: Output,
-    form: Form,
+    mode: DisplayMode,
     /// Whether the run destroys or releases the stack.
     end: Option<Ending>,
-    step: RefCell<Option<Running>>,
+    step: RefCell<Option<RunningStep>>,
     /// The latest member statuses, and when they were fetched.
     members: RefCell<(Vec<MemberStatus>, Instant)>,
     throttle: Throttle,
@@ -37,7 +37,7 @@ pub struct Progress {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Form {
+enum DisplayMode {
     /// A live display, redrawn below the list of finished steps.
     Live,
     /// Plain lines, for logs.
@@ -47,25 +47,25 @@ enum Form {
 }
 
 /// The step that is running.
-struct Running {
+struct RunningStep {
     title: String,
     waiting_for: Option<String>,
     transfer: Option<Transfer>,
-    began: Instant,
+    started_at: Instant,
 }
 
 impl Progress {
     /// Uses JSON if requested, a live display if the terminal supports it, and plain lines otherwise.
     pub fn new(output: &Output, json: bool, end: Option<Ending>) -> Self {
-        let form = match (json, output.live) {
-            (true, _) => Form::Json,
-            (false, true) => Form::Live,
-            (false, false) => Form::Lines,
+        let mode = match (json, output.live) {
+            (true, _) => DisplayMode::Json,
+            (false, true) => DisplayMode::Live,
+            (false, false) => DisplayMode::Lines,
         };
         let members = RefCell::new((Vec::new(), Instant::now()));
         Progress {
             output: output.clone(),
-            form,
+            mode,
             end,
             step: RefCell::default(),
             members,
@@ -76,21 +76,22 @@ impl Progress {
 
     /// Shows one event.
     pub fn event(&self, event: &Event) {
-        let (elapsed, event) = (self.follow(event), &mut event.clone());
+        let (elapsed, event) = (self.track_event(event), &mut event.clone());
         if let Event::Warning { text, .. } = event {
             *text = self.output.with_commands(text);
         }
-        match (self.form, &*event) {
-            (Form::Json, _) => {
+        match (self.mode, &*event) {
+            (DisplayMode::Json, _) => {
                 let _printed = self.output.answer(&format!(
                     "{}\n",
                     render::run_event_json(event, self.end, elapsed, self.output.now())
                 ));
             }
-            (Form::Live, Event::StepStart { .. } | Event::StepProgress { .. }) => self.draw(),
-            (Form::Live, Event::StepTransfer { transfer, .. }) if !transfer.is_done() => self.draw(),
-            (Form::Lines, Event::StepTransfer { transfer, .. }) if !self.throttle.is_due(transfer) => {}
-            (Form::Live | Form::Lines, _) => {
+            (DisplayMode::Live, Event::StepStart { .. } | Event::StepProgress { .. }) => self.draw(),
+            (DisplayMode::Live, Event::StepTransfer { transfer, .. }) if !transfer.is_done() => self.draw(),
+            (DisplayMode::Lines, Event::StepTransfer { transfer, .. }) if !self.throttle.is_due(transfer) => {
+            }
+            (DisplayMode::Live | DisplayMode::Lines, _) => {
                 if let Some(line) = render::event(event, self.output.resized().progress) {
                     self.say(&line);
                 }
@@ -99,13 +100,18 @@ impl Progress {
     }
 
     /// Updates the tracked state from an event, and returns how long the current step has been running.
-    fn follow(&self, event: &Event) -> Duration {
+    fn track_event(&self, event: &Event) -> Duration {
         let mut step = self.step.borrow_mut();
-        let elapsed = step.as_ref().map_or(Duration::ZERO, |step| step.began.elapsed());
+        let elapsed = step.as_ref().map_or(Duration::ZERO, |step| step.started_at.elapsed());
         match (event, step.as_mut()) {
             (Event::StepStart { number, of, title }, _) => {
                 let title = format!("{number}/{of} {title}");
-                *step = Some(Running { title, waiting_for: None, transfer: None, began: Instant::now() });
+                *step = Some(RunningStep {
+                    title,
+                    waiting_for: None,
+                    transfer: None,
+                    started_at: Instant::now(),
+                });
             }
             (Event::StepProgress { waiting_for, .. }, Some(step)) => {
                 (step.waiting_for, step.transfer) = (Some(waiting_for.clone()), None);
@@ -130,10 +136,10 @@ impl Progress {
     ///
     /// The statuses are for display only. Steps do their own checks.
     pub async fn refresh(&self, reader: &Reader, desired: &Desired) -> Infallible {
-        if self.form != Form::Live {
+        if self.mode != DisplayMode::Live {
             return pending().await;
         }
-        let ask = async {
+        let poll_members = async {
             loop {
                 if let Ok(observed) = observe::glance(reader, desired).await {
                     self.members.replace((status::members(desired, &observed), Instant::now()));
@@ -148,27 +154,27 @@ impl Progress {
             }
         };
         tokio::select! {
-            never = ask => never,
+            never = poll_members => never,
             never = draw => never,
         }
     }
 
     fn draw(&self) {
         let style = self.output.resized().progress;
-        let shown = |step: &Running| {
+        let render_step = |step: &RunningStep| {
             let bar = step.transfer.as_ref().map(|transfer| live::transfer(transfer, style));
-            live::step(&step.title, step.waiting_for.as_deref(), step.began.elapsed(), style)
+            live::step(&step.title, step.waiting_for.as_deref(), step.started_at.elapsed(), style)
                 + &bar.unwrap_or_default()
         };
-        let mut picture: String = self.step.borrow().iter().map(shown).collect();
-        let (members, asked) = &*self.members.borrow();
-        picture.push_str(&live::members(members, asked.elapsed(), style));
+        let mut picture: String = self.step.borrow().iter().map(render_step).collect();
+        let (members, fetched_at) = &*self.members.borrow();
+        picture.push_str(&live::members(members, fetched_at.elapsed(), style));
         self.output.draw(&picture);
     }
 
     /// Clears the live display so that other text can be printed.
     pub fn erase(&self) {
-        if self.form == Form::Live {
+        if self.mode == DisplayMode::Live {
             self.output.draw("");
         }
     }
@@ -182,7 +188,7 @@ impl Progress {
         if let Outcome::Stopped { reason, details, .. } = &mut report.outcome {
             details.iter_mut().chain([reason]).for_each(|text| *text = self.output.with_commands(text));
         }
-        if self.form == Form::Json {
+        if self.mode == DisplayMode::Json {
             let mut lines = render::report_json(report, plan, self.output.now());
             if let Some((summary, clients)) = lines.last_mut().zip(clients) {
                 summary["address"] = clients.address.into();

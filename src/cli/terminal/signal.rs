@@ -10,7 +10,7 @@ use crate::cli::process::{BY_KEYS, HANG_UP};
 pub const TERMINATE: u8 = 15;
 
 /// Signals this close together are duplicates, because nobody presses a key twice so quickly.
-const ECHO: Duration = Duration::from_millis(50);
+const DUPLICATE_WINDOW: Duration = Duration::from_millis(50);
 
 /// A listener for each stop signal, paired with its signal number.
 pub struct Signals(Vec<(u8, Signal)>);
@@ -40,8 +40,8 @@ impl Signals {
     /// Call this after receiving a signal. The `timeout` command sends its signal twice: once to the process and
     /// once to the process group.
     pub async fn skip_echo(&mut self) -> bool {
-        let (end, mut has_arrived) = (tokio::time::Instant::now() + ECHO, false);
-        while tokio::time::timeout_at(end, self.next()).await.is_ok() {
+        let (deadline, mut has_arrived) = (tokio::time::Instant::now() + DUPLICATE_WINDOW, false);
+        while tokio::time::timeout_at(deadline, self.next()).await.is_ok() {
             has_arrived = true;
         }
         has_arrived
@@ -54,7 +54,7 @@ mod tests {
     use crate::cli::process;
 
     #[tokio::test]
-    async fn each_is_told_by_its_number_and_ends_nothing() {
+    async fn stop_signals_are_reported_without_terminating_the_process() {
         let mut signals = Signals::listen();
         for number in [1, 2, 3, 15] {
             process::send(std::process::id(), number);

@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The minimum interval between log lines about a running transfer.
-const EVERY: Duration = Duration::from_secs(10);
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Rate-limits the log lines about a transfer.
 #[derive(Debug, Default)]
@@ -22,7 +22,7 @@ pub struct Throttle(Cell<Option<Instant>>);
 impl Throttle {
     /// Returns true if this update should be logged. The first and last updates of a transfer always are.
     pub fn is_due(&self, transfer: &Transfer) -> bool {
-        let is_due = transfer.is_done() || self.0.get().is_none_or(|last| last.elapsed() >= EVERY);
+        let is_due = transfer.is_done() || self.0.get().is_none_or(|last| last.elapsed() >= LOG_INTERVAL);
         if is_due {
             self.0.set((!transfer.is_done()).then(Instant::now));
         }
@@ -31,9 +31,9 @@ impl Throttle {
 }
 
 /// Erases the progress bar when dropped, so that a cancelled transfer does not leave it on screen.
-struct Bar<'a>(&'a Output, Cell<bool>);
+struct ProgressBar<'a>(&'a Output, Cell<bool>);
 
-impl Bar<'_> {
+impl ProgressBar<'_> {
     fn erase(&self) {
         if self.1.replace(false) {
             self.0.draw("");
@@ -41,7 +41,7 @@ impl Bar<'_> {
     }
 }
 
-impl Drop for Bar<'_> {
+impl Drop for ProgressBar<'_> {
     fn drop(&mut self) {
         self.erase();
     }
@@ -49,7 +49,7 @@ impl Drop for Bar<'_> {
 
 /// Awaits `work` while displaying its progress.
 pub async fn shown<T>(work: impl Future<Output = T>, output: &Output) -> T {
-    let (throttle, bar) = (Throttle::default(), Bar(output, Cell::new(false)));
+    let (throttle, bar) = (Throttle::default(), ProgressBar(output, Cell::new(false)));
     let show = |update: Update| {
         let line = match update {
             Update::Moved(transfer) if output.live && !transfer.is_done() => {

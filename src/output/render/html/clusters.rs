@@ -19,13 +19,13 @@ use crate::{
 };
 
 /// A stack file's name, with either the stack's status or an error message.
-type OfFile<'a> = (&'a str, Result<&'a ClusterStatus, String>);
+type FileStatus<'a> = (&'a str, Result<&'a ClusterStatus, String>);
 
 /// A stack file's name, the stack's status or an error message, and the kubeconfig context that the file sets.
 type Row<'a> = (&'a str, Result<&'a ClusterStatus, String>, Option<&'a str>);
 
 /// Renders the status of the clusters as an HTML page. Clusters that need attention come first.
-pub fn clusters(all: &[OfFile<'_>], made_at: Timestamp) -> String {
+pub fn clusters(all: &[FileStatus<'_>], made_at: Timestamp) -> String {
     let rows: Vec<Row<'_>> = all.iter().map(|(file, status)| (*file, status.clone(), None)).collect();
     in_contexts(&rows, made_at)
 }
@@ -33,28 +33,28 @@ pub fn clusters(all: &[OfFile<'_>], made_at: Timestamp) -> String {
 /// Like `clusters`, but also shows each cluster's kubeconfig context.
 pub(crate) fn in_contexts(all: &[Row<'_>], made_at: Timestamp) -> String {
     let mut sorted: Vec<&Row<'_>> = all.iter().collect();
-    sorted.sort_by_key(|row| tone(row));
-    let needy = all.iter().filter(|row| tone(row) < Tone::Calm).count();
+    sorted.sort_by_key(|row| status_tone(row));
+    let needing_attention = all.iter().filter(|row| status_tone(row) < Tone::Calm).count();
     let title = match all {
-        [(_, Ok(one), _)] => format!("{} · etcd", one.stack),
+        [(_, Ok(status), _)] => format!("{} · etcd", status.stack),
         _ => count(all.len(), "etcd cluster"),
     };
     let content = html! {
         @if all.len() > 1 {
             h1 { (count(all.len(), "cluster")) }
-            p { (match needy {
+            p { (match needing_attention {
                 0 => "None of them needs attention.".to_owned(),
                 1 => "1 needs attention.".to_owned(),
-                _ => format!("{needy} need attention."),
+                _ => format!("{needing_attention} need attention."),
             }) }
-            (fleet(&sorted))
+            (overview_table(&sorted))
         }
         @for (index, row) in sorted.iter().enumerate() { (cluster_section(index, row, all.len() == 1)) }
     };
     page(&title, made_at, &content)
 }
 
-fn tone((_, status, _): &Row<'_>) -> Tone {
+fn status_tone((_, status, _): &Row<'_>) -> Tone {
     match status {
         Err(_) => Tone::Bad,
         Ok(status) => match status.state {
@@ -67,7 +67,7 @@ fn tone((_, status, _): &Row<'_>) -> Tone {
     }
 }
 
-fn fleet(all: &[&Row<'_>]) -> Markup {
+fn overview_table(all: &[&Row<'_>]) -> Markup {
     let has_contexts = all.iter().any(|row| row.2.is_some());
     html! {
         div.wide tabindex="0" role="region" aria-label="All clusters" {
@@ -79,13 +79,13 @@ fn fleet(all: &[&Row<'_>]) -> Markup {
                         th scope="col" { (title) }
                     }
                 } }
-                tbody { @for (index, row) in all.iter().enumerate() { (line(index, row, has_contexts)) } }
+                tbody { @for (index, row) in all.iter().enumerate() { (overview_row(index, row, has_contexts)) } }
             }
         }
     }
 }
 
-fn line(index: usize, row: &Row<'_>, has_contexts: bool) -> Markup {
+fn overview_row(index: usize, row: &Row<'_>, has_contexts: bool) -> Markup {
     let context = html! { @if has_contexts { td { (row.2.unwrap_or("-")) } } };
     let anchor = format!("#c{index}");
     let Ok(status) = &row.1 else {
@@ -106,21 +106,21 @@ fn line(index: usize, row: &Row<'_>, has_contexts: bool) -> Markup {
         th scope="row" { a href=(anchor) { (status.stack) } " " small { (status.namespace) } }
         (context)
         // The details after the colon appear in the cluster's own section.
-        td { (badge(tone(row), health(status, PLAIN).split(':').next().unwrap_or_default())) }
+        td { (badge(status_tone(row), health(status, PLAIN).split(':').next().unwrap_or_default())) }
         td { (members(status)) }
         td { (version) }
-        td { (fullest(&status.members)) }
-        td { (backup(status)) }
+        td { (fullest_database_gauge(&status.members)) }
+        td { (last_backup_time(status)) }
         td { (applied) }
     } }
 }
 
-fn backup(status: &ClusterStatus) -> String {
+fn last_backup_time(status: &ClusterStatus) -> String {
     status.last_backup.map_or_else(|| "-".to_owned(), when)
 }
 
 /// Renders a usage gauge for the member whose database is closest to its quota.
-fn fullest(members: &[MemberStatus]) -> Markup {
+fn fullest_database_gauge(members: &[MemberStatus]) -> Markup {
     let share = |member: &MemberStatus| {
         let quota = i64::try_from(member.quota?).ok().filter(|quota| *quota > 0)?;
         Some((member.db_size? * 100 / quota, member.db_size?, quota))
@@ -144,24 +144,24 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
             } };
         }
     };
-    let wrong: Vec<String> = everything_wrong(status)
+    let problems: Vec<String> = everything_wrong(status)
         .into_iter()
         .flat_map(|(problem, evidence)| std::iter::once(problem).chain(evidence))
         .chain(status.unread.iter().cloned())
         .collect();
-    let mind: Vec<String> = status.notes.iter().chain(&status.attention).cloned().collect();
+    let warnings: Vec<String> = status.notes.iter().chain(&status.attention).cloned().collect();
     let about: Vec<String> = [context, Some(format!("namespace {}", status.namespace))]
         .into_iter()
         .chain([status.cluster_id.map(|id| format!("cluster {id}")), tolerated_failures(status, PLAIN)])
         .flatten()
         .collect();
-    let heading = html! { (status.stack) " " (badge(tone(row), &health(status, PLAIN))) };
+    let heading = html! { (status.stack) " " (badge(status_tone(row), &health(status, PLAIN))) };
     html! { section id={ "c" (index) } {
         @if is_alone { h1 { (heading) } } @else { h2 { (heading) } }
         p { (members(status)) " " (about.join(" · ")) }
-        (notes(Tone::Bad, &wrong))
-        (notes(Tone::Mind, &mind))
-        @if !status.members.is_empty() { (table(&status.members)) }
+        (notes(Tone::Bad, &problems))
+        (notes(Tone::Mind, &warnings))
+        @if !status.members.is_empty() { (member_table(&status.members)) }
         dl {
             @for Fact { name, mark, words } in facts(status, PLAIN) { dt { (name) } dd { (mark) (prose(&words)) } }
         }
@@ -170,12 +170,12 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
 }
 
 /// Renders the table of members. On narrow screens, the style sheet turns each row into a card.
-fn table(members: &[MemberStatus]) -> Markup {
-    let in_a_sentence = |title: &str| match title {
+fn member_table(members: &[MemberStatus]) -> Markup {
+    let sentence_case = |title: &str| match title {
         "ID" => title.to_owned(),
         _ => title.chars().take(1).chain(title.to_lowercase().chars().skip(1)).collect(),
     };
-    let titles: Vec<String> = TITLES.iter().map(|title| in_a_sentence(title)).collect();
+    let titles: Vec<String> = TITLES.iter().map(|title| sentence_case(title)).collect();
     html! {
         table.cards {
             thead { tr { @for title in &titles { th scope="col" { (title) } } } }

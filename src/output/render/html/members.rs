@@ -9,20 +9,24 @@ use crate::{
     value::{member::Role, quantity::count},
 };
 
-const STEP: usize = 22;
+const DOT_SPACING: usize = 22;
 
 /// Draws a dot for each member. The leader has a ring, learners are smaller, and unhealthy members are crossed out.
 pub fn members(status: &ClusterStatus) -> Markup {
     let all = &status.members;
-    let words = match (status.voters_up, status.quorum) {
+    let label = match (status.voters_up, status.quorum) {
         (Some(up), Some(quorum)) => format!("healthy voters: {up}, needed: {quorum}"),
         _ => "members that could not be checked".to_owned(),
     };
-    row(all.len(), &words, &html! { @for (index, member) in all.iter().enumerate() { (dot(index, member)) } })
+    dot_row(
+        all.len(),
+        &label,
+        &html! { @for (index, member) in all.iter().enumerate() { (member_dot(index, member)) } },
+    )
 }
 
-fn dot(index: usize, member: &MemberStatus) -> Markup {
-    let x = STEP * index + STEP / 2;
+fn member_dot(index: usize, member: &MemberStatus) -> Markup {
+    let x = DOT_SPACING * index + DOT_SPACING / 2;
     let class = match member.healthy {
         Some(true) => "up",
         Some(false) => "down",
@@ -44,33 +48,33 @@ pub fn tally(Tally { voters, quorum, can_lose }: Tally) -> Markup {
         _ if index < spare => "spare",
         _ => "down",
     };
-    let words = format!("{}, quorum {quorum}, can lose {can_lose}", count(voters, "voter"));
-    row(
+    let label = format!("{}, quorum {quorum}, can lose {can_lose}", count(voters, "voter"));
+    dot_row(
         voters,
-        &words,
+        &label,
         &html! {
-            @for index in 0..voters { circle.(class(index)) cx=(STEP * index + STEP / 2) cy="11" r="7" {} }
+            @for index in 0..voters { circle.(class(index)) cx=(DOT_SPACING * index + DOT_SPACING / 2) cy="11" r="7" {} }
         },
     )
 }
 
-fn row(count: usize, words: &str, dots: &Markup) -> Markup {
-    let width = (STEP * count).max(1);
+fn dot_row(count: usize, label: &str, dots: &Markup) -> Markup {
+    let width = (DOT_SPACING * count).max(1);
     html! {
-        svg.members role="img" aria-label=(words) width=(width) height="22" viewBox={ "0 0 " (width) " 22" } {
-            title { (words) }
+        svg.members role="img" aria-label=(label) width=(width) height="22" viewBox={ "0 0 " (width) " 22" } {
+            title { (label) }
             (dots)
         }
     }
 }
 
 /// Draws a bar that is `percent` full. From 80%, the bar has the colour of an unhealthy member.
-pub fn gauge(percent: i64, words: &str) -> Markup {
+pub fn gauge(percent: i64, label: &str) -> Markup {
     let percent = percent.clamp(0, 100);
     let class = if percent >= 80 { "down" } else { "up" };
     html! {
-        svg.gauge role="img" aria-label=(words) width="80" height="8" viewBox="0 0 100 8" preserveAspectRatio="none" {
-            title { (words) }
+        svg.gauge role="img" aria-label=(label) width="80" height="8" viewBox="0 0 100 8" preserveAspectRatio="none" {
+            title { (label) }
             rect.empty width="100" height="8" {}
             rect.(class) width=(percent) height="8" {}
         }

@@ -24,7 +24,7 @@ use crate::{
 /// Renders the plans as one HTML page.
 pub fn plans(all: &[Saved], made_at: Timestamp) -> String {
     let title = match all {
-        [one] => format!("{} · plan", one.name()),
+        [saved] => format!("{} · plan", saved.name()),
         _ => count(all.len(), "etcd plan"),
     };
     let content = html! {
@@ -34,7 +34,7 @@ pub fn plans(all: &[Saved], made_at: Timestamp) -> String {
     page(&title, made_at, &content)
 }
 
-fn tone(saved: &Saved) -> (Tone, &'static str) {
+fn tone_and_label(saved: &Saved) -> (Tone, &'static str) {
     match saved.made().map(|made| &made.plan) {
         None => (Tone::Bad, "no plan"),
         Some(plan) if !plan.is_applicable() => (Tone::Bad, "blocked"),
@@ -47,22 +47,22 @@ fn tone(saved: &Saved) -> (Tone, &'static str) {
 fn overview(all: &[Saved]) -> Markup {
     html! { ul.plain {
         @for (index, saved) in all.iter().enumerate() {
-            @let (tone, word) = tone(saved);
-            li { a href={ "#p" (index) } { (saved.name()) } " " (badge(tone, word)) }
+            @let (tone, label) = tone_and_label(saved);
+            li { a href={ "#p" (index) } { (saved.name()) } " " (badge(tone, label)) }
         }
     } }
 }
 
 fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
-    let (tone, word) = tone(saved);
-    let heading = html! { (saved.name()) " " (badge(tone, word)) };
+    let (tone, label) = tone_and_label(saved);
+    let heading = html! { (saved.name()) " " (badge(tone, label)) };
     html! { section id={ "p" (index) } {
         @if is_alone { h1 { (heading) } } @else { h2 { (heading) } }
         @match &saved.content {
             Content::NoPlan(findings) => {
-                @let why: Vec<String> =
-                    findings.iter().filter_map(|one| one["summary"].as_str().map(str::to_owned)).collect();
-                (notes(Tone::Bad, &why))
+                @let errors: Vec<String> =
+                    findings.iter().filter_map(|finding| finding["summary"].as_str().map(str::to_owned)).collect();
+                (notes(Tone::Bad, &errors))
             }
             Content::Plan(made) => (plan_section(&made.plan, is_alone))
         }
@@ -70,7 +70,7 @@ fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
 }
 
 fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
-    let part = |title: &str| html! { @if is_alone { h2 { (title) } } @else { h3 { (title) } } };
+    let subheading = |title: &str| html! { @if is_alone { h2 { (title) } } @else { h3 { (title) } } };
     let with_help = |blocked: &Blocked| match &blocked.help {
         Some(help) => format!("{}; {help}", blocked.reason),
         None => blocked.reason.clone(),
@@ -86,29 +86,29 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
             p { strong { (in_numbers(plan)) ". " } (prose(&in_total(plan))) }
         }
         (notes(Tone::Bad, &reasons))
-        @let gone: Vec<String> = deleted(plan).iter().map(|one| format!("{} DELETES DATA", one.key)).collect();
-        (notes(Tone::Bad, &gone))
+        @let deleted_pvcs: Vec<String> = deleted(plan).iter().map(|pvc| format!("{} DELETES DATA", pvc.key)).collect();
+        (notes(Tone::Bad, &deleted_pvcs))
         (notes(Tone::Mind, &warnings))
         @if !plan.access.is_empty() {
-            (part("Access"))
-            ul.plain { @for one in &plan.access {
-                li { (sign(one.verb)) " " code { (one.of) } " " (prose(&one.detail.join(", "))) }
+            (subheading("Access"))
+            ul.plain { @for change in &plan.access {
+                li { (sign(change.verb)) " " code { (change.of) } " " (prose(&change.detail.join(", "))) }
             } }
         }
         @if not_blocking(plan).next().is_some() {
-            (part("Not managed by this stack"))
-            ul.plain { @for one in not_blocking(plan) { li { (one.key) " " code { (one.field) } ": " (prose(&owner_and_outcome(one))) } } }
+            (subheading("Not managed by this stack"))
+            ul.plain { @for field in not_blocking(plan) { li { (field.key) " " code { (field.field) } ": " (prose(&owner_and_outcome(field))) } } }
         }
-        @if !plan.steps.is_empty() { (part("Steps")) (steps(plan)) }
+        @if !plan.steps.is_empty() { (subheading("Steps")) (step_timeline(plan)) }
         @if !plan.changes.is_empty() {
-            (part("Objects"))
-            @for change in &plan.changes { (object(plan, change)) }
+            (subheading("Objects"))
+            @for change in &plan.changes { (object_details(plan, change)) }
         }
     }
 }
 
 /// Renders the steps as a vertical timeline, with the voters after each membership step.
-fn steps(plan: &Plan) -> Markup {
+fn step_timeline(plan: &Plan) -> Markup {
     let lowest = lowest(plan);
     html! {
         ol.steps {
@@ -129,7 +129,7 @@ fn steps(plan: &Plan) -> Markup {
     }
 }
 
-fn object(plan: &Plan, change: &Change) -> Markup {
+fn object_details(plan: &Plan, change: &Change) -> Markup {
     let (tone, verb) = match change.verb {
         Verb::Create => (Tone::Good, "create"),
         Verb::Update => (Tone::Mind, "change"),
@@ -148,13 +148,13 @@ fn object(plan: &Plan, change: &Change) -> Markup {
                 @if !cost.is_empty() { " " (badge(Tone::Mind, &cost)) }
             }
             pre tabindex="0" {
-                @for line in lines { span.(class(&line)) { (line) "\n" } }
+                @for line in lines { span.(diff_line_class(&line)) { (line) "\n" } }
             }
         }
     }
 }
 
-fn class(line: &str) -> &'static str {
+fn diff_line_class(line: &str) -> &'static str {
     match line.chars().next() {
         Some('+') => "added",
         Some('-') => "removed",

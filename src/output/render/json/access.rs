@@ -7,8 +7,8 @@ use super::{
 use crate::plan::{self, Subject};
 
 /// Converts one access change. A role or user that the stack does not manage gets the action `no-op`.
-pub fn change(one: &plan::AccessChange) -> AccessChange {
-    let plan::AccessChange { of, verb, detail } = one.clone();
+pub fn change(planned: &plan::AccessChange) -> AccessChange {
+    let plan::AccessChange { of, verb, detail } = planned.clone();
     let (kind, name) = match of {
         Subject::Auth => (AccessKind::Auth, None),
         Subject::Role(name) => (AccessKind::Role, Some(name)),

@@ -141,27 +141,30 @@ pub struct From {
 
 /// Lists the changed objects, then the PVCs whose data is deleted, then the unchanged objects.
 pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
-    let changed = plan.changes.iter().map(|one| changed(plan, one));
-    let gone = deleted.iter().map(|one| gone(plan, one));
-    let unchanged = plan.unchanged.iter().map(|key| match super::stepwise::last_sent(plan, key) {
-        Some(object) if plan.basis.semantics <= FIRST_RELEASE => changed_by_steps(plan, object),
-        _ => resource(plan, key, nothing(key, NO_OP)),
+    let changed = plan.changes.iter().map(|change| changed_resource(plan, change));
+    let deleted_pvcs = deleted.iter().map(|pvc| deleted_pvc_resource(plan, pvc));
+    let unchanged = plan.unchanged.iter().map(|key| match super::stepwise::last_applied(plan, key) {
+        Some(object) if plan.basis.semantics <= FIRST_RELEASE_SEMANTICS => changed_by_steps(plan, object),
+        _ => base_resource(plan, key, diff_without_content(key, NO_OP)),
     });
-    changed.chain(gone).chain(unchanged).collect()
+    changed.chain(deleted_pvcs).chain(unchanged).collect()
 }
 
 /// The value of `basis.semantics` in plans saved by the first release.
-const FIRST_RELEASE: u32 = 4;
+const FIRST_RELEASE_SEMANTICS: u32 = 4;
 
 /// Reports an update for an object that is listed as unchanged even though a step applies it. The first release
 /// saved its plans that way.
 fn changed_by_steps(plan: &Plan, object: &Object) -> ResourceChange {
     let key = &object.key;
-    let diff = Diff { after: shown(key.kind, &object.body), ..nothing(key, actions(Verb::Update)) };
+    let diff = Diff {
+        after: sanitized_body(key.kind, &object.body),
+        ..diff_without_content(key, actions(Verb::Update))
+    };
     ResourceChange {
         confidence: Confidence::Predicted,
         notes: vec!["changed step by step, as members come and go".to_owned()],
-        ..resource(plan, key, diff)
+        ..base_resource(plan, key, diff)
     }
 }
 
@@ -180,7 +183,7 @@ pub(super) fn actions(verb: Verb) -> &'static [&'static str] {
 }
 
 /// Builds an entry from an object's key and diff, with defaults that the caller can override.
-fn resource(plan: &Plan, key: &ObjectKey, change: Diff) -> ResourceChange {
+fn base_resource(plan: &Plan, key: &ObjectKey, change: Diff) -> ResourceChange {
     ResourceChange {
         address: key.to_string(),
         mode: "managed",
@@ -202,25 +205,25 @@ fn resource(plan: &Plan, key: &ObjectKey, change: Diff) -> ResourceChange {
 }
 
 /// Builds a diff that lists the actions but omits the object's content.
-fn nothing(key: &ObjectKey, actions: &'static [&'static str]) -> Diff {
+fn diff_without_content(key: &ObjectKey, actions: &'static [&'static str]) -> Diff {
     Diff {
         actions,
         before: Value::Null,
         after: Value::Null,
         after_unknown: json!({}),
-        before_sensitive: sensitive(key, true),
-        after_sensitive: sensitive(key, true),
+        before_sensitive: sensitivity_marker(key, true),
+        after_sensitive: sensitivity_marker(key, true),
         replace_paths: Vec::new(),
         fields: Vec::new(),
     }
 }
 
-fn changed(plan: &Plan, change: &Change) -> ResourceChange {
+fn changed_resource(plan: &Plan, change: &Change) -> ResourceChange {
     let key = &change.key;
     let uid = change.before.as_ref().and_then(|body| body.pointer("/metadata/uid")).and_then(Value::as_str);
-    let whole = resource(plan, key, diff(plan, change));
+    let base = base_resource(plan, key, diff(plan, change));
     ResourceChange {
-        uid: uid.map(str::to_owned).or(whole.uid.clone()),
+        uid: uid.map(str::to_owned).or(base.uid.clone()),
         confidence: change.confidence,
         restart: if restarts(plan, change) { Restart::Rolling } else { Restart::None },
         action_reason: match change.verb {
@@ -228,37 +231,39 @@ fn changed(plan: &Plan, change: &Change) -> ResourceChange {
             Verb::Delete if plan.intended.end.is_none() => Some("delete_because_no_resource_config"),
             _ => None,
         },
-        forces: forces(plan, key),
-        adopting: adopting(change),
+        forces: taken_fields(plan, key),
+        adopting: previous_managers(change),
         notes: change.notes.clone(),
-        ..whole
+        ..base
     }
 }
 
 fn diff(plan: &Plan, change: &Change) -> Diff {
     let Change { key, verb, before, after, fields, .. } = change;
-    let field = |one: &FieldChange| field(change, one);
-    let kept = fields.iter().filter(|one| *verb == Verb::Recreate && never_changes(key.kind, &one.path));
+    let field = |changed: &FieldChange| field_entry(change, changed);
+    let immutable =
+        fields.iter().filter(|changed| *verb == Verb::Recreate && never_changes(key.kind, &changed.path));
     Diff {
         actions: actions(*verb),
-        before: before.as_ref().map_or(Value::Null, |body| shown(key.kind, body)),
-        after: if after.is_null() { Value::Null } else { shown(key.kind, after) },
+        before: before.as_ref().map_or(Value::Null, |body| sanitized_body(key.kind, body)),
+        after: if after.is_null() { Value::Null } else { sanitized_body(key.kind, after) },
         after_unknown: plan::unknown(plan, key),
-        before_sensitive: sensitive(key, before.is_some()),
-        after_sensitive: sensitive(key, !after.is_null()),
-        replace_paths: kept.map(|one| path(change, &one.path)).collect(),
+        before_sensitive: sensitivity_marker(key, before.is_some()),
+        after_sensitive: sensitivity_marker(key, !after.is_null()),
+        replace_paths: immutable.map(|changed| path_keys(change, &changed.path)).collect(),
         fields: fields.iter().map(field).collect(),
     }
 }
 
-fn field(change: &Change, one: &FieldChange) -> Field {
-    let FieldChange { path: field, before, after, source } = one;
-    let hidden = is_secret(change.key.kind, field);
-    let value =
-        |value: &Option<Value>| value.as_ref().map(|value| if hidden { masked() } else { value.clone() });
+fn field_entry(change: &Change, changed: &FieldChange) -> Field {
+    let FieldChange { path: field, before, after, source } = changed;
+    let is_masked = is_secret(change.key.kind, field);
+    let value = |value: &Option<Value>| {
+        value.as_ref().map(|value| if is_masked { secret_placeholder() } else { value.clone() })
+    };
     Field {
         field: field.clone(),
-        path: path(change, field),
+        path: path_keys(change, field),
         before: value(before),
         after: value(after),
         source: *source,
@@ -269,7 +274,7 @@ fn field(change: &Change, one: &FieldChange) -> Field {
 
 /// Splits a field path into its keys. `field` may identify list items by name, or use the API server's notation for
 /// conflicts. A path that cannot be resolved is returned as a single key.
-fn path(change: &Change, field: &str) -> Vec<Value> {
+fn path_keys(change: &Change, field: &str) -> Vec<Value> {
     let bodies = || [Some(&change.after), change.before.as_ref()].into_iter().flatten();
     let owned = || {
         let owners = bodies().flat_map(field::owners);
@@ -282,50 +287,50 @@ fn path(change: &Change, field: &str) -> Vec<Value> {
 /// Returns an object's body without its status and server-maintained metadata.
 ///
 /// A Secret should have no values at this point, but any that it has are masked as a precaution.
-fn shown(kind: Kind, body: &Value) -> Value {
+fn sanitized_body(kind: Kind, body: &Value) -> Value {
     let mut body = plan::stable(body);
-    for field in SECRET.iter().filter(|_| kind == Kind::Secret) {
+    for field in SECRET_VALUE_FIELDS.iter().filter(|_| kind == Kind::Secret) {
         let values = body.get_mut(*field).and_then(Value::as_object_mut);
-        values.into_iter().flat_map(Map::values_mut).for_each(|value| *value = masked());
+        values.into_iter().flat_map(Map::values_mut).for_each(|value| *value = secret_placeholder());
     }
     body
 }
 
 /// The fields that hold a Secret's values.
-const SECRET: [&str; 2] = ["data", "stringData"];
+const SECRET_VALUE_FIELDS: [&str; 2] = ["data", "stringData"];
 
 fn is_secret(kind: Kind, field: &str) -> bool {
-    kind == Kind::Secret && SECRET.iter().any(|secret| field.starts_with(secret))
+    kind == Kind::Secret && SECRET_VALUE_FIELDS.iter().any(|secret| field.starts_with(secret))
 }
 
 /// Returns the placeholder for a secret value.
-fn masked() -> Value {
+fn secret_placeholder() -> Value {
     json!({ "$sensitive": true })
 }
 
 /// Returns the value for `before_sensitive` or `after_sensitive`, which marks a Secret's data as sensitive.
-fn sensitive(key: &ObjectKey, is_there: bool) -> Value {
-    if key.kind == Kind::Secret && is_there { json!({ "data": true }) } else { json!(false) }
+fn sensitivity_marker(key: &ObjectKey, exists: bool) -> Value {
+    if key.kind == Kind::Secret && exists { json!({ "data": true }) } else { json!(false) }
 }
 
 /// Lists the object's fields that the plan takes from other field managers.
-fn forces(plan: &Plan, key: &ObjectKey) -> Vec<Taken> {
+fn taken_fields(plan: &Plan, key: &ObjectKey) -> Vec<Taken> {
     let taken = plan::forces(plan, key).into_iter();
-    taken.map(|one| Taken { field: one.field, manager: one.manager }).collect()
+    taken.map(|taken| Taken { field: taken.field, manager: taken.manager }).collect()
 }
 
 /// Returns the previous field managers of an adopted object, or `None` if the change is not an adoption.
-fn adopting(change: &Change) -> Option<Vec<From>> {
-    let one = |one: &Predecessor| From {
-        from_manager: one.manager.clone(),
-        operation: one.operation.clone(),
-        fields: one.fields.clone(),
+fn previous_managers(change: &Change) -> Option<Vec<From>> {
+    let convert = |previous: &Predecessor| From {
+        from_manager: previous.manager.clone(),
+        operation: previous.operation.clone(),
+        fields: previous.fields.clone(),
     };
-    (change.verb == Verb::Adopt).then(|| change.adopting.iter().map(one).collect())
+    (change.verb == Verb::Adopt).then(|| change.adopting.iter().map(convert).collect())
 }
 
 /// Builds the entry for a PVC whose data is deleted.
-fn gone(plan: &Plan, claim: &Deleted) -> ResourceChange {
+fn deleted_pvc_resource(plan: &Plan, claim: &Deleted) -> ResourceChange {
     let Deleted { key, recreated } = claim;
     let actions: &[&str] = if *recreated { RECREATE } else { &["delete"] };
     let uid = plan.steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
@@ -336,6 +341,6 @@ fn gone(plan: &Plan, claim: &Deleted) -> ResourceChange {
         uid,
         confidence: Confidence::Predicted,
         notes: vec!["its data will be deleted".to_owned()],
-        ..resource(plan, key, nothing(key, actions))
+        ..base_resource(plan, key, diff_without_content(key, actions))
     }
 }

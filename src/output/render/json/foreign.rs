@@ -4,15 +4,15 @@ use super::document::{ForeignField, Severity};
 use crate::plan::Foreign;
 
 /// Converts one foreign field. A dangerous field is an error, or a warning if the stack file tolerates it.
-pub fn foreign(one: &Foreign) -> ForeignField {
+pub fn foreign(foreign: &Foreign) -> ForeignField {
     let Foreign { key, field, path, manager, operation, time, value, tolerated, lost, danger, .. } =
-        one.clone();
+        foreign.clone();
     let severity = match (&danger, tolerated) {
         (Some(_), false) => Severity::Error,
         (Some(_), true) => Severity::Warning,
         (None, _) => Severity::Info,
     };
-    let (address, take) = (key.to_string(), one.owned().to_string());
+    let (address, take) = (key.to_string(), foreign.owned().to_string());
     ForeignField {
         address,
         field,

@@ -9,17 +9,22 @@ use crate::{
 /// Counts the existing objects that only membership steps update. A membership step is one with a voter tally.
 pub fn count(plan: &Plan) -> usize {
     let updated = plan.changes.iter().filter(|change| change.verb == Verb::Update).map(|change| &change.key);
-    let only_by_moves =
-        |key: &&ObjectKey| plan.steps.iter().all(|step| step.tally.is_some() || sent(step, key).is_none());
-    updated.filter(only_by_moves).chain(&plan.unchanged).filter(|key| last_sent(plan, key).is_some()).count()
+    let only_in_membership_steps = |key: &&ObjectKey| {
+        plan.steps.iter().all(|step| step.tally.is_some() || applied_by_step(step, key).is_none())
+    };
+    updated
+        .filter(only_in_membership_steps)
+        .chain(&plan.unchanged)
+        .filter(|key| last_applied(plan, key).is_some())
+        .count()
 }
 
 /// Returns the last version of the object that the plan applies, or `None` if no step applies it.
-pub fn last_sent<'a>(plan: &'a Plan, key: &ObjectKey) -> Option<&'a Object> {
-    plan.steps.iter().rev().find_map(|step| sent(step, key))
+pub fn last_applied<'a>(plan: &'a Plan, key: &ObjectKey) -> Option<&'a Object> {
+    plan.steps.iter().rev().find_map(|step| applied_by_step(step, key))
 }
 
-fn sent<'a>(step: &'a Step, key: &ObjectKey) -> Option<&'a Object> {
+fn applied_by_step<'a>(step: &'a Step, key: &ObjectKey) -> Option<&'a Object> {
     step.actions.iter().rev().find_map(|action| match action {
         Action::Apply { object, .. } if object.key == *key => Some(object),
         _ => None,

@@ -22,11 +22,11 @@ impl MaxItems {
 }
 
 /// The maximum number of names listed before "and N more".
-const NAMES: usize = 20;
+const MAX_NAMES: usize = 20;
 
 /// The severity of an alert.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum Severity {
     Caution,
     Warning,
     Note,
@@ -34,7 +34,7 @@ enum Kind {
 
 /// How an alert is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Frame {
+pub enum AlertStyle {
     /// As a GitHub alert box.
     Box,
     /// As text under a bold label, because GitHub does not draw alert boxes inside `<details>`.
@@ -42,29 +42,29 @@ pub enum Frame {
 }
 
 /// Renders an alert with an optional heading and a list. Returns an empty string if it has neither.
-fn alert(frame: Frame, kind: Kind, first: Option<String>, items: &[String]) -> String {
-    if first.is_none() && items.is_empty() {
+fn alert(style: AlertStyle, kind: Severity, heading: Option<String>, items: &[String]) -> String {
+    if heading.is_none() && items.is_empty() {
         return String::new();
     }
     let (name, sign) = match kind {
-        Kind::Caution => ("CAUTION", "🛑"),
-        Kind::Warning => ("WARNING", "⚠️"),
-        Kind::Note => ("NOTE", "ℹ️"),
+        Severity::Caution => ("CAUTION", "🛑"),
+        Severity::Warning => ("WARNING", "⚠️"),
+        Severity::Note => ("NOTE", "ℹ️"),
     };
-    let mut lines = match frame {
-        Frame::Box => vec![format!("[!{name}]")],
-        Frame::Folded => vec![format!("{sign} **{name}**"), String::new()],
+    let mut lines = match style {
+        AlertStyle::Box => vec![format!("[!{name}]")],
+        AlertStyle::Folded => vec![format!("{sign} **{name}**"), String::new()],
     };
-    lines.extend(first.clone());
-    if first.is_some() && !items.is_empty() {
+    lines.extend(heading.clone());
+    if heading.is_some() && !items.is_empty() {
         lines.push(String::new());
     }
     match items {
-        [only] if first.is_none() => lines.push(only.clone()),
+        [only] if heading.is_none() => lines.push(only.clone()),
         items => lines.extend(items.iter().map(|item| format!("- {}", item.replace('\n', "\n  ")))),
     }
     let text = lines.join("\n");
-    if frame == Frame::Folded {
+    if style == AlertStyle::Folded {
         return format!("{text}\n\n");
     }
     let quoted: Vec<String> = text.lines().map(|line| format!("> {line}").trim_end().to_owned()).collect();
@@ -72,20 +72,20 @@ fn alert(frame: Frame, kind: Kind, first: Option<String>, items: &[String]) -> S
 }
 
 /// Truncates a list, and appends "and N more" if any items were dropped.
-pub fn first(mut items: Vec<String>, MaxItems(most): MaxItems) -> Vec<String> {
-    let more = items.len().saturating_sub(most);
-    items.truncate(most);
+pub fn truncate_list(mut items: Vec<String>, MaxItems(max_items): MaxItems) -> Vec<String> {
+    let more = items.len().saturating_sub(max_items);
+    items.truncate(max_items);
     items.extend((more > 0).then(|| format!("and {more} more")));
     items
 }
 
 /// Formats names as comma-separated code spans, truncating a long list.
-fn names(all: &[String]) -> String {
-    first(all.iter().map(|name| code(&clipped(name, 100))).collect(), MaxItems(NAMES)).join(", ")
+fn format_names(all: &[String]) -> String {
+    truncate_list(all.iter().map(|name| code(&clipped(name, 100))).collect(), MaxItems(MAX_NAMES)).join(", ")
 }
 
 /// Renders an alert about the plan's deletions, its downtime, and the step with the lowest fault tolerance.
-pub fn costs(plan: &Plan, frame: Frame) -> String {
+pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
     let needed = needed(plan);
     let mut items = Vec::new();
     if plan.shuts_down() {
@@ -93,15 +93,18 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
     }
     if !needed.data_loss.is_empty() {
         let members = count(needed.data_loss.len(), "member");
-        items.push(format!("**Deletes the data of {members}**: {}.", names(&needed.data_loss)));
+        items.push(format!("**Deletes the data of {members}**: {}.", format_names(&needed.data_loss)));
     }
     let at_risk = plan.on_emptied_nodes();
     if !at_risk.is_empty() {
-        items.push(format!("**The autoscaler may delete data** with the empty nodes: {}.", names(&at_risk)));
+        items.push(format!(
+            "**The autoscaler may delete data** with the empty nodes: {}.",
+            format_names(&at_risk)
+        ));
     }
     if !needed.delete.is_empty() {
         let objects: Vec<String> = needed.delete.iter().map(ToString::to_string).collect();
-        items.push(format!("**Permanently deletes**: {}.", names(&objects)));
+        items.push(format!("**Permanently deletes**: {}.", format_names(&objects)));
     }
     if let Some(when) = plan.pause() {
         items.push(format!("**The cluster will be unavailable** {when}."));
@@ -109,19 +112,19 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
         let restart = if needed.downtime.len() == 1 { "restarts" } else { "restart" };
         items.push(format!(
             "**The cluster will be unavailable** while {} {restart}.",
-            names(&needed.downtime)
+            format_names(&needed.downtime)
         ));
     }
     if needed.rollback {
         items.push("**Clients may see older data**: recent writes may be missing.".to_owned());
     }
-    let saves = plan.steps.iter().position(Step::saves_snapshot);
-    if let Some(index) = saves
+    let snapshot_step = plan.steps.iter().position(Step::saves_snapshot);
+    if let Some(index) = snapshot_step
         && !needed.data_loss.is_empty()
     {
         items.push(format!("A snapshot is saved first (step {}).", index + 1));
     }
-    let kind = if items.is_empty() { Kind::Warning } else { Kind::Caution };
+    let kind = if items.is_empty() { Severity::Warning } else { Severity::Caution };
     if let Some(index) = lowest(plan)
         && let Some(Tally { voters, quorum, can_lose }) = plan.steps[index].tally
     {
@@ -129,22 +132,22 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
         let number = index + 1;
         items.push(format!("Lowest point: {voters}, quorum {quorum}, can lose {can_lose} (step {number})."));
     }
-    alert(frame, kind, None, &items)
+    alert(style, kind, None, &items)
 }
 
 /// Renders an alert with the reasons that block the plan. Returns an empty string if there are none.
-pub fn blocked(plan: &Plan, frame: Frame, most: MaxItems) -> String {
+pub fn blocked_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> String {
     if plan.is_applicable() {
         return String::new();
     }
     let unread = unread(plan);
     let total = count(plan.blocked.len() + unread.len(), "reason");
-    let reasons = unread.iter().map(|reason| words(reason)).chain(plan.blocked.iter().map(reason));
+    let reasons = unread.iter().map(|reason| words(reason)).chain(plan.blocked.iter().map(format_reason));
     let headline = format!("**Blocked for {total}.** Nothing was changed.");
-    alert(frame, Kind::Caution, Some(headline), &first(reasons.collect(), most))
+    alert(style, Severity::Caution, Some(headline), &truncate_list(reasons.collect(), max_items))
 }
 
-fn reason(blocked: &Blocked) -> String {
+fn format_reason(blocked: &Blocked) -> String {
     let Blocked { code: id, reason, facts, help, key: _, contested: _ } = blocked;
     let facts = facts.iter().map(|Fact { label, text }| {
         // Keep a flag and its value in one code span, so that they are easy to copy.
@@ -163,16 +166,16 @@ fn bold(text: &str) -> String {
 }
 
 /// Renders the plan's warnings as a note.
-pub fn warnings(plan: &Plan, frame: Frame, most: MaxItems) -> String {
+pub fn warnings_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> String {
     let items = plan.warnings.iter().map(|warning| words(warning)).chain(plan_again(plan)).collect();
-    alert(frame, Kind::Note, None, &first(items, most))
+    alert(style, Severity::Note, None, &truncate_list(items, max_items))
 }
 
 /// Renders an alert that explains why planning failed, such as an invalid stack file or an unreachable cluster.
-pub fn no_plan(diagnostics: &[Value], frame: Frame, most: MaxItems) -> String {
-    let errors = diagnostics.iter().filter(is_error).map(diagnostic).collect();
+pub fn planning_failed_alert(diagnostics: &[Value], style: AlertStyle, max_items: MaxItems) -> String {
+    let errors = diagnostics.iter().filter(is_error).map(format_diagnostic).collect();
     let headline = "**Planning failed.** Nothing was changed.".to_owned();
-    alert(frame, Kind::Caution, Some(headline), &first(errors, most))
+    alert(style, Severity::Caution, Some(headline), &truncate_list(errors, max_items))
 }
 
 /// Returns true for any diagnostic that is not a warning.
@@ -180,9 +183,9 @@ pub fn is_error(diagnostic: &&Value) -> bool {
     diagnostic["severity"] != "warning"
 }
 
-fn diagnostic(one: &Value) -> String {
-    let text = |name: &str| one[name].as_str().unwrap_or_default();
-    let start = &one["range"]["start"];
+fn format_diagnostic(diagnostic: &Value) -> String {
+    let text = |name: &str| diagnostic[name].as_str().unwrap_or_default();
+    let start = &diagnostic["range"]["start"];
     let place = start["line"].as_u64().map(|line| {
         let column = start["column"].as_u64().unwrap_or(1);
         format!(" in {}", code(&format!("{}:{line}:{column}", text("file"))))
@@ -194,10 +197,10 @@ fn diagnostic(one: &Value) -> String {
 }
 
 /// Renders a status update for a plan: an optional sentence, followed by output lines in a code block.
-pub fn news(detail: Option<&str>, lines: &[String], most: MaxItems) -> String {
+pub fn status_update(detail: Option<&str>, lines: &[String], max_items: MaxItems) -> String {
     let detail = detail.map(|detail| format!("{}\n\n", words(detail))).unwrap_or_default();
     let shown: Vec<String> = lines.iter().map(|line| clipped(line, 400)).collect();
-    let shown = first(shown, most);
+    let shown = truncate_list(shown, max_items);
     let seen = if shown.is_empty() { String::new() } else { format!("{}\n", fence("text", &shown)) };
     format!("{detail}{seen}")
 }

@@ -8,7 +8,7 @@ use serde_json::json;
 use super::{
     Links, Told, headline,
     limit::Limit,
-    page::{Page, fitting},
+    page::{Page, render_to_fit},
 };
 use crate::{
     output::plan_file::Content,
@@ -19,54 +19,60 @@ use crate::{
 pub const DIFFERENCES: &str = "their names (also inside values), the state of etcd, the order of restarts, passed checks, and fields that others keep";
 
 /// Groups equivalent plans. Groups are ordered by their first plan, and plans keep their order within a group.
-pub fn groups<'t, 'a>(told: &'t [Told<'a>]) -> Vec<Vec<&'t Told<'a>>> {
-    let mut groups: Vec<(Gist, Vec<&Told<'_>>)> = Vec::new();
-    for one in told {
-        let gist = Gist::of(one);
-        match groups.iter_mut().find(|(first, _)| first.is_like(&gist)) {
-            Some((_, group)) => group.push(one),
-            None => groups.push((gist, vec![one])),
+pub fn group_equivalent<'t, 'a>(told: &'t [Told<'a>]) -> Vec<Vec<&'t Told<'a>>> {
+    let mut groups: Vec<(ComparablePlan, Vec<&Told<'_>>)> = Vec::new();
+    for plan in told {
+        let comparable = ComparablePlan::of(plan);
+        match groups.iter_mut().find(|(first, _)| first.is_equivalent_to(&comparable)) {
+            Some((_, group)) => group.push(plan),
+            None => groups.push((comparable, vec![plan])),
         }
     }
     groups.into_iter().map(|(_, group)| group).collect()
 }
 
 /// A plan in the form that is used to compare it with other plans.
-struct Gist {
+struct ComparablePlan {
     text: String,
     /// The file name, namespace and stack name. They are matched in this order, because the first two may contain
     /// the later ones.
     names: [String; 3],
 }
 
-impl Gist {
+impl ComparablePlan {
     fn of(told: &Told<'_>) -> Self {
         let mut saved = told.saved.clone();
         let mut names = [saved.file.clone(), String::new(), String::new()];
         if let Content::Plan(made) = &mut saved.content {
-            without_differences(&mut made.plan);
+            clear_ignored_differences(&mut made.plan);
             (names[1], names[2]) = (made.plan.namespace.clone(), made.plan.stack.clone());
         }
-        let unseen = saved.made().map(|made| unseen(&made.plan)).unwrap_or_default();
-        let bare = Told { saved: &saved, news: told.news.clone() };
-        let page = fitting(&Page { told: &bare, links: &Links::default(), headline: true }, Limit::NONE);
-        let text =
-            format!("{:?}{unseen}{}", headline::danger(told), page.map(|page| page.text).unwrap_or_default());
-        Gist { text, names }
+        let unmasked = saved.made().map(|made| unmasked_values(&made.plan)).unwrap_or_default();
+        let normalized = Told { saved: &saved, news: told.news.clone() };
+        let page =
+            render_to_fit(&Page { told: &normalized, links: &Links::default(), headline: true }, Limit::NONE);
+        let text = format!(
+            "{:?}{unmasked}{}",
+            headline::danger(told),
+            page.map(|page| page.text).unwrap_or_default()
+        );
+        ComparablePlan { text, names }
     }
 
     /// Compares the two texts, treating the stacks' respective names as equal where they appear as whole words.
-    fn is_like(&self, other: &Gist) -> bool {
-        let (mut one, mut two, mut begins_word) = (self.text.as_str(), other.text.as_str(), true);
+    fn is_equivalent_to(&self, other: &ComparablePlan) -> bool {
+        let (mut left, mut right, mut begins_word) = (self.text.as_str(), other.text.as_str(), true);
         loop {
             let mut names = self.names.iter().zip(&other.names).filter(|_| begins_word);
-            if let Some(rest) = names.find_map(|(its, theirs)| after(one, its).zip(after(two, theirs))) {
-                (one, two) = rest;
+            if let Some(rest) = names.find_map(|(ours, theirs)| {
+                strip_leading_word(left, ours).zip(strip_leading_word(right, theirs))
+            }) {
+                (left, right) = rest;
                 continue;
             }
-            match (one.chars().next(), two.chars().next()) {
+            match (left.chars().next(), right.chars().next()) {
                 (Some(next), Some(theirs)) if next == theirs => {
-                    (one, two) = (&one[next.len_utf8()..], &two[next.len_utf8()..]);
+                    (left, right) = (&left[next.len_utf8()..], &right[next.len_utf8()..]);
                     begins_word = !next.is_alphanumeric();
                 }
                 ends => return ends == (None, None),
@@ -76,12 +82,12 @@ impl Gist {
 }
 
 /// Strips `word` from the start of `text`. Returns `None` unless it matches a whole, non-empty word.
-fn after<'t>(text: &'t str, word: &str) -> Option<&'t str> {
+fn strip_leading_word<'t>(text: &'t str, word: &str) -> Option<&'t str> {
     text.strip_prefix(word).filter(|rest| !word.is_empty() && !rest.starts_with(char::is_alphanumeric))
 }
 
 /// Concatenates the values that the stack changes, including masked ones. The result must never be displayed.
-fn unseen(plan: &Plan) -> String {
+fn unmasked_values(plan: &Plan) -> String {
     let of_change = |change: &Change| match change.verb {
         Verb::Create => change.wanted.to_string(),
         _ => change
@@ -94,7 +100,7 @@ fn unseen(plan: &Plan) -> String {
     plan.changes.iter().map(of_change).collect()
 }
 
-fn without_differences(plan: &mut Plan) {
+fn clear_ignored_differences(plan: &mut Plan) {
     (plan.etcd, plan.digest, plan.target.context) = (None, None, String::new());
     plan.against.iter_mut().for_each(|against| against.file.clear());
     plan.checks.retain(|check| check.outcome != Outcome::Pass);

@@ -16,18 +16,22 @@ use crate::{
 };
 
 /// The number of characters at which lines are truncated in a shortened diff.
-const CUT: usize = 160;
+const MAX_LINE_CHARS: usize = 160;
 /// The line width above which a nested value is split across several lines.
-const WIDE: usize = 100;
+const WRAP_WIDTH: usize = 100;
 
 /// Returns the diff for one object, starting with a header line that names the object.
 pub fn lines(change: &Change, level: Level) -> Vec<String> {
     let mut lines = vec![format!("@@ {} @@", change.key)];
     match level {
-        Level::Whole => lines.extend(whole(change)),
-        Level::Lines => lines.extend(asked(change).map(|field| clipped(&one_line(field), CUT))),
+        Level::Whole => lines.extend(full_diff(change)),
+        Level::Lines => lines
+            .extend(explicit_changes(change).map(|field| clipped(&single_line_diff(field), MAX_LINE_CHARS))),
         Level::Paths => {
-            lines.extend(asked(change).map(|field| format!("{} {}", sign(field), clipped(&field.path, CUT))));
+            lines.extend(
+                explicit_changes(change)
+                    .map(|field| format!("{} {}", diff_sign(field), clipped(&field.path, MAX_LINE_CHARS))),
+            );
         }
         Level::Counted => lines.push(format!("  {}", count(change.fields.len(), "field"))),
     }
@@ -35,15 +39,15 @@ pub fn lines(change: &Change, level: Level) -> Vec<String> {
 }
 
 /// Returns the changed fields, except for those set by server defaults or admission control.
-fn asked(change: &Change) -> impl Iterator<Item = &FieldChange> {
+fn explicit_changes(change: &Change) -> impl Iterator<Item = &FieldChange> {
     change.fields.iter().filter(|field| matches!(field.source, Source::Stack | Source::Other))
 }
 
-fn whole(change: &Change) -> Vec<String> {
+fn full_diff(change: &Change) -> Vec<String> {
     let mut lines: Vec<String> =
         change.notes.iter().flat_map(|note| note.lines()).map(|note| format!("  {note}")).collect();
     if change.verb == Verb::Create {
-        lines.extend(describe(change.key.kind, &change.after, Detail::Listed).iter().flat_map(fact));
+        lines.extend(describe(change.key.kind, &change.after, Detail::Listed).iter().flat_map(fact_lines));
     }
     for field in &change.fields {
         let remark = match field.source {
@@ -61,17 +65,17 @@ fn whole(change: &Change) -> Vec<String> {
 }
 
 /// Formats one fact about a new object as added lines. Each command-line flag gets its own line.
-fn fact(Fact { name, value }: &Fact) -> Vec<String> {
+fn fact_lines(Fact { name, value }: &Fact) -> Vec<String> {
     match (*name, value.split(" --").collect::<Vec<_>>().as_slice()) {
-        ("args", [first, more @ ..]) => {
-            std::iter::once(format!("+ {first}")).chain(more.iter().map(|one| format!("+ --{one}"))).collect()
-        }
+        ("args", [first, more @ ..]) => std::iter::once(format!("+ {first}"))
+            .chain(more.iter().map(|flag| format!("+ --{flag}")))
+            .collect(),
         ("", _) => vec![format!("+ {value}")],
         _ => vec![format!("+ {name:<9}  {value}")],
     }
 }
 
-fn sign(field: &FieldChange) -> char {
+fn diff_sign(field: &FieldChange) -> char {
     match (&field.before, &field.after) {
         (None, Some(_)) => '+',
         (Some(_), None) => '-',
@@ -79,28 +83,30 @@ fn sign(field: &FieldChange) -> char {
     }
 }
 
-fn one_line(field: &FieldChange) -> String {
+fn single_line_diff(field: &FieldChange) -> String {
     let FieldChange { path, before, after, source: _ } = &masked(field);
-    format!("{} {}", sign(field), difference(path, before, after))
+    format!("{} {}", diff_sign(field), difference(path, before, after))
 }
 
 /// Formats a changed field as one line, or as several if its value is nested and too wide.
 fn field_lines(field: &FieldChange, remark: &str) -> Vec<String> {
     let field = &masked(field);
-    let line = one_line(field);
+    let line = single_line_diff(field);
     let nested = |value: &Option<Value>| value.as_ref().is_some_and(is_nested);
-    if line.chars().count() <= WIDE || !(nested(&field.before) || nested(&field.after)) {
+    if line.chars().count() <= WRAP_WIDTH || !(nested(&field.before) || nested(&field.after)) {
         return vec![format!("{line}{remark}")];
     }
-    let sign = sign(field);
+    let sign = diff_sign(field);
     let mut lines = vec![format!("{sign} {}:{remark}", field.path)];
     match (&field.before, &field.after) {
         (Some(before), Some(after)) => {
             let parts = parts("", before, after);
-            lines.extend(parts.iter().map(one_line).map(|line| format!("{}   {}", &line[..1], &line[1..])));
+            lines.extend(
+                parts.iter().map(single_line_diff).map(|line| format!("{}   {}", &line[..1], &line[1..])),
+            );
         }
         (None, Some(value)) | (Some(value), None) => {
-            let tree = tree(value, WIDE).into_iter();
+            let tree = tree(value, WRAP_WIDTH).into_iter();
             lines
                 .extend(tree.map(|Line { indent, text }| format!("{sign}     {}{text}", " ".repeat(indent))));
         }

@@ -29,20 +29,20 @@ use std::fmt::Write as _;
 use crate::value::shell::plain;
 
 /// The number of characters at which an inline name or sentence is truncated.
-const LINE: usize = 600;
+const MAX_INLINE_CHARS: usize = 600;
 
 /// Truncates the text to the given number of characters, and appends `…` if anything was removed.
-pub fn clipped(text: &str, most: usize) -> String {
-    match text.char_indices().nth(most) {
+pub fn clipped(text: &str, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
         None => text.to_owned(),
         Some((end, _)) => format!("{}…", &text[..end]),
     }
 }
 
 /// Joins the text into one line, escapes control characters, and limits the length.
-fn line(text: &str) -> String {
+fn to_single_line(text: &str) -> String {
     let lines: Vec<String> = text.lines().map(str::trim).filter(|line| !line.is_empty()).map(plain).collect();
-    clipped(&lines.join(" "), LINE)
+    clipped(&lines.join(" "), MAX_INLINE_CHARS)
 }
 
 /// Formats the text as a code span.
@@ -50,7 +50,7 @@ fn line(text: &str) -> String {
 /// The delimiter has one more backtick than the longest run of backticks in the text.
 /// <https://github.github.com/gfm/#code-spans>
 pub fn code(text: &str) -> String {
-    let text = without_long_runs(&line(text), '`');
+    let text = shorten_repeats(&to_single_line(text), '`');
     let text = text.trim();
     if text.is_empty() {
         return "(empty)".to_owned();
@@ -63,7 +63,7 @@ pub fn code(text: &str) -> String {
 /// Formats the text as an HTML `<code>` element.
 pub fn html(text: &str) -> String {
     let mut escaped = String::new();
-    for c in line(text).chars() {
+    for c in to_single_line(text).chars() {
         match c {
             c if c.is_alphanumeric() || " -._/".contains(c) => escaped.push(c),
             c => drop(write!(escaped, "&#{};", u32::from(c))),
@@ -74,16 +74,16 @@ pub fn html(text: &str) -> String {
 
 /// Escapes untrusted prose. Existing code spans and harmless words are kept, and all other words become code spans.
 pub fn words(text: &str) -> String {
-    let mut text = line(text);
+    let mut text = to_single_line(text);
     // Truncation may have removed a closing backtick.
     if text.ends_with('…') && text.matches('`').count() % 2 == 1 {
         text.push('`');
     }
-    tokens(&text).into_iter().map(word).collect::<Vec<_>>().join(" ")
+    split_words(&text).into_iter().map(escape_word).collect::<Vec<_>>().join(" ")
 }
 
 /// Splits a line at spaces, except for spaces between a pair of backticks.
-fn tokens(text: &str) -> Vec<&str> {
+fn split_words(text: &str) -> Vec<&str> {
     let (mut tokens, mut start, mut quoted) = (Vec::new(), 0, false);
     let last = text.rfind('`');
     for (at, c) in text.char_indices() {
@@ -102,35 +102,35 @@ fn tokens(text: &str) -> Vec<&str> {
 }
 
 /// Punctuation around a word, which stays outside the word's code span.
-const BEFORE: [char; 3] = ['(', '"', '\''];
-const BEHIND: [char; 8] = ['.', ',', ':', ';', '?', ')', '"', '\''];
+const LEADING_PUNCTUATION: [char; 3] = ['(', '"', '\''];
+const TRAILING_PUNCTUATION: [char; 8] = ['.', ',', ':', ';', '?', ')', '"', '\''];
 
-fn word(token: &str) -> String {
+fn escape_word(token: &str) -> String {
     match token {
         "->" => return "→".to_owned(),
         "-" => return "–".to_owned(),
         "·" | "→" | "←" | "–" | "—" | "…" => return token.to_owned(),
         _ => {}
     }
-    let inner = token.trim_start_matches(BEFORE);
+    let inner = token.trim_start_matches(LEADING_PUNCTUATION);
     let before = &token[..token.len() - inner.len()];
-    let core = closed(inner, inner.trim_end_matches(BEHIND));
-    let behind = &inner[core.len()..];
+    let core = restore_closing_paren(inner, inner.trim_end_matches(TRAILING_PUNCTUATION));
+    let after = &inner[core.len()..];
     let quoted = core.strip_prefix('`').and_then(|core| core.strip_suffix('`'));
     match quoted.filter(|quoted| !quoted.contains('`')) {
-        Some(quoted) if !quoted.trim().is_empty() => format!("{before}{}{behind}", code(quoted)),
+        Some(quoted) if !quoted.trim().is_empty() => format!("{before}{}{after}", code(quoted)),
         _ if core.is_empty() => code(token),
-        _ if !is_plain(core) => format!("{before}{}{behind}", code(core)),
+        _ if !is_safe_word(core) => format!("{before}{}{after}", code(core)),
         // Markdown reads `1.` at the start of a line as a list item.
-        _ if core.chars().all(|c| c.is_ascii_digit()) && behind.starts_with(['.', ')']) => {
-            format!("{before}{core}\\{behind}")
+        _ if core.chars().all(|c| c.is_ascii_digit()) && after.starts_with(['.', ')']) => {
+            format!("{before}{core}\\{after}")
         }
         _ => token.to_owned(),
     }
 }
 
 /// Puts a trimmed `)` back on `core` if it closes a `(` in the word, as in `f(x)`. `inner` is the untrimmed word.
-fn closed<'a>(inner: &'a str, core: &'a str) -> &'a str {
+fn restore_closing_paren<'a>(inner: &'a str, core: &'a str) -> &'a str {
     let opens = core.matches('(').count() > core.matches(')').count();
     let end = core.len() + usize::from(opens && inner[core.len()..].starts_with(')'));
     &inner[..end]
@@ -138,23 +138,25 @@ fn closed<'a>(inner: &'a str, core: &'a str) -> &'a str {
 
 /// Returns true if a word is safe without escaping: a number, a date, a time, or an ordinary word that does not
 /// look like a ticket or a commit hash.
-fn is_plain(core: &str) -> bool {
+fn is_safe_word(core: &str) -> bool {
     let number = |core: &str| core.chars().all(|c| c.is_ascii_digit() || c == '.');
     let allowed = core.chars().all(|c| c.is_alphanumeric() || "-'’…".contains(c));
-    let inside =
+    let has_safe_ends =
         core.starts_with(char::is_alphanumeric) && core.ends_with(|c: char| c.is_alphanumeric() || c == '…');
     let doubled = core.contains("--") || core.contains("''");
-    number(core) || is_time(core) || allowed && inside && !doubled && !is_ticket(core) && !is_hash(core)
+    number(core)
+        || is_date_or_time(core)
+        || allowed && has_safe_ends && !doubled && !is_ticket(core) && !is_commit_hash(core)
 }
 
 /// Matches dates and times such as `2026-11-20`, `18:25` and `18:25:21`.
-fn is_time(core: &str) -> bool {
-    let shaped = |by: char, widths: &[usize]| {
-        let parts: Vec<&str> = core.split(by).collect();
+fn is_date_or_time(core: &str) -> bool {
+    let has_shape = |separator: char, widths: &[usize]| {
+        let parts: Vec<&str> = core.split(separator).collect();
         let digits = |part: &&str| part.chars().all(|c| c.is_ascii_digit());
         parts.iter().all(digits) && parts.iter().map(|part| part.len()).eq(widths.iter().copied())
     };
-    shaped('-', &[4, 2, 2]) || shaped(':', &[2, 2]) || shaped(':', &[2, 2, 2])
+    has_shape('-', &[4, 2, 2]) || has_shape(':', &[2, 2]) || has_shape(':', &[2, 2, 2])
 }
 
 /// Matches ticket references such as `GH-123` and `TICKET-123`.
@@ -163,7 +165,7 @@ fn is_ticket(core: &str) -> bool {
 }
 
 /// Matches words that could be mistaken for a commit hash.
-fn is_hash(core: &str) -> bool {
+fn is_commit_hash(core: &str) -> bool {
     core.len() >= 7
         && core.chars().all(|c| c.is_ascii_hexdigit())
         && core.contains(|c: char| c.is_ascii_digit())
@@ -172,13 +174,13 @@ fn is_hash(core: &str) -> bool {
 /// Formats lines as a fenced code block. The delimiter is longer than any run of tildes in the lines.
 /// <https://github.github.com/gfm/#fenced-code-blocks>
 pub fn fence(language: &str, lines: &[String]) -> String {
-    let lines: Vec<String> = lines.iter().map(|line| without_long_runs(&plain(line), '~')).collect();
+    let lines: Vec<String> = lines.iter().map(|line| shorten_repeats(&plain(line), '~')).collect();
     let run = lines.iter().map(|line| longest_run(line, '~')).max().unwrap_or(0);
     let fence = "~".repeat(3.max(run + 1));
     let mut text = format!("{fence}{language}\n");
     for line in lines {
-        let bare = line.starts_with(|c: char| c.is_alphanumeric() || " +-!@".contains(c));
-        let space = if bare || line.is_empty() { "" } else { " " };
+        let has_safe_start = line.starts_with(|c: char| c.is_alphanumeric() || " +-!@".contains(c));
+        let space = if has_safe_start || line.is_empty() { "" } else { " " };
         let _infallible = writeln!(text, "{space}{line}");
     }
     text + &fence + "\n"
@@ -186,19 +188,19 @@ pub fn fence(language: &str, lines: &[String]) -> String {
 
 /// Formats a link. Returns `None` if the URL is not HTTP(S), is too long, or contains unexpected characters.
 pub fn link(label: &str, url: &str) -> Option<String> {
-    let fine = |c: char| c.is_ascii_alphanumeric() || "-._~:/?#@!$&*+,;=%".contains(c);
-    let web = url.starts_with("https://") || url.starts_with("http://");
-    (web && url.len() <= 2000 && url.chars().all(fine)).then(|| format!("[{label}](<{url}>)"))
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-._~:/?#@!$&*+,;=%".contains(c);
+    let is_http = url.starts_with("https://") || url.starts_with("http://");
+    (is_http && url.len() <= 2000 && url.chars().all(is_allowed)).then(|| format!("[{label}](<{url}>)"))
 }
 
 /// Shortens long runs of one character, which keeps our delimiters short too. Markdown parsers only count up to 80
 /// backticks around a code span, and up to 255 tildes around a code block.
-fn without_long_runs(text: &str, of: char) -> String {
+fn shorten_repeats(text: &str, repeated: char) -> String {
     const LONGEST: usize = 16;
     let mut run = 0;
     let mut cut = String::with_capacity(text.len());
     for c in text.chars() {
-        run = if c == of { run + 1 } else { 0 };
+        run = if c == repeated { run + 1 } else { 0 };
         match run {
             0..=LONGEST => cut.push(c),
             run if run == LONGEST + 1 => cut.push('…'),
@@ -208,8 +210,8 @@ fn without_long_runs(text: &str, of: char) -> String {
     cut
 }
 
-fn longest_run(text: &str, of: char) -> usize {
-    text.split(|c| c != of).map(|run| run.chars().count()).max().unwrap_or(0)
+fn longest_run(text: &str, repeated: char) -> usize {
+    text.split(|c| c != repeated).map(|run| run.chars().count()).max().unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -217,7 +219,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_word_stays_and_what_may_be_more_becomes_code() {
+    fn plain_words_are_kept_and_markup_becomes_code() {
         let table = [
             ("only 2 of 3 voters are healthy", "only 2 of 3 voters are healthy"),
             ("`orders-2` does not answer.", "`orders-2` does not answer."),
@@ -245,25 +247,25 @@ mod tests {
     }
 
     #[test]
-    fn a_fence_is_longer_than_what_is_in_it() {
+    fn code_fence_is_longer_than_any_tilde_run_in_the_content() {
         let lines = ["~~~~".to_owned(), "/close".to_owned(), "a\nb".to_owned()];
         assert_eq!(fence("text", &lines), "~~~~~text\n ~~~~\n /close\na\\nb\n~~~~~\n");
     }
 
     #[test]
-    fn a_long_run_is_cut_before_a_parser_loses_count() {
+    fn long_runs_of_backticks_and_tildes_are_shortened() {
         let text = code(&"`".repeat(200));
         assert_eq!((text.matches('`').count(), text.contains("`…")), (16 + 2 * 17, true));
         assert!(fence("text", &["~".repeat(300)]).starts_with(&format!("{}text", "~".repeat(17))));
     }
 
     #[test]
-    fn a_name_within_html_opens_nothing() {
+    fn html_escapes_tags_and_mentions() {
         assert_eq!(html("a</summary>&@b"), "<code>a&#60;/summary&#62;&#38;&#64;b</code>");
     }
 
     #[test]
-    fn a_link_goes_to_a_page_and_nowhere_else() {
+    fn link_accepts_only_well_formed_http_urls() {
         assert_eq!(link("run", "https://a.b/c?d=e").as_deref(), Some("[run](<https://a.b/c?d=e>)"));
         for url in ["javascript:alert(1)", "https://a.b/>x", "https://a b", "https://a\n"] {
             assert_eq!(link("run", url), None, "{url}");

@@ -35,17 +35,17 @@ pub fn symbol(told: &Told<'_>) -> &'static str {
 
 /// Formats the stack's name, context and namespace: `orders → prod-eu / etcd-orders`.
 pub fn subject(saved: &Saved) -> String {
-    subject_as(saved, code)
+    subject_escaped_with(saved, code)
 }
 
 /// Like `subject`, but with a custom escape function. Offline plans omit the context, because a recording does not
 /// identify its cluster.
-pub fn subject_as(saved: &Saved, name: fn(&str) -> String) -> String {
-    let Some(Made { plan, .. }) = saved.made() else { return name(&saved.file) };
-    let (stack, namespace) = (name(&plan.stack), name(&plan.namespace));
+pub fn subject_escaped_with(saved: &Saved, escape: fn(&str) -> String) -> String {
+    let Some(Made { plan, .. }) = saved.made() else { return escape(&saved.file) };
+    let (stack, namespace) = (escape(&plan.stack), escape(&plan.namespace));
     match &plan.against {
         Some(_) => format!("{stack} → {namespace} (offline)"),
-        None => format!("{stack} → {} / {namespace}", name(&plan.target.context)),
+        None => format!("{stack} → {} / {namespace}", escape(&plan.target.context)),
     }
 }
 
@@ -54,7 +54,7 @@ pub fn outcome(told: &Told<'_>) -> String {
     let are_steps_counted = told.news.as_ref().is_some_and(|news| news.counts_steps);
     let numbers = match &told.saved.content {
         Content::NoPlan(_) => "no plan".to_owned(),
-        Content::Plan(made) => numbers(&made.plan, are_steps_counted),
+        Content::Plan(made) => format_counts(&made.plan, are_steps_counted),
     };
     match &told.news {
         None => numbers,
@@ -64,11 +64,11 @@ pub fn outcome(told: &Told<'_>) -> String {
 }
 
 /// Formats the plan's non-zero change counts, or says that the plan is blocked or empty.
-fn numbers(plan: &Plan, are_steps_counted: bool) -> String {
+fn format_counts(plan: &Plan, are_steps_counted: bool) -> String {
     let reasons = count(reasons(plan).len(), "reason");
     match plan {
         _ if !plan.is_applicable() => return format!("**blocked** for {reasons}"),
-        _ if plan.is_empty() => return nothing(plan),
+        _ if plan.is_empty() => return describe_empty_plan(plan),
         _ => {}
     }
     let Counts { create, change, recreate, release, delete } = plan.counts();
@@ -92,7 +92,7 @@ fn numbers(plan: &Plan, are_steps_counted: bool) -> String {
     end.into_iter().chain(parts).chain(access).chain(steps).chain(voters).collect::<Vec<_>>().join(", ")
 }
 
-fn nothing(plan: &Plan) -> String {
+fn describe_empty_plan(plan: &Plan) -> String {
     match plan.intended.end {
         Some(Ending::Destroy) => "nothing left to destroy".to_owned(),
         Some(Ending::Release) => "nothing left to release".to_owned(),

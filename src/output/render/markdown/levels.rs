@@ -18,12 +18,12 @@ pub enum Level {
 
 /// Which sections of the plan are shown. Each variant also omits everything that the previous one omits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Rest {
+pub enum Sections {
     /// Shows every section.
     #[default]
     Whole,
     /// Omits foreign fields and checks.
-    Counted,
+    NoChecks,
     /// Shows only the first steps.
     FewSteps,
     /// Omits the steps and the diffs.
@@ -31,9 +31,9 @@ pub enum Rest {
     /// Shows only the first table rows, errors and warnings.
     FewRows,
     /// Omits all table rows, but keeps the alerts.
-    Bare,
+    NoRows,
     /// Omits the alerts too, leaving little more than the headline and the footer.
-    Least,
+    Minimal,
 }
 
 /// The level of detail for each part of a plan.
@@ -42,69 +42,70 @@ pub struct Levels {
     /// One level for each entry in `Plan::changes`.
     pub changes: Vec<Level>,
     /// Which sections are shown.
-    pub rest: Rest,
+    pub sections: Sections,
 }
 
 /// The size of an object's diff in bytes, indexed by `Level`.
-pub type Sizes = [usize; 4];
+pub type DiffSizes = [usize; 4];
 
 impl Levels {
     /// Returns true if nothing has been shortened.
-    pub fn are_whole(&self) -> bool {
-        self.rest == Rest::Whole && self.changes.iter().all(|level| *level == Level::Whole)
+    pub fn is_full_detail(&self) -> bool {
+        self.sections == Sections::Whole && self.changes.iter().all(|level| *level == Level::Whole)
     }
 
     /// Shortens the diffs until they have shrunk by the given amount. If they cannot shrink at all, reduces the
     /// sections by one level instead. Returns false if there is nothing left to drop.
-    pub fn shrink(&mut self, sizes: &[Sizes], over: usize) -> bool {
+    pub fn shrink(&mut self, sizes: &[DiffSizes], excess: usize) -> bool {
         let mut saved = 0;
-        while saved < over {
-            match self.widest(sizes) {
-                Some((object, less)) => {
+        while saved < excess {
+            match self.next_diff_to_shorten(sizes) {
+                Some((object, shorter)) => {
                     let before = sizes[object][self.changes[object] as usize];
-                    self.changes[object] = less;
-                    saved += before.saturating_sub(sizes[object][less as usize]);
+                    self.changes[object] = shorter;
+                    saved += before.saturating_sub(sizes[object][shorter as usize]);
                 }
                 None if saved > 0 => return true,
-                None => return self.shrink_rest(),
+                None => return self.shrink_sections(),
             }
         }
         true
     }
 
     /// Picks the longest diff among those shown in the most detail. Returns its index and its next shorter level.
-    fn widest(&self, sizes: &[Sizes]) -> Option<(usize, Level)> {
-        let most = *self.changes.iter().min()?;
-        let less = match most {
+    fn next_diff_to_shorten(&self, sizes: &[DiffSizes]) -> Option<(usize, Level)> {
+        let most_detailed = *self.changes.iter().min()?;
+        let shorter = match most_detailed {
             Level::Whole => Level::Lines,
             Level::Lines => Level::Paths,
             Level::Paths => Level::Counted,
             Level::Counted => return None,
         };
-        let all = self.changes.iter().enumerate().filter(|(_, level)| **level == most);
-        let widest = all.max_by_key(|(object, _)| (sizes[*object][most as usize], usize::MAX - object));
-        widest.map(|(object, _)| (object, less))
+        let candidates = self.changes.iter().enumerate().filter(|(_, level)| **level == most_detailed);
+        let longest = candidates
+            .max_by_key(|(object, _)| (sizes[*object][most_detailed as usize], usize::MAX - object));
+        longest.map(|(object, _)| (object, shorter))
     }
 
-    fn shrink_rest(&mut self) -> bool {
-        self.rest = match self.rest {
-            Rest::Whole => Rest::Counted,
-            Rest::Counted => Rest::FewSteps,
-            Rest::FewSteps => Rest::NoSteps,
-            Rest::NoSteps => Rest::FewRows,
-            Rest::FewRows => Rest::Bare,
-            Rest::Bare => Rest::Least,
-            Rest::Least => return false,
+    fn shrink_sections(&mut self) -> bool {
+        self.sections = match self.sections {
+            Sections::Whole => Sections::NoChecks,
+            Sections::NoChecks => Sections::FewSteps,
+            Sections::FewSteps => Sections::NoSteps,
+            Sections::NoSteps => Sections::FewRows,
+            Sections::FewRows => Sections::NoRows,
+            Sections::NoRows => Sections::Minimal,
+            Sections::Minimal => return false,
         };
         true
     }
 }
 
 /// Selects up to the given number of items, preferring the important ones. The items keep their original order.
-pub fn keeping<T>(all: &[T], most: usize, is_important: impl Fn(&T) -> bool) -> Vec<&T> {
-    let mut shown: Vec<(usize, &T)> = all.iter().enumerate().collect();
-    shown.sort_by_key(|(_, one)| !is_important(one));
-    shown.truncate(most);
+pub fn select_by_priority<T>(items: &[T], max_items: usize, is_important: impl Fn(&T) -> bool) -> Vec<&T> {
+    let mut shown: Vec<(usize, &T)> = items.iter().enumerate().collect();
+    shown.sort_by_key(|(_, item)| !is_important(item));
+    shown.truncate(max_items);
     shown.sort_by_key(|(index, _)| *index);
-    shown.into_iter().map(|(_, one)| one).collect()
+    shown.into_iter().map(|(_, item)| item).collect()
 }

@@ -7,14 +7,14 @@ use std::collections::BTreeMap;
 use super::{
     Links, Markdown, Told,
     alerts::is_error,
-    alike::{DIFFERENCES, groups},
+    alike::{DIFFERENCES, group_equivalent},
     by_danger,
     escape::{clipped, code, html, words},
     footer,
     headline::{self, danger},
     limit::Limit,
-    objects::cells,
-    page::{Page, fitting, folded, whole},
+    objects::table_row,
+    page::{Page, collapsible, full_plan_location, render_to_fit},
 };
 use crate::{
     output::{
@@ -29,13 +29,13 @@ use crate::{
 };
 
 /// The row limits to try for the overview table, in order, until the table fits.
-const ROWS: [usize; 4] = [50, 20, 5, 0];
+const ROW_LIMITS: [usize; 4] = [50, 20, 5, 0];
 
 /// The minimum space for a plan's section. A plan with less space is omitted.
-const LEAST: usize = 200;
+const MIN_SECTION_LENGTH: usize = 200;
 
 /// The maximum number of stacks named in a group's table row.
-const NAMED: usize = 3;
+const MAX_NAMES_IN_ROW: usize = 3;
 
 /// A non-empty group of equivalent plans.
 type Group<'t, 'a> = Vec<&'t Told<'a>>;
@@ -43,26 +43,27 @@ type Group<'t, 'a> = Vec<&'t Told<'a>>;
 /// Renders several plans as one text that fits within `limit`.
 pub fn many(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     let told = by_danger(told);
-    let groups = groups(&told);
-    let frame = |rows: usize, left_out: usize| frame(&told, &groups, links, rows, left_out);
+    let groups = group_equivalent(&told);
+    let header_and_footer =
+        |rows: usize, left_out: usize| header_and_footer(&told, &groups, links, rows, left_out);
     // Assume that every plan is omitted, to reserve space for the longest possible "Shortened to fit" note.
-    let rows = ROWS.into_iter().find(|rows| {
-        let (before, after) = frame(*rows, told.len());
+    let rows = ROW_LIMITS.into_iter().find(|rows| {
+        let (before, after) = header_and_footer(*rows, told.len());
         limit.holds(&(before + &after))
     });
     let Some(rows) = rows else {
         let text = format!("### ⛔ {}: too long to show here\n", count(told.len(), "stack"));
         return Markdown { text, truncated: true };
     };
-    let (before, after) = frame(rows, told.len());
-    let (details, left_out, cut) = details(&groups, links, limit.after(&(before + &after)));
-    let (before, after) = frame(rows, left_out);
-    let truncated = cut || left_out > 0 || groups.len() > rows;
+    let (before, after) = header_and_footer(rows, told.len());
+    let (details, left_out, is_truncated) = group_sections(&groups, links, limit.after(&(before + &after)));
+    let (before, after) = header_and_footer(rows, left_out);
+    let truncated = is_truncated || left_out > 0 || groups.len() > rows;
     Markdown { text: format!("{before}{details}{after}"), truncated }
 }
 
 /// Returns the text before the plan sections (headline and table) and after them (truncation note and footer).
-fn frame(
+fn header_and_footer(
     told: &[Told<'_>],
     groups: &[Group<'_, '_>],
     links: &Links<'_>,
@@ -70,26 +71,26 @@ fn frame(
     left_out: usize,
 ) -> (String, String) {
     let symbol = told.first().map_or("✅", headline::symbol);
-    let head = format!("### {symbol} {}: {}\n\n", count(told.len(), "stack"), in_numbers(told));
+    let head = format!("### {symbol} {}: {}\n\n", count(told.len(), "stack"), format_danger_counts(told));
     let mut table = "| | stack | plan | cost |\n|---|---|---|---|\n".to_owned();
-    table.extend(groups.iter().take(rows).map(|group| row(group)));
+    table.extend(groups.iter().take(rows).map(|group| overview_row(group)));
     let more: usize = groups.iter().skip(rows).map(Vec::len).sum();
     if more > 0 {
-        table.push_str(&cells(&["", &format!("and {more} more"), "", ""]));
+        table.push_str(&table_row(&["", &format!("and {more} more"), "", ""]));
     }
     let note = match left_out {
         0 => String::new(),
         left => format!(
             "✂️ Shortened to fit. Left out: the plans of {}. See {} for the rest.\n\n",
             count(left, "stack"),
-            whole(links)
+            full_plan_location(links)
         ),
     };
     (format!("{head}{table}\n"), format!("{note}{}", footer::footer_of_several(None, links)))
 }
 
 /// Formats the number of plans at each danger level.
-fn in_numbers(told: &[Told<'_>]) -> String {
+fn format_danger_counts(told: &[Told<'_>]) -> String {
     let dangers: Vec<Danger> = told.iter().map(danger).collect();
     let parts = counted(&dangers).into_iter().map(|(danger, words)| match danger {
         Danger::Loss => format!("**{words}**"),
@@ -98,33 +99,41 @@ fn in_numbers(told: &[Told<'_>]) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
-fn row(group: &[&Told<'_>]) -> String {
+fn overview_row(group: &[&Told<'_>]) -> String {
     let told = group[0];
-    let named: Vec<String> = group.iter().take(NAMED).map(|one| code(one.saved.name())).collect();
+    let named: Vec<String> =
+        group.iter().take(MAX_NAMES_IN_ROW).map(|told| code(told.saved.name())).collect();
     let subject = match group.len() {
         1 => headline::subject(told.saved),
-        all => format!("**{all} stacks**: {}{}", named.join(", "), if all > NAMED { ", …" } else { "" }),
+        all => format!(
+            "**{all} stacks**: {}{}",
+            named.join(", "),
+            if all > MAX_NAMES_IN_ROW { ", …" } else { "" }
+        ),
     };
-    cells(&[headline::symbol(told), &subject, &headline::outcome(told), &remark(told)])
+    table_row(&[headline::symbol(told), &subject, &headline::outcome(told), &cost_cell(told)])
 }
 
 /// Fills the table's last column with a status update, an error, the first blocking reason, or the plan's cost.
-fn remark(told: &Told<'_>) -> String {
-    const CELL: usize = 160;
+fn cost_cell(told: &Told<'_>) -> String {
+    const MAX_CELL_CHARS: usize = 160;
     if let Some(detail) = told.news.as_ref().and_then(|news| news.detail.as_ref().or(news.lines.first())) {
-        return words(&clipped(detail, CELL));
+        return words(&clipped(detail, MAX_CELL_CHARS));
     }
     let made = match &told.saved.content {
         Content::NoPlan(diagnostics) => {
-            let first =
-                diagnostics.iter().find(is_error).and_then(|one| one["summary"].as_str()).unwrap_or_default();
-            return words(&clipped(first, CELL));
+            let first = diagnostics
+                .iter()
+                .find(is_error)
+                .and_then(|error| error["summary"].as_str())
+                .unwrap_or_default();
+            return words(&clipped(first, MAX_CELL_CHARS));
         }
         Content::Plan(made) => made,
     };
     let plan = &made.plan;
     match reasons(plan).into_iter().next() {
-        Some(reason) => words(&clipped(&reason, CELL)),
+        Some(reason) => words(&clipped(&reason, MAX_CELL_CHARS)),
         None if plan.is_empty() => String::new(),
         None if danger(told) <= Danger::Restart => format!("**{}**", in_total(plan).trim_end_matches('.')),
         None => in_total(plan),
@@ -133,64 +142,72 @@ fn remark(told: &Told<'_>) -> String {
 
 /// Renders a section for each group that has changes, errors or a status update. The available space is divided by
 /// weight, and any that a section does not use goes to the later ones.
-fn details(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> (String, usize, bool) {
-    let shown: Vec<&Group<'_, '_>> =
-        groups.iter().filter(|group| danger(group[0]) != Danger::None || has_news(group[0])).collect();
-    let none = Links { head: None, base: None, run: None, plans: links.plans };
+fn group_sections(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> (String, usize, bool) {
+    let shown: Vec<&Group<'_, '_>> = groups
+        .iter()
+        .filter(|group| danger(group[0]) != Danger::None || has_status_update(group[0]))
+        .collect();
+    let section_links = Links { head: None, base: None, run: None, plans: links.plans };
     // Larger groups get more space, because their plan represents more stacks and all of those must be listed.
     let weights: Vec<usize> =
-        shown.iter().map(|group| weight(group[0]) * (1 + group.len().ilog2() as usize)).collect();
-    let (mut text, mut left_out, mut cut) = (String::new(), 0, false);
+        shown.iter().map(|group| space_weight(group[0]) * (1 + group.len().ilog2() as usize)).collect();
+    let (mut text, mut left_out, mut is_truncated) = (String::new(), 0, false);
     for (index, group) in shown.iter().enumerate() {
         let room = limit.after(&text).most;
-        let all: usize = weights[index..].iter().sum();
-        let share = if limit.most == usize::MAX { room } else { room / all * weights[index] };
-        match section(group, &none, Limit { most: share, ..limit }) {
+        let remaining_weight: usize = weights[index..].iter().sum();
+        let share = if limit.most == usize::MAX { room } else { room / remaining_weight * weights[index] };
+        match group_section(group, &section_links, Limit { most: share, ..limit }) {
             Some(section) => {
-                cut |= section.truncated;
+                is_truncated |= section.truncated;
                 text.push_str(&section.text);
             }
             None => left_out += group.len(),
         }
     }
-    (text, left_out, cut)
+    (text, left_out, is_truncated)
 }
 
 /// Renders a group's first plan as a collapsible section. Returns `None` if it does not fit.
-fn section(group: &[&Told<'_>], links: &Links<'_>, limit: Limit) -> Option<Markdown> {
-    let summary = summary(group);
-    let names = names(group);
+fn group_section(group: &[&Told<'_>], links: &Links<'_>, limit: Limit) -> Option<Markdown> {
+    let summary = section_title(group);
+    let names = list_stacks(group);
     let has_room = Limit { most: limit.most / 2, ..limit }.holds(&names);
-    let names = if has_room { names } else { format!("✂️ See {} for their names.\n\n", whole(links)) };
-    let before = if group.len() > 1 { names + &example(group[0]) } else { String::new() };
-    let room = limit.after(&folded(&summary, "")).after(&before);
-    if room.most < LEAST {
+    let names = if has_room {
+        names
+    } else {
+        format!("✂️ See {} for their names.\n\n", full_plan_location(links))
+    };
+    let before =
+        if group.len() > 1 { names + &introduce_representative_plan(group[0]) } else { String::new() };
+    let room = limit.after(&collapsible(&summary, "")).after(&before);
+    if room.most < MIN_SECTION_LENGTH {
         return None;
     }
-    let Markdown { text, truncated } = fitting(&Page { told: group[0], links, headline: false }, room)?;
+    let Markdown { text, truncated } = render_to_fit(&Page { told: group[0], links, headline: false }, room)?;
     Some(Markdown {
-        text: folded(&summary, &(before + &text)),
+        text: collapsible(&summary, &(before + &text)),
         truncated: truncated || group.len() > 1 && !has_room,
     })
 }
 
 /// Lists a group's stacks, with one line per context. Stacks that share a name are identified by their files.
-fn names(group: &[&Told<'_>]) -> String {
+fn list_stacks(group: &[&Told<'_>]) -> String {
     let mut contexts: BTreeMap<Option<&str>, Vec<&Saved>> = BTreeMap::new();
     for Told { saved, .. } in group {
         let live = saved.made().filter(|made| made.plan.against.is_none());
         contexts.entry(live.map(|made| made.plan.target.context.as_str())).or_default().push(saved);
     }
-    let line = |(context, all): (Option<&str>, Vec<&Saved>)| {
-        let is_unique = |name: &str| all.iter().filter(|other| other.name() == name).count() == 1;
-        let names = all.iter().map(|one| code(if is_unique(one.name()) { one.name() } else { &one.file }));
+    let line = |(context, stacks): (Option<&str>, Vec<&Saved>)| {
+        let is_unique = |name: &str| stacks.iter().filter(|other| other.name() == name).count() == 1;
+        let names =
+            stacks.iter().map(|saved| code(if is_unique(saved.name()) { saved.name() } else { &saved.file }));
         let context = context.map(|context| format!("in {}: ", code(context))).unwrap_or_default();
         format!("- {context}{}\n", names.collect::<Vec<_>>().join(", "))
     };
     contexts.into_iter().map(line).collect::<String>() + "\n"
 }
 
-fn example(first: &Told<'_>) -> String {
+fn introduce_representative_plan(first: &Told<'_>) -> String {
     match first.saved.made() {
         Some(_) => format!(
             "This is the plan of {}. The others differ only in {DIFFERENCES}.\n\n",
@@ -200,7 +217,7 @@ fn example(first: &Told<'_>) -> String {
     }
 }
 
-fn summary(group: &[&Told<'_>]) -> String {
+fn section_title(group: &[&Told<'_>]) -> String {
     let told = group[0];
     let outcome = match danger(told) {
         Danger::Stopped => "failed",
@@ -213,17 +230,20 @@ fn summary(group: &[&Told<'_>]) -> String {
         Danger::Create => "new",
         Danger::None => "no changes",
     };
-    let subject =
-        if group.len() > 1 { count(group.len(), "stack") } else { headline::subject_as(told.saved, html) };
+    let subject = if group.len() > 1 {
+        count(group.len(), "stack")
+    } else {
+        headline::subject_escaped_with(told.saved, html)
+    };
     format!("{} {subject}: {outcome}", headline::symbol(told))
 }
 
-fn has_news(told: &Told<'_>) -> bool {
+fn has_status_update(told: &Told<'_>) -> bool {
     told.news.is_some() && !matches!(told.saved, Saved { content: Content::NoPlan(_), .. })
 }
 
 /// Returns a plan's relative share of the available space.
-fn weight(told: &Told<'_>) -> usize {
+fn space_weight(told: &Told<'_>) -> usize {
     match danger(told) {
         Danger::Stopped | Danger::Error | Danger::Blocked | Danger::Loss => 6,
         Danger::Downtime | Danger::Restart => 3,

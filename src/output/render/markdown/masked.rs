@@ -13,36 +13,36 @@ use crate::{
 /// Returns a copy of the field change with the values of environment variables masked.
 pub fn masked(field: &FieldChange) -> FieldChange {
     let FieldChange { path, before, after, source } = field;
-    let is_server = path.starts_with("spec.jobTemplate.")
+    let is_bucket_endpoint = path.starts_with("spec.jobTemplate.")
         && ENDPOINT_VARIABLES.iter().any(|name| path.contains(&format!(".env[{name}]")));
-    let seen = |value: &Option<Value>| {
+    let mask = |value: &Option<Value>| {
         value.as_ref().map(|value| match path {
-            _ if is_server => value.clone(),
+            _ if is_bucket_endpoint => value.clone(),
             _ if path.contains(".env[") => json!(NOT_SHOWN),
-            _ if path.ends_with(".env") => variables(value),
-            _ => without(value),
+            _ if path.ends_with(".env") => mask_env_list(value),
+            _ => mask_nested_env(value),
         })
     };
-    FieldChange { path: path.clone(), before: seen(before), after: seen(after), source: *source }
+    FieldChange { path: path.clone(), before: mask(before), after: mask(after), source: *source }
 }
 
 /// Masks every `env` list in `value`, at any depth.
-fn without(value: &Value) -> Value {
+fn mask_nested_env(value: &Value) -> Value {
     match value {
         Value::Object(fields) => {
-            let one = |(name, value): (&String, &Value)| {
-                let value = if name == "env" { variables(value) } else { without(value) };
+            let mask_entry = |(name, value): (&String, &Value)| {
+                let value = if name == "env" { mask_env_list(value) } else { mask_nested_env(value) };
                 (name.clone(), value)
             };
-            Value::Object(fields.iter().map(one).collect())
+            Value::Object(fields.iter().map(mask_entry).collect())
         }
-        Value::Array(items) => items.iter().map(without).collect(),
+        Value::Array(items) => items.iter().map(mask_nested_env).collect(),
         scalar => scalar.clone(),
     }
 }
 
 /// Masks the values in one `env` list, keeping the names.
-fn variables(list: &Value) -> Value {
+fn mask_env_list(list: &Value) -> Value {
     items(list).map(|variable| json!({ "name": variable["name"], "value": NOT_SHOWN })).collect()
 }
 
@@ -52,7 +52,7 @@ mod tests {
     use crate::plan::Source;
 
     #[test]
-    fn the_value_of_a_variable_is_hidden_wherever_it_appears() {
+    fn env_values_are_masked_except_for_the_bucket_endpoint() {
         let field = |path: &str, after: Value| {
             let field =
                 FieldChange { path: path.into(), before: None, after: Some(after), source: Source::Stack };

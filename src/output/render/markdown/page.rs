@@ -2,13 +2,13 @@
 
 use super::{
     Links, Markdown, Told,
-    alerts::{self, Frame, MaxItems},
+    alerts::{self, AlertStyle, MaxItems},
     changes::lines,
     escape::{clipped, code, fence, words},
     footer, headline,
-    levels::{Level, Levels, Rest, Sizes, keeping},
+    levels::{DiffSizes, Level, Levels, Sections, select_by_priority},
     limit::Limit,
-    objects::{ROWS, cells, rows, table},
+    objects::{MAX_ROWS, row_count, table, table_row},
 };
 use crate::{
     output::{
@@ -25,9 +25,9 @@ use crate::{
 };
 
 /// The number of steps shown in a shortened plan.
-const STEPS: usize = 20;
+const SHORTENED_STEP_COUNT: usize = 20;
 /// The number of table rows shown in a shortened plan.
-const FEW: usize = 10;
+const SHORTENED_ROW_COUNT: usize = 10;
 
 /// The inputs for rendering one plan.
 pub struct Page<'a> {
@@ -42,68 +42,74 @@ pub struct Page<'a> {
 /// Renders a single plan with its headline, or a short notice if the plan cannot be made to fit.
 pub fn alone(told: &Told<'_>, links: &Links<'_>, limit: Limit) -> Markdown {
     let page = Page { told, links, headline: true };
-    fitting(&page, limit).unwrap_or_else(|| {
+    render_to_fit(&page, limit).unwrap_or_else(|| {
         let text = "### ⛔ This plan is too long to show here\n".to_owned();
         Markdown { text, truncated: true }
     })
 }
 
 /// Renders the plan in as much detail as `limit` allows. Returns `None` if even the shortest form is too long.
-pub fn fitting(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
-    let mut levels = Levels { changes: vec![Level::Whole; page.objects()], rest: Rest::Whole };
-    let mut sizes: Option<Vec<Sizes>> = None;
+pub fn render_to_fit(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
+    let mut levels = Levels { changes: vec![Level::Whole; page.object_count()], sections: Sections::Whole };
+    let mut sizes: Option<Vec<DiffSizes>> = None;
     loop {
-        let text = page.text(&levels);
+        let text = page.render(&levels);
         if limit.holds(&text) {
-            return Some(Markdown { text, truncated: page.folds() || !levels.are_whole() });
+            return Some(Markdown {
+                text,
+                truncated: page.has_truncated_lists() || !levels.is_full_detail(),
+            });
         }
-        let over = limit.length(&text) - limit.most;
+        let excess = limit.length(&text) - limit.most;
         let sizes = sizes.get_or_insert_with(|| {
             let all = [Level::Whole, Level::Lines, Level::Paths, Level::Counted];
-            (0..page.objects()).map(|object| all.map(|level| page.size(object, level))).collect()
+            (0..page.object_count()).map(|object| all.map(|level| page.diff_size(object, level))).collect()
         });
-        if !levels.shrink(sizes, over) {
+        if !levels.shrink(sizes, excess) {
             return None;
         }
     }
 }
 
 /// Returns true if the plan has no changes, read errors or status update, so that one line describes it.
-fn is_one_line(told: &Told<'_>, plan: &Plan) -> bool {
+fn has_nothing_to_report(told: &Told<'_>, plan: &Plan) -> bool {
     told.news.is_none() && plan.is_empty() && plan.unread.is_empty()
 }
 
 impl Page<'_> {
     /// Renders the plan at the given levels of detail.
-    fn text(&self, levels: &Levels) -> String {
+    fn render(&self, levels: &Levels) -> String {
         let text = match &self.told.saved.content {
-            Content::NoPlan(diagnostics) => self.without_plan(diagnostics, levels),
-            Content::Plan(made) if is_one_line(self.told, &made.plan) => self.one_line(&made.plan, levels),
-            Content::Plan(made) => self.with_plan(made, levels),
+            Content::NoPlan(diagnostics) => self.render_failure(diagnostics, levels),
+            Content::Plan(made) if has_nothing_to_report(self.told, &made.plan) => {
+                self.render_no_changes(&made.plan, levels)
+            }
+            Content::Plan(made) => self.render_plan(made, levels),
         };
         format!("{}\n", text.trim_end())
     }
 
     /// Returns the number of objects that the plan changes.
-    fn objects(&self) -> usize {
+    fn object_count(&self) -> usize {
         self.plan().map_or(0, |plan| plan.changes.len())
     }
 
     /// Returns the size in bytes of one object's diff at `level`.
-    fn size(&self, object: usize, level: Level) -> usize {
+    fn diff_size(&self, object: usize, level: Level) -> usize {
         let change = self.plan().and_then(|plan| plan.changes.get(object));
         change.map_or(0, |change| lines(change, level).iter().map(|line| line.len() + 1).sum())
     }
 
     /// Returns true if a list is so long that it is truncated even at full detail.
-    fn folds(&self) -> bool {
-        let many = |plan: &Plan| {
-            let access = plan.access.iter().map(|one| one.detail.len()).fold(plan.access.len(), usize::max);
-            rows(plan).max(access) > ROWS || plan.blocked.len() > MaxItems::ALL.0
+    fn has_truncated_lists(&self) -> bool {
+        let has_long_list = |plan: &Plan| {
+            let access =
+                plan.access.iter().map(|change| change.detail.len()).fold(plan.access.len(), usize::max);
+            row_count(plan).max(access) > MAX_ROWS || plan.blocked.len() > MaxItems::ALL.0
         };
         match &self.told.saved.content {
             Content::NoPlan(diagnostics) => diagnostics.len() > MaxItems::ALL.0,
-            Content::Plan(made) => many(&made.plan) || made.plan.warnings.len() > MaxItems::ALL.0,
+            Content::Plan(made) => has_long_list(&made.plan) || made.plan.warnings.len() > MaxItems::ALL.0,
         }
     }
 
@@ -111,15 +117,15 @@ impl Page<'_> {
         self.told.saved.made().map(|made| &made.plan)
     }
 
-    fn head(&self) -> String {
+    fn heading(&self) -> String {
         let Page { told, headline: shown, .. } = self;
         let (symbol, subject) = (headline::symbol(told), headline::subject(told.saved));
         let outcome = headline::outcome(told);
         if *shown { format!("### {symbol} {subject} — {outcome}\n\n") } else { String::new() }
     }
 
-    fn frame(&self) -> Frame {
-        if self.headline { Frame::Box } else { Frame::Folded }
+    fn alert_style(&self) -> AlertStyle {
+        if self.headline { AlertStyle::Box } else { AlertStyle::Folded }
     }
 
     /// Renders the footer. When several plans are shown, the links appear only in their shared footer.
@@ -128,14 +134,20 @@ impl Page<'_> {
         footer::footer_of_one(self.told, &links)
     }
 
-    fn without_plan(&self, diagnostics: &[serde_json::Value], levels: &Levels) -> String {
-        let why =
-            (levels.rest < Rest::Least).then(|| alerts::no_plan(diagnostics, self.frame(), most(levels)));
-        [self.head(), self.news(levels), why.unwrap_or_default(), self.left_out(levels), self.footer()]
-            .concat()
+    fn render_failure(&self, diagnostics: &[serde_json::Value], levels: &Levels) -> String {
+        let why = (levels.sections < Sections::Minimal)
+            .then(|| alerts::planning_failed_alert(diagnostics, self.alert_style(), list_limit(levels)));
+        [
+            self.heading(),
+            self.status_update(levels),
+            why.unwrap_or_default(),
+            self.truncation_note(levels),
+            self.footer(),
+        ]
+        .concat()
     }
 
-    fn one_line(&self, plan: &Plan, levels: &Levels) -> String {
+    fn render_no_changes(&self, plan: &Plan, levels: &Levels) -> String {
         let objects = count(plan.unchanged.len(), "object");
         let voters = count(plan.voters.after, "voter");
         let file = code(&self.told.saved.file);
@@ -146,39 +158,41 @@ impl Page<'_> {
         let about = footer::commits(self.links).map(|commits| format!(" ({commits})")).unwrap_or_default();
         let (subject, outcome) = (headline::subject(self.told.saved), headline::outcome(self.told));
         let line = format!("✅ {subject} — {outcome}{all}{about}\n\n");
-        let warnings =
-            (levels.rest < Rest::Least).then(|| alerts::warnings(plan, self.frame(), most(levels)));
-        [line, warnings.unwrap_or_default(), self.left_out(levels)].concat()
+        let warnings = (levels.sections < Sections::Minimal)
+            .then(|| alerts::warnings_alert(plan, self.alert_style(), list_limit(levels)));
+        [line, warnings.unwrap_or_default(), self.truncation_note(levels)].concat()
     }
 
-    fn with_plan(&self, made: &Made, levels: &Levels) -> String {
+    fn render_plan(&self, made: &Made, levels: &Levels) -> String {
         let plan = &made.plan;
-        let mut text = self.head() + &self.running(made) + &self.news(levels);
-        if levels.rest < Rest::Least {
+        let mut text = self.heading() + &self.current_state(made) + &self.status_update(levels);
+        if levels.sections < Sections::Minimal {
             text.push_str(&self.overview(plan, levels));
-            text.push_str(&details(plan, levels));
+            text.push_str(&collapsible_sections(plan, levels));
         }
-        text.push_str(&self.left_out(levels));
+        text.push_str(&self.truncation_note(levels));
         text.push_str(&self.footer());
         text
     }
 
     /// Renders the object table, access changes and alerts. Costs are only shown while the plan awaits approval.
     fn overview(&self, plan: &Plan, levels: &Levels) -> String {
-        let rows = match levels.rest {
-            Rest::Bare | Rest::Least => 0,
-            Rest::FewRows => FEW,
-            Rest::Whole | Rest::Counted | Rest::FewSteps | Rest::NoSteps => ROWS,
+        let rows = match levels.sections {
+            Sections::NoRows | Sections::Minimal => 0,
+            Sections::FewRows => SHORTENED_ROW_COUNT,
+            Sections::Whole | Sections::NoChecks | Sections::FewSteps | Sections::NoSteps => MAX_ROWS,
         };
         let table = table(plan, rows);
-        let costs = if self.told.news.is_none() { costs(plan, self.frame()) } else { String::new() };
-        let blocked = alerts::blocked(plan, self.frame(), most(levels));
-        let access = access(plan, rows);
-        [table, access, costs, blocked, alerts::warnings(plan, self.frame(), most(levels))].concat()
+        let costs =
+            if self.told.news.is_none() { cost_section(plan, self.alert_style()) } else { String::new() };
+        let blocked = alerts::blocked_alert(plan, self.alert_style(), list_limit(levels));
+        let access = access_section(plan, rows);
+        [table, access, costs, blocked, alerts::warnings_alert(plan, self.alert_style(), list_limit(levels))]
+            .concat()
     }
 
     /// Describes the current state of etcd, and any interrupted run that the plan resumes.
-    fn running(&self, made: &Made) -> String {
+    fn current_state(&self, made: &Made) -> String {
         let etcd = made.plan.etcd.as_ref().map(|etcd| words(&running(&made.plan, etcd, PLAIN).join(" · ")));
         let unfinished = made.unfinished.as_ref().map(|unfinished| {
             let (first, rest) = resumes(unfinished);
@@ -187,36 +201,39 @@ impl Page<'_> {
         etcd.into_iter().chain(unfinished).map(|line| format!("{line}\n\n")).collect()
     }
 
-    fn news(&self, levels: &Levels) -> String {
+    fn status_update(&self, levels: &Levels) -> String {
         let Some(news) = &self.told.news else { return String::new() };
-        let most = if levels.rest < Rest::FewRows { MaxItems(40) } else { MaxItems::FEW };
-        alerts::news(news.detail.as_deref(), &news.lines, most)
+        let max_items = if levels.sections < Sections::FewRows { MaxItems(40) } else { MaxItems::FEW };
+        alerts::status_update(news.detail.as_deref(), &news.lines, max_items)
     }
 
     /// Renders a note that says what was omitted and where to find it. Empty if nothing was omitted.
-    fn left_out(&self, levels: &Levels) -> String {
+    fn truncation_note(&self, levels: &Levels) -> String {
         let shrunk = levels.changes.iter().filter(|level| **level != Level::Whole).count();
-        let rest = match levels.rest {
-            Rest::Whole => None,
-            Rest::Counted => Some("foreign fields and checks"),
-            Rest::FewSteps => Some("foreign fields, checks and later steps"),
-            Rest::NoSteps => Some("foreign fields, checks, steps and changes"),
-            Rest::FewRows | Rest::Bare | Rest::Least => Some("almost everything"),
+        let rest = match levels.sections {
+            Sections::Whole => None,
+            Sections::NoChecks => Some("foreign fields and checks"),
+            Sections::FewSteps => Some("foreign fields, checks and later steps"),
+            Sections::NoSteps => Some("foreign fields, checks, steps and changes"),
+            Sections::FewRows | Sections::NoRows | Sections::Minimal => Some("almost everything"),
         };
-        let values = (shrunk > 0 && levels.rest < Rest::NoSteps)
+        let values = (shrunk > 0 && levels.sections < Sections::NoSteps)
             .then(|| format!("values of {}", count(shrunk, "object")));
         let parts: Vec<String> = values.into_iter().chain(rest.map(str::to_owned)).collect();
-        let parts = match (parts.is_empty(), self.folds()) {
+        let parts = match (parts.is_empty(), self.has_truncated_lists()) {
             (true, false) => return String::new(),
             (true, true) => "whatever is only counted above".to_owned(),
             (false, _) => parts.join("; "),
         };
-        format!("✂️ Shortened to fit. Left out: {parts}. See {} for the rest.\n\n", whole(self.links))
+        format!(
+            "✂️ Shortened to fit. Left out: {parts}. See {} for the rest.\n\n",
+            full_plan_location(self.links)
+        )
     }
 }
 
 /// Lists the changes to etcd's roles and users. If the list is truncated, grants of root access have priority.
-fn access(plan: &Plan, most: usize) -> String {
+fn access_section(plan: &Plan, max_items: usize) -> String {
     let line = |AccessChange { of, verb, detail }: &AccessChange| {
         let sign = match verb {
             Some(Verb::Create) => "➕",
@@ -225,11 +242,15 @@ fn access(plan: &Plan, most: usize) -> String {
             None => "❕",
         };
         let (root, rest): (Vec<_>, Vec<_>) = detail.iter().partition(|part| gives_root(part));
-        let parts =
-            alerts::first(root.into_iter().chain(rest).map(|one| words(one)).collect(), MaxItems(most));
+        let parts = alerts::truncate_list(
+            root.into_iter().chain(rest).map(|part| words(part)).collect(),
+            MaxItems(max_items),
+        );
         format!("- {sign} {}: {}\n", code(&of.to_string()), parts.join(", "))
     };
-    let shown = keeping(&plan.access, most, |change| change.detail.iter().any(|part| gives_root(part)));
+    let shown = select_by_priority(&plan.access, max_items, |change| {
+        change.detail.iter().any(|part| gives_root(part))
+    });
     let mut lines: Vec<String> = shown.into_iter().map(line).collect();
     let more = plan.access.len() - lines.len();
     lines.extend((more > 0).then(|| format!("- and {more} more\n")));
@@ -237,7 +258,7 @@ fn access(plan: &Plan, most: usize) -> String {
 }
 
 /// Returns a phrase that tells the reader where to find the full plan.
-pub fn whole(links: &Links<'_>) -> &'static str {
+pub fn full_plan_location(links: &Links<'_>) -> &'static str {
     match (links.plans, links.run) {
         (Some(_), _) => "the saved plan",
         (None, Some(_)) => "the output of the run",
@@ -246,56 +267,58 @@ pub fn whole(links: &Links<'_>) -> &'static str {
 }
 
 /// Renders the plan's costs as an alert, or as a plain line if there is nothing to warn about.
-fn costs(plan: &Plan, frame: Frame) -> String {
-    match alerts::costs(plan, frame) {
+fn cost_section(plan: &Plan, style: AlertStyle) -> String {
+    match alerts::cost_alert(plan, style) {
         none if none.is_empty() && plan.is_applicable() => format!("{}\n\n", in_total(plan)),
         costs => costs,
     }
 }
 
-fn most(levels: &Levels) -> MaxItems {
-    if levels.rest < Rest::FewRows { MaxItems::ALL } else { MaxItems::FEW }
+fn list_limit(levels: &Levels) -> MaxItems {
+    if levels.sections < Sections::FewRows { MaxItems::ALL } else { MaxItems::FEW }
 }
 
 /// Renders the collapsible sections for steps, diffs, foreign fields and checks.
-fn details(plan: &Plan, levels: &Levels) -> String {
-    let all = levels.rest == Rest::Whole;
-    let steps = match levels.rest {
-        Rest::Whole | Rest::Counted => steps(plan, usize::MAX),
-        Rest::FewSteps => steps(plan, STEPS),
-        Rest::NoSteps | Rest::FewRows | Rest::Bare | Rest::Least => String::new(),
+fn collapsible_sections(plan: &Plan, levels: &Levels) -> String {
+    let all = levels.sections == Sections::Whole;
+    let steps = match levels.sections {
+        Sections::Whole | Sections::NoChecks => steps_section(plan, usize::MAX),
+        Sections::FewSteps => steps_section(plan, SHORTENED_STEP_COUNT),
+        Sections::NoSteps | Sections::FewRows | Sections::NoRows | Sections::Minimal => String::new(),
     };
-    let changes = if levels.rest < Rest::NoSteps { changes(plan, levels) } else { String::new() };
-    let (kept, checked) = if all { (kept(plan), checked(plan)) } else { Default::default() };
+    let changes =
+        if levels.sections < Sections::NoSteps { diff_section(plan, levels) } else { String::new() };
+    let (kept, checked) =
+        if all { (foreign_fields_section(plan), checks_section(plan)) } else { Default::default() };
     [steps, changes, kept, checked].concat()
 }
 
 /// Wraps the text in a `<details>` element. The caller must escape `summary`.
-pub fn folded(summary: &str, text: &str) -> String {
+pub fn collapsible(summary: &str, text: &str) -> String {
     format!("<details><summary>{summary}</summary>\n\n{}\n\n</details>\n\n", text.trim_end())
 }
 
-fn steps(plan: &Plan, most: usize) -> String {
+fn steps_section(plan: &Plan, max_items: usize) -> String {
     let total = plan.steps.len();
     if total == 0 {
         return String::new();
     }
     let lowest = lowest(plan);
-    let counted = plan.steps.iter().any(|step| step.tally.is_some());
-    let mut text = match counted {
+    let has_tallies = plan.steps.iter().any(|step| step.tally.is_some());
+    let mut text = match has_tallies {
         true => "| | step | voters | quorum | can lose |\n|--:|---|--:|--:|--:|\n".to_owned(),
         false => "| | step |\n|--:|---|\n".to_owned(),
     };
-    for (index, step) in plan.steps.iter().enumerate().take(most) {
-        text.push_str(&step_row(index, step, counted, lowest == Some(index)));
+    for (index, step) in plan.steps.iter().enumerate().take(max_items) {
+        text.push_str(&step_row(index, step, has_tallies, lowest == Some(index)));
     }
-    if total > most {
-        text.push_str(&cells(&["", &format!("and {} more", total - most)]));
+    if total > max_items {
+        text.push_str(&table_row(&["", &format!("and {} more", total - max_items)]));
     }
-    folded(&format!("Steps ({total})"), &text)
+    collapsible(&format!("Steps ({total})"), &text)
 }
 
-fn step_row(index: usize, step: &Step, counted: bool, lowest: bool) -> String {
+fn step_row(index: usize, step: &Step, has_tallies: bool, lowest: bool) -> String {
     let remarks: Vec<String> = remarks(step, lowest)
         .into_iter()
         .map(|remark| match remark {
@@ -306,61 +329,61 @@ fn step_row(index: usize, step: &Step, counted: bool, lowest: bool) -> String {
     let number = (index + 1).to_string();
     let title = words(&step.title) + &remarks.concat();
     match step.tally {
-        _ if !counted => cells(&[&number, &title]),
-        None => cells(&[&number, &title, "", "", ""]),
+        _ if !has_tallies => table_row(&[&number, &title]),
+        None => table_row(&[&number, &title, "", "", ""]),
         Some(tally) => {
             let [voters, quorum, can_lose] =
                 [tally.voters, tally.quorum, tally.can_lose].map(|n| n.to_string());
-            cells(&[&number, &title, &voters, &quorum, &can_lose])
+            table_row(&[&number, &title, &voters, &quorum, &can_lose])
         }
     }
 }
 
-fn changes(plan: &Plan, levels: &Levels) -> String {
+fn diff_section(plan: &Plan, levels: &Levels) -> String {
     // Deleted objects need no diff, because the object table already describes them.
     let shown = plan.changes.iter().zip(&levels.changes).filter(|(change, _)| change.verb != Verb::Delete);
-    let each: Vec<Vec<String>> = shown.map(|(change, level)| lines(change, *level)).collect();
-    if each.is_empty() {
+    let diffs: Vec<Vec<String>> = shown.map(|(change, level)| lines(change, *level)).collect();
+    if diffs.is_empty() {
         return String::new();
     }
-    let all = each.concat();
+    let all = diffs.concat();
     let size = count(all.len(), "line");
-    let objects = count(each.len(), "object");
+    let objects = count(diffs.len(), "object");
     let creates = plan.changes.iter().any(|change| change.verb == Verb::Create);
     let summarized =
         if creates { "New objects are summarized: `plan -vv` shows them in full.\n\n" } else { "" };
-    folded(&format!("Changes ({objects}, {size})"), &format!("{summarized}{}", fence("diff", &all)))
+    collapsible(&format!("Changes ({objects}, {size})"), &format!("{summarized}{}", fence("diff", &all)))
 }
 
-fn kept(plan: &Plan) -> String {
+fn foreign_fields_section(plan: &Plan) -> String {
     let all: Vec<&Foreign> = not_blocking(plan).collect();
     if all.is_empty() {
         return String::new();
     }
-    let lines: Vec<String> = all.iter().map(|one| foreign(one)).collect();
-    folded(&format!("Not managed by this stack ({})", all.len()), &lines.concat())
+    let lines: Vec<String> = all.iter().map(|field| foreign_field_line(field)).collect();
+    collapsible(&format!("Not managed by this stack ({})", all.len()), &lines.concat())
 }
 
-fn foreign(one: &Foreign) -> String {
-    let Foreign { key, field, manager, time, .. } = one;
-    let kept = outcome(one, "**lost**");
+fn foreign_field_line(foreign: &Foreign) -> String {
+    let Foreign { key, field, manager, time, .. } = foreign;
+    let kept = outcome(foreign, "**lost**");
     let who = crate::value::field::who(manager, None, time.as_deref());
     format!("- {} {}: set by {}; {kept}\n", code(&key.to_string()), code(&clipped(field, 200)), words(&who))
 }
 
-fn checked(plan: &Plan) -> String {
+fn checks_section(plan: &Plan) -> String {
     if plan.checks.is_empty() {
         return String::new();
     }
     let with = |outcome: Outcome| plan.checks.iter().filter(move |check| check.outcome == outcome);
-    let fine = with(Outcome::Pass).map(|check: &Check| format!("- ✅ {}\n", words(&check.detail)));
-    let bad = with(Outcome::Fail).map(|check: &Check| format!("- ❌ {}\n", words(&check.detail)));
+    let passed_lines = with(Outcome::Pass).map(|check: &Check| format!("- ✅ {}\n", words(&check.detail)));
+    let failed_lines = with(Outcome::Fail).map(|check: &Check| format!("- ❌ {}\n", words(&check.detail)));
     let open = open(&plan.checks).into_iter();
     let open = open.map(|(why, names)| format!("- ❔ {}: {}\n", words(&names.join(", ")), words(why)));
-    let text: String = bad.chain(fine).chain(open).collect();
+    let text: String = failed_lines.chain(passed_lines).chain(open).collect();
     let failed = with(Outcome::Fail).count();
     let failed = if failed > 0 { format!(", {failed} failed") } else { String::new() };
     let unknown = with(Outcome::Unchecked).count();
     let unknown = if unknown > 0 { format!(", {unknown} not possible") } else { String::new() };
-    folded(&format!("Checks ({} passed{failed}{unknown})", with(Outcome::Pass).count()), &text)
+    collapsible(&format!("Checks ({} passed{failed}{unknown})", with(Outcome::Pass).count()), &text)
 }
