@@ -30,8 +30,10 @@ pub struct Commands {
     stack: String,
     /// The shell-quoted file name, as it appears in a plan's advice.
     file: String,
-    /// The flags that select the Kubernetes cluster. A context from the stack file is only passed to kubectl.
-    connection: [String; 2],
+    /// The `--context` and `--kubeconfig` flags that the user gave, each with a leading space.
+    connection: String,
+    /// The connection flags for kubectl. These fall back to the context in the stack file.
+    kubectl_connection: String,
     /// A hash of the Helm values, if the stack file was rendered by Helm.
     values_hash: Option<String>,
 }
@@ -42,16 +44,23 @@ pub struct Found<'a>(pub &'a Planned, pub Timestamp);
 
 impl Commands {
     pub fn of(loaded: &StackFile, global: &Global) -> Self {
-        let flags = |context: Option<&str>| {
+        let flags = |context: Option<&str>| -> String {
             let kubeconfig = global.kubeconfig.as_ref().map(|path| path.display().to_string());
             let all = [("context", context), ("kubeconfig", kubeconfig.as_deref())].into_iter();
             all.filter_map(|(name, value)| Some(format!(" --{name} {}", quoted(value?)))).collect()
         };
         let typed = global.context.as_deref();
-        let connection = [flags(typed), flags(typed.or(loaded.checked.stack.context.as_deref()))];
+        let connection = flags(typed);
+        let kubectl_connection = flags(typed.or(loaded.checked.stack.context.as_deref()));
         let values_hash =
-            Release::of(&loaded.text).filter(|_| is_from_helm(loaded)).map(|release| release.hash());
-        Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection, values_hash }
+            if is_from_helm(loaded) { Release::of(&loaded.text).map(|release| release.hash()) } else { None };
+        Commands {
+            stack: typed_stack(loaded, global),
+            file: quoted(&loaded.file),
+            connection,
+            kubectl_connection,
+            values_hash,
+        }
     }
 
     /// Completes every command in `text`. `--allow` flags are only added if `found` is provided.
@@ -72,12 +81,13 @@ impl Commands {
 
     /// Completes the commands in a plan's warnings and blocking reasons.
     pub fn in_planned(&self, planned: &mut Planned, now: Timestamp) {
-        let (mut blocked, mut warnings) = (take(&mut planned.plan.blocked), take(&mut planned.plan.warnings));
+        let mut blocked = take(&mut planned.plan.blocked);
+        let mut warnings = take(&mut planned.plan.warnings);
         let found = Some(Found(planned, now));
         let helps = blocked.iter_mut().filter_map(|blocked| blocked.help.as_mut());
-        helps.chain(&mut warnings).for_each(|text| {
-            *text = self.suggest_file_for_changed_values(self.in_text(text, found), planned)
-        });
+        for text in helps.chain(&mut warnings) {
+            *text = self.suggest_file_for_changed_values(self.in_text(text, found), planned);
+        }
         for fact in
             blocked.iter_mut().flat_map(|reason| &mut reason.facts).filter(|fact| fact.label == Fact::COMMAND)
         {
@@ -88,7 +98,8 @@ impl Commands {
                 fact.text = completed.command;
             }
         }
-        (planned.plan.blocked, planned.plan.warnings) = (blocked, warnings);
+        planned.plan.blocked = blocked;
+        planned.plan.warnings = warnings;
     }
 
     /// Rewrites `--replace` commands to use an exported stack file, if the Helm values changed since the last run.
@@ -101,7 +112,8 @@ impl Commands {
             .journal
             .found()
             .and_then(|journal| Release::of(&journal.run.as_ref()?.stack));
-        let (stack, connection) = (&self.stack, &self.connection[0]);
+        let stack = &self.stack;
+        let connection = &self.connection;
         if self.values_hash.is_none() || self.values_hash == last.map(|last| last.hash()) {
             return text;
         }
@@ -154,9 +166,11 @@ impl Commands {
 
     /// Completes the commands in a remedy's text, and adds the stack file's context to a kubectl remedy.
     fn in_remedy(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
-        let [typed, of_kubectl] = &self.connection;
-        if let (Remedy::Kubectl { arguments, .. }, true) = (&mut remedy, typed != of_kubectl) {
-            arguments.splice(..0, shell::split(of_kubectl).unwrap_or_default().into_iter().take(2));
+        if self.connection != self.kubectl_connection
+            && let Remedy::Kubectl { arguments, .. } = &mut remedy
+        {
+            arguments
+                .splice(..0, shell::split(&self.kubectl_connection).unwrap_or_default().into_iter().take(2));
         }
         match &mut remedy {
             Remedy::ByHand { what } | Remedy::NoCopy { what } => *what = self.in_text(what, Some(found)),
@@ -174,13 +188,15 @@ impl Commands {
     /// Completes one command. Returns `None` for text that is not a command for this stack, and for kubectl
     /// commands that already select a cluster.
     fn complete(&self, quoted_text: &str, found: Option<Found<'_>>) -> Option<Completed> {
-        let [connection, of_kubectl] = &self.connection;
+        let Commands { connection, kubectl_connection, .. } = self;
         if let Some(rest) = quoted_text.strip_prefix("kubectl ") {
             // A bare subcommand such as `kubectl uncordon` is a mention, and is not meant to be run.
             let is_command =
                 rest.contains(' ') && !rest.starts_with("--context") && !rest.starts_with("--kubeconfig");
-            return is_command
-                .then(|| Completed { command: format!("kubectl{of_kubectl} {rest}"), given_up: None });
+            return is_command.then(|| Completed {
+                command: format!("kubectl{kubectl_connection} {rest}"),
+                given_up: None,
+            });
         }
         // In a plan's advice, the engine has already replaced `FILE` with the file name.
         let (verb, flags) = [FILE, &self.stack, &self.file]
@@ -255,8 +271,10 @@ mod tests {
         let loaded = StackFile::of("my stack.toml", include_str!("../../../stacks/quickstart.toml")).unwrap();
         let global = Arguments::parse_from([PROGRAM, "status", "--context", "eu"]).global;
         let recording = Recording::read(include_str!("../../../state/quickstart.json")).unwrap();
-        let (applied_at, file) = (recording.applied_at(), String::new());
-        let (now, against) = (applied_at.unwrap(), Against { file, applied_at });
+        let applied_at = recording.applied_at();
+        let file = String::new();
+        let now = applied_at.unwrap();
+        let against = Against { file, applied_at };
         let planned = loaded.plan_offline(recording.observed(), &Intent::default(), now, against);
         let commands = Commands::of(&loaded, &global);
         let complete = |text: &str| commands.in_text(text, Some(Found(&planned, now)));
@@ -285,7 +303,8 @@ mod tests {
 
     #[test]
     fn printed_command_parses_back_to_the_same_intent() {
-        let (none, restore) = (Intent::default, |typed: &str| Some(Restore::unread(typed.to_owned())));
+        let none = Intent::default;
+        let restore = |typed: &str| Some(Restore::unread(typed.to_owned()));
         let take = ["StatefulSet/orders:spec.replicas@my `tool`".parse().unwrap()].into();
         for intent in [
             Intent {

@@ -139,7 +139,8 @@ fn rollback_prompt(plan: &Plan) -> String {
 
 /// Builds the prompt for a plan that permanently deletes data or objects.
 fn deletion_prompt(deletions: &[String], plan: &Plan) -> String {
-    let (deletions, stack) = (deletions.join(", and "), &plan.stack);
+    let deletions = deletions.join(", and ");
+    let stack = &plan.stack;
     let older =
         if plan.needs().rollback { " Clients may see older data: recent writes may be missing." } else { "" };
     format!(
@@ -251,7 +252,8 @@ mod tests {
 
     #[test]
     fn allowing_data_loss_for_a_kept_pvc_is_rejected() {
-        let (plan, names) = (plan_deleting_pvc("data-orders-4"), Names::of(&stack()));
+        let plan = plan_deleting_pvc("data-orders-4");
+        let names = Names::of(&stack());
         let wrong = |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names, None);
         assert_eq!(wrong(&["data-orders-4"]), None);
         let (what, help) = wrong(&["data-orders-4", "data-orders-3"]).unwrap();
@@ -271,7 +273,8 @@ mod tests {
             asked_for: Vec::new(),
             holds_lock: false,
         };
-        let (plan, names) = (plan_deleting_pvc("data-orders-3"), Names::of(&stack()));
+        let plan = plan_deleting_pvc("data-orders-3");
+        let names = Names::of(&stack());
         let wrong =
             |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names, Some(&unfinished)).is_some();
         assert_eq!([wrong(&["data-orders-4", "data-orders-3"]), wrong(&["data-others-4"])], [false, true]);

@@ -41,7 +41,8 @@ impl Output {
             color: should_use_color(color, is_terminal, environment),
             width: output_width(is_terminal, environment),
         };
-        let (stdout, stderr) = (io::stdout().is_terminal(), io::stderr().is_terminal());
+        let stdout = io::stdout().is_terminal();
+        let stderr = io::stderr().is_terminal();
         let live = stderr && !automated() && environment("TERM").is_none_or(|term| term != "dumb");
         Output {
             answer: style(stdout),

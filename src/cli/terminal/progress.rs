@@ -33,7 +33,13 @@ pub struct Progress {
     members: RefCell<(Vec<MemberStatus>, Instant)>,
     throttle: Throttle,
     /// Set if the run stops early and leaves the cluster unavailable.
-    outage: Cell<Option<Option<WayBack>>>,
+    outage: Cell<Option<Outage>>,
+}
+
+#[derive(Clone, Copy)]
+struct Outage {
+    /// How to roll back instead of resuming the run, if that is possible.
+    way_back: Option<WayBack>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -76,7 +82,8 @@ impl Progress {
 
     /// Shows one event.
     pub fn event(&self, event: &Event) {
-        let (elapsed, event) = (self.track_event(event), &mut event.clone());
+        let elapsed = self.track_event(event);
+        let event = &mut event.clone();
         if let Event::Warning { text, .. } = event {
             *text = self.output.with_commands(text);
         }
@@ -114,12 +121,13 @@ impl Progress {
                 });
             }
             (Event::StepProgress { waiting_for, .. }, Some(step)) => {
-                (step.waiting_for, step.transfer) = (Some(waiting_for.clone()), None);
+                step.waiting_for = Some(waiting_for.clone());
+                step.transfer = None;
             }
             (Event::StepTransfer { transfer, .. }, Some(step)) => {
                 step.transfer = Some(transfer.clone()).filter(|transfer| !transfer.is_done());
             }
-            (Event::ClusterDown { way_back }, _) => self.outage.set(Some(*way_back)),
+            (Event::ClusterDown { way_back }, _) => self.outage.set(Some(Outage { way_back: *way_back })),
             (Event::StepComplete { .. }, _) => *step = None,
             _ => {}
         }
@@ -181,9 +189,8 @@ impl Progress {
 
     /// Prints the run's final report. `flags` are added to the suggested command for resuming the run.
     pub fn end(self, report: &Report, plan: &Plan, target: &str, flags: &str, clients: Option<Clients>) {
-        let clients = clients.filter(|_| {
-            report.outcome == Outcome::Completed && report.left.is_empty() && plan.intended.end.is_none()
-        });
+        let is_finished = report.outcome == Outcome::Completed && report.left.is_empty();
+        let clients = if is_finished && plan.intended.end.is_none() { clients } else { None };
         let report = &mut report.clone();
         if let Outcome::Stopped { reason, details, .. } = &mut report.outcome {
             details.iter_mut().chain([reason]).for_each(|text| *text = self.output.with_commands(text));
@@ -199,13 +206,15 @@ impl Progress {
             let style = self.output.resized().progress;
             if let Some(Clients { address, probe }) = clients {
                 self.say(&format!("Clients connect to {address}"));
-                let hint = probe.map(|command| format!("To try that from a pod: `{command}`"));
-                hint.iter().for_each(|hint| self.say(&self.output.with_commands(hint)));
+                if let Some(command) = probe {
+                    let hint = format!("To try that from a pod: `{command}`");
+                    self.say(&self.output.with_commands(&hint));
+                }
             }
             self.say(&render::report_with(report, plan.intended.end, target, flags, style));
-            self.outage.get().into_iter().for_each(|way_back| {
-                self.say(&render::cluster_down_with(way_back, self.end, target, flags, style))
-            });
+            if let Some(Outage { way_back }) = self.outage.get() {
+                self.say(&render::cluster_down_with(way_back, self.end, target, flags, style));
+            }
         }
     }
 }

@@ -40,7 +40,8 @@ impl Signals {
     /// Call this after receiving a signal. The `timeout` command sends its signal twice: once to the process and
     /// once to the process group.
     pub async fn skip_echo(&mut self) -> bool {
-        let (deadline, mut has_arrived) = (tokio::time::Instant::now() + DUPLICATE_WINDOW, false);
+        let deadline = tokio::time::Instant::now() + DUPLICATE_WINDOW;
+        let mut has_arrived = false;
         while tokio::time::timeout_at(deadline, self.next()).await.is_ok() {
             has_arrived = true;
         }

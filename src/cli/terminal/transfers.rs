@@ -31,12 +31,15 @@ impl Throttle {
 }
 
 /// Erases the progress bar when dropped, so that a cancelled transfer does not leave it on screen.
-struct ProgressBar<'a>(&'a Output, Cell<bool>);
+struct ProgressBar<'a> {
+    output: &'a Output,
+    is_visible: Cell<bool>,
+}
 
 impl ProgressBar<'_> {
     fn erase(&self) {
-        if self.1.replace(false) {
-            self.0.draw("");
+        if self.is_visible.replace(false) {
+            self.output.draw("");
         }
     }
 }
@@ -49,11 +52,12 @@ impl Drop for ProgressBar<'_> {
 
 /// Awaits `work` while displaying its progress.
 pub async fn shown<T>(work: impl Future<Output = T>, output: &Output) -> T {
-    let (throttle, bar) = (Throttle::default(), ProgressBar(output, Cell::new(false)));
+    let throttle = Throttle::default();
+    let bar = ProgressBar { output, is_visible: Cell::new(false) };
     let show = |update: Update| {
         let line = match update {
             Update::Moved(transfer) if output.live && !transfer.is_done() => {
-                bar.1.set(true);
+                bar.is_visible.set(true);
                 return output.draw(&live::transfer(&transfer, output.resized().progress));
             }
             Update::Moved(transfer) if !throttle.is_due(&transfer) => return,

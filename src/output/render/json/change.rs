@@ -289,8 +289,11 @@ fn path_keys(change: &Change, field: &str) -> Vec<Value> {
 /// A Secret should have no values at this point, but any that it has are masked as a precaution.
 fn sanitized_body(kind: Kind, body: &Value) -> Value {
     let mut body = plan::stable(body);
-    for field in SECRET_VALUE_FIELDS.iter().filter(|_| kind == Kind::Secret) {
-        let values = body.get_mut(*field).and_then(Value::as_object_mut);
+    if kind != Kind::Secret {
+        return body;
+    }
+    for field in SECRET_VALUE_FIELDS {
+        let values = body.get_mut(field).and_then(Value::as_object_mut);
         values.into_iter().flat_map(Map::values_mut).for_each(|value| *value = secret_placeholder());
     }
     body

@@ -12,7 +12,8 @@ pub fn foreign(foreign: &Foreign) -> ForeignField {
         (Some(_), true) => Severity::Warning,
         (None, _) => Severity::Info,
     };
-    let (address, take) = (key.to_string(), foreign.owned().to_string());
+    let address = key.to_string();
+    let take = foreign.owned().to_string();
     ForeignField {
         address,
         field,

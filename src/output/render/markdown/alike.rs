@@ -45,7 +45,8 @@ impl ComparablePlan {
         let mut names = [saved.file.clone(), String::new(), String::new()];
         if let Content::Plan(made) = &mut saved.content {
             clear_ignored_differences(&mut made.plan);
-            (names[1], names[2]) = (made.plan.namespace.clone(), made.plan.stack.clone());
+            names[1] = made.plan.namespace.clone();
+            names[2] = made.plan.stack.clone();
         }
         let unmasked = saved.made().map(|made| unmasked_values(&made.plan)).unwrap_or_default();
         let normalized = Told { saved: &saved, news: told.news.clone() };
@@ -61,18 +62,23 @@ impl ComparablePlan {
 
     /// Compares the two texts, treating the stacks' respective names as equal where they appear as whole words.
     fn is_equivalent_to(&self, other: &ComparablePlan) -> bool {
-        let (mut left, mut right, mut begins_word) = (self.text.as_str(), other.text.as_str(), true);
+        let mut left = self.text.as_str();
+        let mut right = other.text.as_str();
+        let mut begins_word = true;
         loop {
-            let mut names = self.names.iter().zip(&other.names).filter(|_| begins_word);
-            if let Some(rest) = names.find_map(|(ours, theirs)| {
-                strip_leading_word(left, ours).zip(strip_leading_word(right, theirs))
-            }) {
+            let mut names = self.names.iter().zip(&other.names);
+            if begins_word
+                && let Some(rest) = names.find_map(|(ours, theirs)| {
+                    strip_leading_word(left, ours).zip(strip_leading_word(right, theirs))
+                })
+            {
                 (left, right) = rest;
                 continue;
             }
             match (left.chars().next(), right.chars().next()) {
                 (Some(next), Some(theirs)) if next == theirs => {
-                    (left, right) = (&left[next.len_utf8()..], &right[next.len_utf8()..]);
+                    left = &left[next.len_utf8()..];
+                    right = &right[next.len_utf8()..];
                     begins_word = !next.is_alphanumeric();
                 }
                 ends => return ends == (None, None),
@@ -101,8 +107,12 @@ fn unmasked_values(plan: &Plan) -> String {
 }
 
 fn clear_ignored_differences(plan: &mut Plan) {
-    (plan.etcd, plan.digest, plan.target.context) = (None, None, String::new());
-    plan.against.iter_mut().for_each(|against| against.file.clear());
+    plan.etcd = None;
+    plan.digest = None;
+    plan.target.context.clear();
+    if let Some(against) = &mut plan.against {
+        against.file.clear();
+    }
     plan.checks.retain(|check| check.outcome != Outcome::Pass);
     plan.foreign.retain(|field| field.lost || !plan.blocked.is_empty());
     // The leader restarts last, so the restart order varies between otherwise identical plans.

@@ -84,7 +84,9 @@ pub fn words(text: &str) -> String {
 
 /// Splits a line at spaces, except for spaces between a pair of backticks.
 fn split_words(text: &str) -> Vec<&str> {
-    let (mut tokens, mut start, mut quoted) = (Vec::new(), 0, false);
+    let mut tokens = Vec::new();
+    let mut start = 0;
+    let mut quoted = false;
     let last = text.rfind('`');
     for (at, c) in text.char_indices() {
         match c {

@@ -42,7 +42,8 @@ pub fn subject(saved: &Saved) -> String {
 /// identify its cluster.
 pub fn subject_escaped_with(saved: &Saved, escape: fn(&str) -> String) -> String {
     let Some(Made { plan, .. }) = saved.made() else { return escape(&saved.file) };
-    let (stack, namespace) = (escape(&plan.stack), escape(&plan.namespace));
+    let stack = escape(&plan.stack);
+    let namespace = escape(&plan.namespace);
     match &plan.against {
         Some(_) => format!("{stack} → {namespace} (offline)"),
         None => format!("{stack} → {} / {namespace}", escape(&plan.target.context)),
@@ -66,10 +67,11 @@ pub fn outcome(told: &Told<'_>) -> String {
 /// Formats the plan's non-zero change counts, or says that the plan is blocked or empty.
 fn format_counts(plan: &Plan, are_steps_counted: bool) -> String {
     let reasons = count(reasons(plan).len(), "reason");
-    match plan {
-        _ if !plan.is_applicable() => return format!("**blocked** for {reasons}"),
-        _ if plan.is_empty() => return describe_empty_plan(plan),
-        _ => {}
+    if !plan.is_applicable() {
+        return format!("**blocked** for {reasons}");
+    }
+    if plan.is_empty() {
+        return describe_empty_plan(plan);
     }
     let Counts { create, change, recreate, release, delete } = plan.counts();
     let adopt = plan.with(Verb::Adopt);
@@ -87,7 +89,8 @@ fn format_counts(plan: &Plan, are_steps_counted: bool) -> String {
     let access = Some(plan.access_changes()).filter(|changes| *changes > 0);
     let access = access.map(|changes| count(changes, "access change"));
     let steps = (!plan.steps.is_empty() && !are_steps_counted).then(|| count(plan.steps.len(), "step"));
-    let (before, after) = (plan.voters.before, plan.voters.after);
+    let before = plan.voters.before;
+    let after = plan.voters.after;
     let voters = (before != after).then(|| format!("voters {before} → {after}"));
     end.into_iter().chain(parts).chain(access).chain(steps).chain(voters).collect::<Vec<_>>().join(", ")
 }

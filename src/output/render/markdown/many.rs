@@ -56,7 +56,8 @@ pub fn many(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
         return Markdown { text, truncated: true };
     };
     let (before, after) = header_and_footer(rows, told.len());
-    let (details, left_out, is_truncated) = group_sections(&groups, links, limit.after(&(before + &after)));
+    let GroupSections { text: details, left_out, is_truncated } =
+        group_sections(&groups, links, limit.after(&(before + &after)));
     let (before, after) = header_and_footer(rows, left_out);
     let truncated = is_truncated || left_out > 0 || groups.len() > rows;
     Markdown { text: format!("{before}{details}{after}"), truncated }
@@ -140,9 +141,17 @@ fn cost_cell(told: &Told<'_>) -> String {
     }
 }
 
+struct GroupSections {
+    text: String,
+    /// The number of plans whose section did not fit.
+    left_out: usize,
+    /// Whether any section in `text` was shortened.
+    is_truncated: bool,
+}
+
 /// Renders a section for each group that has changes, errors or a status update. The available space is divided by
 /// weight, and any that a section does not use goes to the later ones.
-fn group_sections(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> (String, usize, bool) {
+fn group_sections(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> GroupSections {
     let shown: Vec<&Group<'_, '_>> = groups
         .iter()
         .filter(|group| danger(group[0]) != Danger::None || has_status_update(group[0]))
@@ -151,7 +160,9 @@ fn group_sections(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> 
     // Larger groups get more space, because their plan represents more stacks and all of those must be listed.
     let weights: Vec<usize> =
         shown.iter().map(|group| space_weight(group[0]) * (1 + group.len().ilog2() as usize)).collect();
-    let (mut text, mut left_out, mut is_truncated) = (String::new(), 0, false);
+    let mut text = String::new();
+    let mut left_out = 0;
+    let mut is_truncated = false;
     for (index, group) in shown.iter().enumerate() {
         let room = limit.after(&text).most;
         let remaining_weight: usize = weights[index..].iter().sum();
@@ -164,7 +175,7 @@ fn group_sections(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> 
             None => left_out += group.len(),
         }
     }
-    (text, left_out, is_truncated)
+    GroupSections { text, left_out, is_truncated }
 }
 
 /// Renders a group's first plan as a collapsible section. Returns `None` if it does not fit.

@@ -119,7 +119,8 @@ impl Page<'_> {
 
     fn heading(&self) -> String {
         let Page { told, headline: shown, .. } = self;
-        let (symbol, subject) = (headline::symbol(told), headline::subject(told.saved));
+        let symbol = headline::symbol(told);
+        let subject = headline::subject(told.saved);
         let outcome = headline::outcome(told);
         if *shown { format!("### {symbol} {subject} — {outcome}\n\n") } else { String::new() }
     }
@@ -156,7 +157,8 @@ impl Page<'_> {
             None => format!(": {objects} and {voters} match {file}"),
         };
         let about = footer::commits(self.links).map(|commits| format!(" ({commits})")).unwrap_or_default();
-        let (subject, outcome) = (headline::subject(self.told.saved), headline::outcome(self.told));
+        let subject = headline::subject(self.told.saved);
+        let outcome = headline::outcome(self.told);
         let line = format!("✅ {subject} — {outcome}{all}{about}\n\n");
         let warnings = (levels.sections < Sections::Minimal)
             .then(|| alerts::warnings_alert(plan, self.alert_style(), list_limit(levels)));
@@ -268,10 +270,8 @@ pub fn full_plan_location(links: &Links<'_>) -> &'static str {
 
 /// Renders the plan's costs as an alert, or as a plain line if there is nothing to warn about.
 fn cost_section(plan: &Plan, style: AlertStyle) -> String {
-    match alerts::cost_alert(plan, style) {
-        none if none.is_empty() && plan.is_applicable() => format!("{}\n\n", in_total(plan)),
-        costs => costs,
-    }
+    let alert = alerts::cost_alert(plan, style);
+    if alert.is_empty() && plan.is_applicable() { format!("{}\n\n", in_total(plan)) } else { alert }
 }
 
 fn list_limit(levels: &Levels) -> MaxItems {
@@ -280,7 +280,6 @@ fn list_limit(levels: &Levels) -> MaxItems {
 
 /// Renders the collapsible sections for steps, diffs, foreign fields and checks.
 fn collapsible_sections(plan: &Plan, levels: &Levels) -> String {
-    let all = levels.sections == Sections::Whole;
     let steps = match levels.sections {
         Sections::Whole | Sections::NoChecks => steps_section(plan, usize::MAX),
         Sections::FewSteps => steps_section(plan, SHORTENED_STEP_COUNT),
@@ -288,9 +287,12 @@ fn collapsible_sections(plan: &Plan, levels: &Levels) -> String {
     };
     let changes =
         if levels.sections < Sections::NoSteps { diff_section(plan, levels) } else { String::new() };
-    let (kept, checked) =
-        if all { (foreign_fields_section(plan), checks_section(plan)) } else { Default::default() };
-    [steps, changes, kept, checked].concat()
+    let mut sections = vec![steps, changes];
+    if levels.sections == Sections::Whole {
+        sections.push(foreign_fields_section(plan));
+        sections.push(checks_section(plan));
+    }
+    sections.concat()
 }
 
 /// Wraps the text in a `<details>` element. The caller must escape `summary`.
@@ -310,7 +312,7 @@ fn steps_section(plan: &Plan, max_items: usize) -> String {
         false => "| | step |\n|--:|---|\n".to_owned(),
     };
     for (index, step) in plan.steps.iter().enumerate().take(max_items) {
-        text.push_str(&step_row(index, step, has_tallies, lowest == Some(index)));
+        text.push_str(&step_row(index, step, has_tallies, lowest));
     }
     if total > max_items {
         text.push_str(&table_row(&["", &format!("and {} more", total - max_items)]));
@@ -318,8 +320,8 @@ fn steps_section(plan: &Plan, max_items: usize) -> String {
     collapsible(&format!("Steps ({total})"), &text)
 }
 
-fn step_row(index: usize, step: &Step, has_tallies: bool, lowest: bool) -> String {
-    let remarks: Vec<String> = remarks(step, lowest)
+fn step_row(index: usize, step: &Step, has_tallies: bool, lowest_index: Option<usize>) -> String {
+    let remarks: Vec<String> = remarks(step, lowest_index == Some(index))
         .into_iter()
         .map(|remark| match remark {
             Remark::Lowest => " **← lowest**".to_owned(),
