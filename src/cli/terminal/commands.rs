@@ -126,7 +126,7 @@ impl Commands {
             return text;
         }
         format!(
-            "{with_file}. Write that file with `{PROGRAM} history {stack}{connection} --print-file > stack.toml`, and make the same change in it first"
+            "{with_file}. First create that file with `{PROGRAM} history {stack}{connection} --print-file > stack.toml`, and make the same change in it"
         )
     }
 

@@ -51,7 +51,7 @@ pub fn explain_unneeded(
         let Consent { data_loss, at_risk, .. } = needed(plan);
         let help = match data_loss.as_slice() {
             [] if !at_risk.is_empty() => format!("the plan risks the data of {}", at_risk.join(", ")),
-            [] => "leave it out: the plan deletes no data".to_owned(),
+            [] => "remove the flag: the plan deletes no data".to_owned(),
             claims => format!("the plan deletes the data of {}", claims.join(", ")),
         };
         return Some((what, help));
@@ -59,7 +59,7 @@ pub fn explain_unneeded(
     (!objects.is_empty()).then(|| {
         let what = format!("--allow-delete names {}, which the plan does not delete", join_names(&objects));
         let help = match needed(plan).delete.as_slice() {
-            [] => "leave it out: the plan deletes nothing that needs it".to_owned(),
+            [] => "remove the flag: the plan deletes nothing that requires it".to_owned(),
             objects => format!("the plan deletes {}", join_names(objects)),
         };
         (what, help)
@@ -122,7 +122,10 @@ fn autoscaler_warning(claims: &[String]) -> String {
     match claims {
         [] => String::new(),
         claims => {
-            format!("The autoscaler may delete the data of {} with the empty nodes. ", claims.join(", "))
+            format!(
+                "The autoscaler may delete the data of {} when it removes empty nodes. ",
+                claims.join(", ")
+            )
         }
     }
 }
@@ -131,7 +134,7 @@ fn autoscaler_warning(claims: &[String]) -> String {
 fn rollback_prompt(plan: &Plan) -> String {
     let stack = &plan.stack;
     format!(
-        "Clients may see older data: recent writes may be missing. What the members have now stays on their volumes.{} Type the stack's name, `{stack}`, to \
+        "Clients may see older data: recent writes may be missing. The members' current data stays on their volumes.{} Type the stack's name, `{stack}`, to \
          confirm:",
         restart_notice(plan)
     )

@@ -207,7 +207,7 @@ impl Progress {
             if let Some(Clients { address, probe }) = clients {
                 self.say(&format!("Clients connect to {address}"));
                 if let Some(command) = probe {
-                    let hint = format!("To try that from a pod: `{command}`");
+                    let hint = format!("To test the connection from a pod: `{command}`");
                     self.say(&self.output.with_commands(&hint));
                 }
             }

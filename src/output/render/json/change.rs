@@ -18,50 +18,48 @@ use crate::{
 pub struct Span {
     /// The file, as it was named on the command line.
     pub file: String,
-    /// The line.
+    /// The line number.
     pub line: usize,
-    /// The character within the line.
+    /// The column number.
     pub column: usize,
 }
 
-/// An object and what happens to it.
+/// The planned change to one Kubernetes object.
 #[derive(Serialize, JsonSchema)]
 pub struct ResourceChange {
-    /// The object: `StatefulSet/etcd-orders/orders`.
+    /// The object's kind, namespace and name, such as `StatefulSet/etcd-orders/orders`.
     pub address: String,
-    /// Always `managed`, as policies for Terraform expect.
+    /// Always `managed`, for compatibility with Terraform policies.
     #[schemars(extend("const" = "managed"))]
     pub mode: &'static str,
-    /// The kind, under the name that policies for Terraform use.
+    /// A copy of `kind`, for compatibility with Terraform policies.
     #[serde(rename = "type")]
     pub resource_type: Kind,
-    /// `apiVersion`.
+    /// The object's `apiVersion`.
     pub api_version: String,
-    /// The kind.
+    /// The object's kind.
     pub kind: Kind,
-    /// Its namespace; null for a cluster-scoped object.
+    /// The object's namespace; null for a cluster-scoped object.
     pub namespace: Option<String>,
-    /// Its name.
+    /// The object's name.
     pub name: String,
-    /// The UID that the server gave it; null before it is created.
+    /// The object's UID; null if the object does not exist yet.
     pub uid: Option<String>,
-    /// How certain `change.after` is.
+    /// Whether `change.after` was verified by a dry run or is only predicted.
     pub confidence: Confidence,
-    /// Whether members restart because of it.
+    /// Whether this change restarts members.
     pub restart: Restart,
-    /// Why, if Terraform has a name for the reason. Readers must tolerate unknown
-    /// values.
+    /// The reason for the action, if Terraform has a name for it. Consumers must accept unknown values.
     pub action_reason: Option<&'static str>,
-    /// What happens to it.
+    /// The actions, and the object's state before and after them.
     pub change: Diff,
-    /// Fields that are taken from other managers, as requested.
+    /// The fields that the plan takes from other field managers.
     pub forces: Vec<Taken>,
-    /// Who created it, if it is adopted.
+    /// The object's previous field managers; null unless the plan adopts the object.
     pub adopting: Option<Vec<From>>,
-    /// Remarks that no field expresses.
+    /// Human-readable notes about the change.
     pub notes: Vec<String>,
-    /// The SHA-256 of the object before and after, as used in the digest of the
-    /// plan.
+    /// The SHA-256 of the object before and after the change, which is an input to the plan's digest.
     pub digest: Option<String>,
 }
 
@@ -69,53 +67,53 @@ pub struct ResourceChange {
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Restart {
-    /// One by one.
+    /// Members restart one at a time.
     Rolling,
-    /// Not at all.
+    /// No member restarts.
     None,
 }
 
-/// What happens to an object.
+/// The actions on an object, and its state before and after them.
 #[derive(Serialize, JsonSchema)]
 pub struct Diff {
     /// Exactly as in Terraform: `["create"]`, `["update"]`, `["delete"]`,
     /// `["delete","create"]`, `["forget"]`, `["no-op"]`.
     #[schemars(extend("enum" = [["create"], ["update"], ["delete"], ["delete", "create"], ["forget"], ["no-op"]]))]
     pub actions: &'static [&'static str],
-    /// The object as it is, without what the server keeps changing; null before it
-    /// is created, and if none of its `fields` differ.
+    /// The current object, without its status and server-maintained metadata; null if the object does not exist yet
+    /// or none of its `fields` differ.
     pub before: Value,
-    /// The object as it would be; null if it is deleted or unchanged.
+    /// The object after the change; null if it is deleted or unchanged.
     pub after: Value,
-    /// `true` wherever the value is known only after the apply.
+    /// Marks with `true` the values in `after` that are only known once the plan is applied.
     pub after_unknown: Value,
-    /// `true` wherever the value is secret: no plan contains those values.
+    /// Marks with `true` the values in `before` that are secret. Plans never contain those values.
     pub before_sensitive: Value,
-    /// The same for `after`.
+    /// Marks with `true` the values in `after` that are secret.
     pub after_sensitive: Value,
     /// The fields that force the object to be recreated.
     pub replace_paths: Vec<Vec<Value>>,
-    /// What differs, field by field; for a new object, only what admission adds.
+    /// The changed fields. For a new object, only the fields that admission control adds are listed.
     pub fields: Vec<Field>,
 }
 
-/// A field that differs.
+/// A changed field.
 #[derive(Serialize, JsonSchema)]
 pub struct Field {
-    /// The field, for people: `spec.ports[client].port`.
+    /// The human-readable field path, such as `spec.ports[client].port`.
     pub field: String,
-    /// The same field as a list of keys. A list item is an object with the values
-    /// that identify it, and a command-line argument is an object with its flag.
+    /// The field path as a list of keys. A list item appears as an object with its identifying values, and a
+    /// command-line argument as an object with its flag.
     pub path: Vec<Value>,
     /// The current value; null if there is none.
     pub before: Option<Value>,
     /// The new value; null if the field is removed.
     pub after: Option<Value>,
-    /// Who causes the difference.
+    /// Where the change comes from.
     pub source: Source,
-    /// The key in the stack file that requests it, if known.
+    /// The stack file key that causes the change, if known.
     pub key: Option<String>,
-    /// The position of that key.
+    /// The position of `key` in the stack file.
     pub span: Option<Span>,
 }
 
@@ -124,18 +122,18 @@ pub struct Field {
 pub struct Taken {
     /// The field, as the API server shows it in a conflict.
     pub field: String,
-    /// Who loses it.
+    /// The field manager that loses ownership of the field.
     pub manager: String,
 }
 
-/// Who created an object that is adopted.
+/// A previous field manager of an adopted object.
 #[derive(Serialize, JsonSchema)]
 pub struct From {
     /// The field manager.
     pub from_manager: String,
     /// `Apply` or `Update`.
     pub operation: String,
-    /// What it set.
+    /// The fields that this manager set.
     pub fields: Vec<String>,
 }
 

@@ -18,31 +18,30 @@ use crate::{
     },
 };
 
-/// The plan of one stack file. A reader ignores keys that it does not know,
-/// because a new minor version may add some, and rejects a `format_version` with
-/// another major version. A file without a plan has the same keys, and
-/// `diagnostics` say why.
+/// The plan for one stack file. Consumers should ignore unknown keys, which a new minor version may add, and reject
+/// a `format_version` with a different major version. If planning fails, the document has the same keys, and
+/// `diagnostics` explains the failure.
 #[derive(Default, Serialize, JsonSchema)]
 #[schemars(title = "The plan of a stack, as `etcdctl-stack plan --json` prints it")]
 pub struct Document {
-    /// `MAJOR.MINOR`.
+    /// The version of this format, as `MAJOR.MINOR`.
     #[schemars(regex(pattern = r"^1\.[0-9]+$"))]
     pub format_version: &'static str,
-    /// The version of the tool that made it.
+    /// The version of etcdctl-stack that created the plan.
     pub tool_version: &'static str,
     /// The stack file.
     pub stack: StackFile,
-    /// Where the stack is.
+    /// The stack's Kubernetes cluster and namespace.
     pub target: Option<Target>,
-    /// What an approval is bound to, for `apply --expect`: 64 hexadecimal digits.
-    /// The first 32 identify the plan; the rest, eight groups of four, show which
-    /// part of another plan differs. Null if something could not be read.
+    /// The digest to pass to `apply --expect`, as 64 hexadecimal digits. The first 32 identify the plan. The rest
+    /// are eight groups of four, which show where two plans differ. Null for an offline plan, or if something could
+    /// not be read.
     #[schemars(regex(pattern = "^[0-9a-f]{64}$"))]
     pub digest: Option<String>,
     /// The recording that the plan was made from; null if it was made from a
     /// cluster.
     pub against: Option<Against>,
-    /// What the digest is computed from: the SHA-256 of each part, in 64 digits.
+    /// The inputs to the digest: the SHA-256 of each part of the plan, as 64 hexadecimal digits.
     pub basis: Option<Basis>,
     /// When the plan was made. Not part of the digest.
     #[schemars(extend("format" = "date-time"))]
@@ -53,23 +52,22 @@ pub struct Document {
     pub complete: bool,
     /// Whether something could not be read, which leaves the plan incomplete.
     pub errored: bool,
-    /// The plan in numbers.
+    /// Counts of the plan's changes and steps.
     pub summary: Option<Summary>,
     /// Set if the plan destroys or releases the whole stack.
     pub end: Option<Ending>,
     /// The interrupted run that this plan resumes.
     pub goes_on_with: Option<Unfinished>,
-    /// Every object of the stack, unchanged ones with `no-op`, and the claims whose
-    /// data is deleted.
+    /// Every object in the stack, plus the PVCs whose data is deleted. Unchanged objects have the action `no-op`.
     pub resource_changes: Vec<ResourceChange>,
     /// Always empty: a plan compares the cluster with the stack file, not with the last apply.
     /// For drift, use `plan --drift --json`.
     pub resource_drift: [Value; 0],
-    /// etcd's own roles and users that are not as wanted, or belong to others. Left out if
-    /// there are none.
+    /// The etcd roles and users that the plan changes, or that the stack does not manage. Omitted if there are
+    /// none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub access_changes: Vec<AccessChange>,
-    /// How the keys differ from those that are restored, with `--prefix` or `--keys`. Otherwise it is left out.
+    /// How the current keys differ from the keys being restored. Only present with `--prefix` or `--keys`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key_changes: Option<KeyChanges>,
     /// Foreign fields: set in the stack's objects by another tool or user, and not
@@ -83,7 +81,7 @@ pub struct Document {
     pub steps: Vec<Step>,
     /// What was checked, and the results.
     pub checks: Vec<Check>,
-    /// What a reviewer should know.
+    /// Warnings for the reviewer.
     pub warnings: Vec<String>,
     /// Why the plan is blocked, and warnings about the stack file.
     pub diagnostics: Vec<Diagnostic>,
@@ -108,33 +106,32 @@ pub struct StackFile {
     pub name: Option<String>,
     /// The file, as it was named on the command line.
     pub file: String,
-    /// The SHA-256 of its bytes.
+    /// The SHA-256 of the file's content.
     #[schemars(regex(pattern = "^[0-9a-f]{64}$"))]
     pub sha256: Option<String>,
 }
 
-/// Where a stack is.
+/// A stack's Kubernetes cluster and namespace.
 #[derive(Serialize, JsonSchema)]
 pub struct Target {
-    /// The context of the kubeconfig. Two people may name one cluster differently.
+    /// The kubeconfig context. Different users may have different context names for the same cluster.
     pub context: String,
     /// The UID of the namespace `kube-system`, which identifies the cluster.
     pub cluster_uid: Option<String>,
     /// The stack's namespace.
     pub namespace: String,
-    /// Whether it already exists.
+    /// Whether the namespace already exists.
     pub namespace_exists: bool,
 }
 
-/// A plan in numbers.
+/// Counts of a plan's changes and steps.
 #[derive(Serialize, JsonSchema)]
 pub struct Summary {
     /// Objects to create.
     pub create: usize,
     /// Objects to change in place, including those that are adopted.
     pub update: usize,
-    /// Objects that are as the stack file wants them, except for what steps change as members come
-    /// and go. `update` may count them too.
+    /// Objects that change only because members join or leave. These may also be counted in `update`.
     pub stepwise: usize,
     /// Objects to adopt: another tool or user created them.
     pub adopt: usize,
@@ -142,66 +139,65 @@ pub struct Summary {
     pub recreate: usize,
     /// Objects to release.
     pub forget: usize,
-    /// Objects to delete, and claims whose data is deleted.
+    /// Objects to delete, plus PVCs whose data is deleted.
     pub delete: usize,
-    /// Steps.
+    /// The number of steps.
     pub steps: usize,
     /// Members that restart.
     pub restarts: usize,
-    /// Claims whose data is deleted.
+    /// PVCs whose data is deleted.
     pub data_loss: usize,
     /// Changes that a dry run on the API server confirmed.
     pub verified: usize,
     /// Changes for which no dry run was possible yet.
     pub predicted: usize,
-    /// Checks that were not possible.
+    /// Checks that could not be run.
     pub unchecked: usize,
-    /// Voters.
+    /// The number of voting members before and after the plan.
     pub members: Members,
-    /// What the plan needs an allowance for, whether or not it was given.
+    /// The allowances that the plan needs, including those already given.
     pub needs: Needs,
 }
 
-/// Voters before the first step and after the last.
+/// The number of voting members before and after a plan.
 #[derive(Serialize, JsonSchema)]
 pub struct Members {
-    /// Now.
+    /// The current number of voters.
     pub before: usize,
-    /// After the last step.
+    /// The number of voters after the last step.
     pub after: usize,
-    /// The step after which the fewest members can fail, if that is fewer than now.
+    /// The step after which the cluster tolerates the fewest failures; null if no step affects membership.
     pub lowest: Option<Lowest>,
 }
 
 /// The step after which the cluster tolerates the fewest failures.
 #[derive(Serialize, JsonSchema)]
 pub struct Lowest {
-    /// Its number, from 1.
+    /// The step number, starting at 1.
     pub step: usize,
-    /// How many members vote at that point.
+    /// The number of voters after this step.
     pub members: usize,
-    /// How many must agree.
+    /// The number of voters needed for a quorum.
     pub quorum: usize,
-    /// How many can fail without losing the quorum.
+    /// The number of voters that can fail without losing the quorum.
     pub can_lose: usize,
 }
 
-/// What happens to a role or user of etcd, or to auth itself.
+/// A change to an etcd role or user, or to whether auth is enabled.
 #[derive(Serialize, JsonSchema)]
 pub struct AccessChange {
-    /// What it is about.
+    /// Whether the change affects a role, a user or auth itself.
     pub kind: AccessKind,
     /// The name of the role or user; null for auth.
     pub name: Option<String>,
-    /// What happens, as for an object: `["create"]`, `["update"]`, `["delete"]`, or `["no-op"]` if
-    /// it belongs to others and is kept.
+    /// `["create"]`, `["update"]` or `["delete"]`; `["no-op"]` for a role or user that the stack does not manage.
     #[schemars(extend("enum" = [["create"], ["update"], ["delete"], ["no-op"]]))]
     pub actions: &'static [&'static str],
-    /// More about it, in words.
+    /// Human-readable details of the change.
     pub detail: Vec<String>,
 }
 
-/// What a change of access is about.
+/// What an access change affects.
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum AccessKind {
@@ -216,38 +212,37 @@ pub enum AccessKind {
 /// A field that another tool or user set, and the stack did not.
 #[derive(Serialize, JsonSchema)]
 pub struct ForeignField {
-    /// The object.
+    /// The object's kind, namespace and name.
     pub address: String,
     /// The field, as the API server shows it in a conflict.
     pub field: String,
-    /// The same field as a list of keys. A list item is an object with the values
-    /// that identify it.
+    /// The field path as a list of keys. A list item appears as an object with its identifying values.
     pub path: Vec<Value>,
-    /// Who set it.
+    /// The field manager that set the field.
     pub manager: String,
     /// `Apply` or `Update`.
     pub operation: String,
-    /// When that manager last changed something, as the server formats it.
+    /// When the field manager last changed the object, as reported by the API server.
     pub time: Option<String>,
-    /// Its value; null if it may be secret.
+    /// The field's value; null if it may be secret.
     pub value: Option<Value>,
-    /// Whether the stack file tolerates it.
+    /// Whether the stack file tolerates the field.
     pub tolerated: bool,
-    /// Whether it is lost because the object is recreated.
+    /// Whether the field is lost because the object is recreated.
     pub lost: bool,
-    /// `error` if it blocks the plan.
+    /// `error` if the field blocks the plan.
     pub severity: Severity,
-    /// What it means for the members, if it is dangerous.
+    /// How the field affects the members, if it is dangerous.
     pub meaning: Option<String>,
-    /// The value for `--take` that removes it.
+    /// The argument to `--take` that removes the field.
     pub take: String,
 }
 
-/// How bad something is.
+/// The severity of a diagnostic or foreign field.
 #[derive(Clone, Copy, Default, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Severity {
-    /// It blocks the plan.
+    /// Blocks the plan.
     #[default]
     Error,
     /// Worth knowing before you apply.
@@ -259,24 +254,23 @@ pub enum Severity {
 /// A field that another tool or user owns and that the plan would change.
 #[derive(Serialize, JsonSchema)]
 pub struct Conflict {
-    /// The object.
+    /// The object's kind, namespace and name.
     pub address: String,
     /// The field, as the API server shows it.
     pub field: String,
-    /// The same field as a list of keys. A list item is an object with the values
-    /// that identify it.
+    /// The field path as a list of keys. A list item appears as an object with its identifying values.
     pub path: Vec<Value>,
     /// The stack's value; null if there is none, or if it may be secret.
     pub yours: Option<Value>,
-    /// The current value; null in the same cases.
+    /// The current value; null if there is none, or if it may be secret.
     pub theirs: Option<Value>,
-    /// Who owns it.
+    /// The field manager that owns the field.
     pub manager: String,
     /// The subresource that was used, such as `scale`.
     pub subresource: Option<String>,
-    /// When that manager last changed something, as the server formats it.
+    /// When the field manager last changed the object, as reported by the API server.
     pub time: Option<String>,
-    /// What it means for the members.
+    /// How the field affects the members.
     pub meaning: Option<String>,
 }
 
@@ -291,71 +285,71 @@ pub struct Etcd {
     pub healthy: Vec<String>,
     /// The leader's name.
     pub leader: Option<String>,
-    /// The alarms that are raised.
+    /// The active alarms.
     pub alarms: Vec<Alarm>,
     /// The size of the largest database file, in bytes; null in a plan made from a
     /// recording.
     pub db_size: Option<i64>,
-    /// The quota in bytes.
+    /// The database quota, in bytes.
     pub quota: u64,
 }
 
-/// One step.
+/// One step of the plan.
 #[derive(Serialize, JsonSchema)]
 pub struct Step {
-    /// Its number: `s1`, `s2`, ...
+    /// The step's ID: `s1`, `s2`, and so on.
     #[schemars(regex(pattern = "^s[1-9][0-9]*$"))]
     pub id: String,
-    /// What it mainly does: the `do` of one of its actions, or `wait`.
+    /// The `do` value of the step's main action, or `wait` if the step has no actions.
     pub kind: String,
-    /// A description for people.
+    /// A human-readable description of the step.
     pub title: String,
-    /// Its actions, in order.
+    /// The step's actions, in order.
     pub actions: Vec<Action>,
-    /// What must hold before it begins.
+    /// The conditions that must hold before the step starts.
     pub before: Vec<Precondition>,
-    /// What must hold before it counts as done.
+    /// The conditions that must hold before the step is complete.
     pub after: Vec<Wait>,
-    /// How many voters there are once it is done, if it affects membership.
+    /// The number of voters after the step; null if the step does not affect membership.
     pub members: Option<usize>,
-    /// How many of them must agree.
+    /// The number of voters needed for a quorum.
     pub quorum: Option<usize>,
-    /// How many can fail without losing the quorum.
+    /// The number of voters that can fail without losing the quorum.
     pub can_lose: Option<usize>,
-    /// What it costs.
+    /// The step's impact, such as restarts, downtime or data loss.
     pub costs: Vec<Cost>,
 }
 
-/// A check.
+/// A check that was made during planning.
 #[derive(Serialize, JsonSchema)]
 pub struct Check {
-    /// What was checked: `rights`, `storage_class`, `pod`, `claim`, `nodes`.
+    /// The name of the check, such as `rights`, `storage_class`, `pod`, `claim` or `nodes`.
     pub name: String,
     /// The result; `unknown` if the check was not possible.
     #[schemars(extend("enum" = ["pass", "fail", "unknown"]))]
     pub status: &'static str,
-    /// In words.
+    /// A human-readable description of the result.
     pub detail: String,
 }
 
-/// A reason why the plan is blocked, an error or a warning.
+/// An error, a warning, or a reason why the plan is blocked.
 #[derive(Clone, Default, Serialize, JsonSchema)]
 pub struct Diagnostic {
-    /// `error` if it blocks the plan.
+    /// `error` if the problem blocks the plan.
     pub severity: Severity,
     /// A stable code, such as `plan::conflict` or `stack::unknown_key`.
     pub code: String,
     /// What is wrong.
     pub summary: String,
-    /// What to do about it.
+    /// How to fix the problem.
     pub detail: Option<String>,
     /// More details.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub facts: Option<Vec<Fact>>,
-    /// The key in the stack file that it refers to, such as `storage.size`.
+    /// The stack file key that the diagnostic refers to, such as `storage.size`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// The position of that key.
+    /// The position of `key` in the stack file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub span: Option<Span>,
     /// The file that contains the error.
@@ -364,7 +358,7 @@ pub struct Diagnostic {
     /// The position in the file; null if the file could not be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub range: Option<Range>,
-    /// The line of the file.
+    /// The text of the line that contains the error.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub snippet: Option<String>,
 }
@@ -381,22 +375,22 @@ impl Diagnostic {
     }
 }
 
-/// A part of a file.
+/// A range of text in a file.
 #[derive(Clone, Serialize, JsonSchema)]
 pub struct Range {
-    /// Where it begins.
+    /// The start of the range.
     pub start: Position,
-    /// Where it ends.
+    /// The end of the range.
     pub end: Position,
 }
 
-/// A position in a file. Both numbers start at 1; columns count characters.
+/// A position in a file. Lines and columns start at 1; columns count characters.
 #[derive(Clone, Serialize, JsonSchema)]
 pub struct Position {
-    /// The line.
+    /// The line number.
     pub line: usize,
-    /// The character within the line.
+    /// The column number.
     pub column: usize,
-    /// The number of bytes before it in the file.
+    /// The byte offset from the start of the file.
     pub byte: usize,
 }

@@ -98,7 +98,7 @@ pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
     let at_risk = plan.on_emptied_nodes();
     if !at_risk.is_empty() {
         items.push(format!(
-            "**The autoscaler may delete data** with the empty nodes: {}.",
+            "**The autoscaler may delete data** when it removes empty nodes: {}.",
             format_names(&at_risk)
         ));
     }

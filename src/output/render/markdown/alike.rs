@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Tells the reviewer how the plans in one group may differ.
-pub const DIFFERENCES: &str = "their names (also inside values), the state of etcd, the order of restarts, passed checks, and fields that others keep";
+pub const DIFFERENCES: &str = "their names (also inside values), the state of etcd, the order of restarts, passed checks, and unchanged foreign fields";
 
 /// Groups equivalent plans. Groups are ordered by their first plan, and plans keep their order within a group.
 pub fn group_equivalent<'t, 'a>(told: &'t [Told<'a>]) -> Vec<Vec<&'t Told<'a>>> {

@@ -224,7 +224,7 @@ impl Page<'_> {
         let parts: Vec<String> = values.into_iter().chain(rest.map(str::to_owned)).collect();
         let parts = match (parts.is_empty(), self.has_truncated_lists()) {
             (true, false) => return String::new(),
-            (true, true) => "whatever is only counted above".to_owned(),
+            (true, true) => "the ends of the longest lists".to_owned(),
             (false, _) => parts.join("; "),
         };
         format!(
