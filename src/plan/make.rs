@@ -99,7 +99,7 @@ fn plan_for_intent(
         blocked.extend(data_place::moved(desired, live));
     }
     blocked.extend(Misdirected::find(desired, observed).map(Misdirected::into_blocked));
-    blocked.extend(giving_up::refused(desired, observed, intent));
+    blocked.extend(giving_up::blocking_reason(desired, observed, intent));
     if !blocked.is_empty() {
         return end_of_stack::blocked(desired, observed, intent, blocked, now);
     }
@@ -114,7 +114,7 @@ fn plan_for_intent(
         }
         return plan.sealed(desired, observed);
     }
-    match starting_over::asked(desired, observed, intent, now) {
+    match starting_over::requested_recovery(desired, observed, intent, now) {
         Some(Recovery::Due(source)) => return starting_over::plan(desired, observed, intent, source, now),
         Some(Recovery::Begun) => {
             return plan_for_intent(

@@ -48,13 +48,13 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     // Keys are restored just before access is granted: before any member changes, and before clients can reach a
     // new cluster.
     let keys = keys::plan(given, snapshot.after(upgrade::is_saved_first(given)).is_owed());
-    let for_moves =
+    let snapshot_for_moves =
         snapshot.after(upgrade::is_saved_first(given) || keys.steps.iter().any(Step::saves_snapshot));
     comparison.blocked.extend(keys.blocked);
     comparison.warnings.extend(keys.warnings);
-    let mut state = member_state::state(given, &comparison, for_moves);
+    let mut state = member_state::state(given, &comparison, snapshot_for_moves);
     if let MemberState::Known(state) = &mut state {
-        state.shrink.is_crowded = is_crowded(given, state);
+        state.shrink.is_crowded = replacement_needs_full_shrink(given, state);
         comparison.blocked.extend(hibernate::refused(given, state, &access));
     }
     access.gives.splice(..0, keys.steps);
@@ -67,13 +67,13 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     };
     let after = members.moves.last().map(|last| &last.after).or(state.known()).cloned();
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
-    super::onward::add(&mut plan, given, after, requested_snapshot);
+    super::onward::add_later_versions(&mut plan, given, after, requested_snapshot);
     plan.sealed(desired, observed)
 }
 
 /// Returns true if a replacement member can only be scheduled after the scale-down has removed every surplus
 /// member.
-fn is_crowded(Given { desired, observed, .. }: Given<'_>, state: &State) -> bool {
+fn replacement_needs_full_shrink(Given { desired, observed, .. }: Given<'_>, state: &State) -> bool {
     let has_room =
         |ordinal: usize, replicas| placement::room(desired, &observed.live, ordinal, replicas, true).is_ok();
     let with_one_more = state.replicas.min(state.wanted + 1);

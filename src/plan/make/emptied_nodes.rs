@@ -26,10 +26,10 @@ const KEEP: &str =
     "cluster-autoscaler.kubernetes.io/scale-down-disabled=true karpenter.sh/do-not-disrupt=true";
 
 /// The label of the nodes that Karpenter manages.
-const OF_KARPENTER: &str = "karpenter.sh/nodepool";
+const KARPENTER_LABEL: &str = "karpenter.sh/nodepool";
 
 /// A PVC that the plan keeps, and the node that its member runs on.
-struct Kept<'a> {
+struct KeptPvc<'a> {
     claim: String,
     node: &'a str,
     /// Whether the volume is tied to `node`, or `None` if unknown.
@@ -39,34 +39,43 @@ struct Kept<'a> {
 /// Adds a check, warnings and costs to a plan that stops all members on autoscaled nodes. Costs are only added for
 /// volumes that are known to be local.
 pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
-    let Some(index) = plan.steps.iter().position(stops_all) else { return };
-    let kept = kept(plan, &plan.steps[index], desired, live);
+    let Some(index) = plan.steps.iter().position(stops_all_members) else { return };
+    let kept = pvcs_on_emptied_nodes(plan, &plan.steps[index], desired, live);
     let with_locality = |is_local| kept.iter().filter(|claim| claim.is_local == is_local).collect::<Vec<_>>();
     let (local, unknown) = (with_locality(Some(true)), with_locality(None));
     let in_bucket = is_saved_in_bucket(plan, desired, live, intent);
     if !kept.is_empty() {
-        plan.checks.push(check(live, &local, &unknown));
+        plan.checks.push(volume_check(live, &local, &unknown));
     }
     if !unknown.is_empty() {
-        plan.warnings
-            .push(format!("if the members' volumes are on the disks of their nodes, {}", risk(&unknown)));
+        plan.warnings.push(format!(
+            "if the members' volumes are on the disks of their nodes, {}",
+            describe_risk(&unknown)
+        ));
     }
     if !local.is_empty() {
         let snapshot = "A snapshot only helps if it is in a bucket, or in a folder that is kept";
-        plan.warnings
-            .push(format!("the members' volumes are tied to their nodes, so {}. {snapshot}", risk(&local)));
+        plan.warnings.push(format!(
+            "the members' volumes are tied to their nodes, so {}. {snapshot}",
+            describe_risk(&local)
+        ));
     }
     let costs = local.iter().map(|kept| Cost::EmptiedNode { claim: kept.claim.clone(), in_bucket });
     plan.steps[index].costs.extend(costs);
 }
 
-fn stops_all(step: &Step) -> bool {
+fn stops_all_members(step: &Step) -> bool {
     step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. } | Action::EndPods { .. }))
 }
 
 /// Returns the PVCs of the members that `step` stops on autoscaled nodes. Skips PVCs that the plan deletes anyway
 /// or whose node is already gone.
-fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<Kept<'a>> {
+fn pvcs_on_emptied_nodes<'a>(
+    plan: &Plan,
+    step: &Step,
+    desired: &Desired,
+    live: &'a Live,
+) -> Vec<KeptPvc<'a>> {
     let (names, deleted) = (&desired.names, plan.needs().data_loss);
     let kept_claim = |wait: &Wait| {
         let Wait::Gone { ordinal } = *wait else { return None };
@@ -79,7 +88,7 @@ fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<
             None => volume.reaches_new_nodes().then_some(false),
         });
         let is_gone = deleted.contains(&claim) || placement::without_its_node(live, &key).is_some();
-        (!is_gone && is_autoscaled(desired, live, node)).then_some(Kept { claim, node, is_local })
+        (!is_gone && is_autoscaled(desired, live, node)).then_some(KeptPvc { claim, node, is_local })
     };
     if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(kept_claim).collect() }
 }
@@ -88,7 +97,7 @@ fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<
 /// has Karpenter's label.
 fn is_autoscaled(desired: &Desired, live: &Live, name: &str) -> bool {
     let is_managed =
-        |node: &Node| node.traits.as_ref().is_some_and(|traits| traits.labels.contains_key(OF_KARPENTER));
+        |node: &Node| node.traits.as_ref().is_some_and(|traits| traits.labels.contains_key(KARPENTER_LABEL));
     let mut nodes = live.nodes.found().into_iter().flatten();
     desired.stack.placement.autoscaler || nodes.any(|node| node.name == name && is_managed(node))
 }
@@ -110,7 +119,7 @@ fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Inte
 
 /// Builds the "volumes" check, which reports whether other nodes can mount the volumes. The check is needed even
 /// when the result is unknown, because its presence is what causes the PersistentVolumes to be fetched.
-fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
+fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -> Check {
     let (outcome, detail) = match &live.volumes {
         _ if !local.is_empty() => {
             (Outcome::Fail, format!("{} under an autoscaler", count(local.len(), "local volume")))
@@ -126,7 +135,7 @@ fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
 }
 
 /// Describes the risk of data loss, with the command that protects these PVCs' nodes from the autoscaler.
-fn risk(kept: &[&Kept<'_>]) -> String {
+fn describe_risk(kept: &[&KeptPvc<'_>]) -> String {
     let nodes: BTreeSet<&str> = kept.iter().map(|claim| claim.node).collect();
     format!(
         "the data is lost if the autoscaler removes those nodes while no member runs on them. To keep them, \

@@ -29,18 +29,18 @@ fn unfinished_restore(observed: &Observed) -> Option<&Run> {
 
 /// Blocks `--abandon` or `release` if an unfinished restore or `--move-in` makes the command unsafe. Two
 /// combinations are always allowed: `--abandon` with a new restore, and `release --abandon`.
-pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+pub fn blocking_reason(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let run = unfinished_restore(observed)?;
     match intent.end {
-        None if intent.abandon && intent.restore.is_none() => cannot_abandon(desired, observed),
-        Some(Ending::Release) if !intent.abandon => cannot_release(desired, observed, run),
+        None if intent.abandon && intent.restore.is_none() => block_unsafe_abandon(desired, observed),
+        Some(Ending::Release) if !intent.abandon => block_unsafe_release(desired, observed, run),
         _ => None,
     }
 }
 
 /// Blocks `--abandon` once the members have switched to the restored data, because they would start on that data
 /// anyway. Returns `None` if no writes would be lost, or if there is no rollback to suggest.
-fn cannot_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
+fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     if served::can_abandon(desired, &observed.live) {
         return None;
     }
@@ -55,7 +55,7 @@ fn cannot_abandon(desired: &Desired, observed: &Observed) -> Option<Blocked> {
 
 /// Blocks `release` during a restore or `--move-in`, unless the cluster is known to be serving clients. Also
 /// returns `None` for a `--move-in` that has no unfinished stage recorded.
-fn cannot_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<Blocked> {
+fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Option<Blocked> {
     let anyway = Command::apply(Intent { end: Some(Ending::Release), abandon: true, ..Intent::default() });
     let (reason, way_on) = match Unfinished::of(desired, observed) {
         Some(moving) if moving.stage == Stage::Serves => return None,
@@ -91,12 +91,17 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
     match (intent.end, run) {
         _ if !plan.blocked.is_empty() => {}
         (None, None) if intent.abandon && moving.is_none() => warnings.push(NOTHING_TO_ABANDON.to_owned()),
-        (None, Some(run)) if intent.abandon && moving.is_none() => warnings.push(dropped(run)),
+        (None, Some(run)) if intent.abandon && moving.is_none() => warnings.push(abandoned_run_warning(run)),
         (None, _) => {}
         (Some(_), _) if plan.is_empty() => {}
         (Some(ending), _) => {
-            let requested_run = run.filter(|run| run.intended.end.is_none() && !requests(run).is_empty());
-            warnings.extend(moving.map(|moving| moving.after(ending)).or_else(|| requested_run.map(dropped)));
+            let requested_run =
+                run.filter(|run| run.intended.end.is_none() && !describe_operations(run).is_empty());
+            warnings.extend(
+                moving
+                    .map(|moving| moving.after(ending))
+                    .or_else(|| requested_run.map(abandoned_run_warning)),
+            );
             let is_down = ending == Ending::Release && observed.members == Members::NotRunning;
             warnings.extend(is_down.then(|| "no member runs, and `release` starts none".to_owned()));
             let keeps_data = plan.needs().data_loss.is_empty();
@@ -111,14 +116,14 @@ const NOTHING_TO_ABANDON: &str = "`--abandon` has nothing to give up: no unfinis
                                   fence either, and the plan is the same as without it";
 
 /// Describes each one-time operation that `run` was asked to perform.
-fn requests(run: &Run) -> Vec<String> {
+fn describe_operations(run: &Run) -> Vec<String> {
     OPERATIONS.iter().flat_map(|operation| (operation.describe)(&run.intended)).collect()
 }
 
 /// Warns that the plan discards `run`, and says how far the run got and what it was asked to do.
-fn dropped(run: &Run) -> String {
+fn abandoned_run_warning(run: &Run) -> String {
     let (done, total) = (run.steps.done, run.steps.all);
-    match requests(run).join("; ") {
+    match describe_operations(run).join("; ") {
         requests if requests.is_empty() => format!(
             "`--abandon` undoes none of the {done} of {total} steps that the unfinished run has done: this plan follows \
              the stack file"

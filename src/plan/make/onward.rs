@@ -25,7 +25,7 @@ use crate::{
 /// The new steps are predicted from `state`, the members' state after the existing steps. Blocks the plan if
 /// `state` is `None` or has an unhealthy member, or if the plan is incomplete, changes the number of voters or
 /// recreates an object.
-pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
+pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
     let Given { desired, observed, .. } = given;
     let Some(last) = desired.onward.last().filter(|_| plan.is_applicable()) else { return };
     let keeps_members =

@@ -41,11 +41,11 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     narrow_to_scope(&mut request, scope);
     let recorded = recorded_cluster(desired, &observed.live).ok().flatten();
     let given = Given { bootstrapped: true, recorded, removals: &[], ..request.given() };
-    let mut comparison = compare(&request, given, scope);
+    let mut comparison = compare_in_scope(&request, given, scope);
     let inputs = Inputs::of(given, &comparison, snapshot);
     let mut plan = empty(desired, observed, given.roster, given.now);
     if let Some(ordinal) = scope.recreate {
-        plan.steps.push(recreate(&inputs, ordinal));
+        plan.steps.push(recreate_pod_step(&inputs, ordinal));
     } else if scope.is_about_members() {
         plan_members(&mut plan, given, scope, &inputs, &mut comparison);
     } else {
@@ -81,21 +81,21 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     }
     // A member that has not been removed yet is only replaced on fresh evidence. If its data was in its pod, the
     // loss of the pod is enough.
-    let is_untouched = |old: &Replaced| old.id.is_some_and(|id| roster.with_id(id).is_some());
+    let is_still_listed = |old: &Replaced| old.id.is_some_and(|id| roster.with_id(id).is_some());
     intended.replace.retain(|name, old| {
-        desired.names.data_in_pods || intent.replace.contains(name) || !is_untouched(old)
+        desired.names.data_in_pods || intent.replace.contains(name) || !is_still_listed(old)
     });
     // Two kinds of out-of-scope repair stay in the journal to be finished later. One is a repair that has already
     // removed a member. The other is a resize whose circuit breaker has not tripped: the journal already has the
     // new size, so the guard would not detect the need again.
-    let is_stopped = |repair| {
+    let has_tripped_breaker = |repair| {
         observed.live.journal.found().is_some_and(|journal| journal.guard.breakers.contains_key(&repair))
     };
-    let is_owed = |repair: Repair| match repair {
-        Repair::Sizes => !is_stopped(repair),
+    let must_finish_later = |repair: Repair| match repair {
+        Repair::Sizes => !has_tripped_breaker(repair),
         _ => repair.replaces() && !intended.replace.is_empty(),
     };
-    intended.repairs.retain(|repair, _| scope.has(*repair) || is_owed(*repair));
+    intended.repairs.retain(|repair, _| scope.has(*repair) || must_finish_later(*repair));
     let is_full = roster.has_space_alarm();
     intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
     if intended.maintain && !scope.has(Repair::History) {
@@ -106,24 +106,24 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
 
 /// Compares only the objects that the repair depends on. Differences in the StatefulSet and the bootstrap ConfigMap
 /// are not applied, but may block the plan.
-fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison {
+fn compare_in_scope(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison {
     let Given { desired, observed, now, .. } = given;
     let mut leaves = due_leaves(desired, &observed.live, now);
     leaves.retain(|_, _| scope.has(Repair::Certificates));
-    let of_members = [desired.names.stateful_set(), desired.names.bootstrap()];
+    let member_objects = [desired.names.stateful_set(), desired.names.bootstrap()];
     let mut keys: Vec<ObjectKey> = leaves.keys().copied().cloned().collect();
     if scope.is_about_members() {
-        keys.extend(of_members.clone());
+        keys.extend(member_objects.clone());
     }
     if scope.has(Repair::Sizes) {
         keys.extend(desired.following_the_size());
     }
     let mut comparison = compare::only(given, &keys);
-    comparison.blocked.extend(request.obstacles(&keys));
+    comparison.blocked.extend(request.repair_blockers(&keys));
     let changes = std::mem::take(&mut comparison.changes).into_iter();
     let (kept, applied): (Vec<Change>, Vec<Change>) =
-        changes.partition(|change| of_members.contains(&change.key));
-    comparison.blocked.extend(kept.iter().filter_map(removed_by_others));
+        changes.partition(|change| member_objects.contains(&change.key));
+    comparison.blocked.extend(kept.iter().filter_map(block_if_removed_by_others));
     // The guard does not recreate deleted objects.
     comparison.changes = applied.into_iter().filter(|change| change.verb != Verb::Create).collect();
     comparison.template = Default::default();
@@ -137,7 +137,7 @@ fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison
 ///
 /// Returns `None` if only values differ. Edited values are already reported as conflicts, and any other difference
 /// comes from admission control.
-fn removed_by_others(change: &Change) -> Option<Blocked> {
+fn block_if_removed_by_others(change: &Change) -> Option<Blocked> {
     let key = &change.key;
     let reason = match change.verb {
         Verb::Update => {
@@ -161,11 +161,14 @@ fn plan_members(
     let state = match member_state::state(given, comparison, inputs.snapshot) {
         MemberState::Known(mut state) => {
             if scope.has(Repair::Sizes) {
-                state
-                    .claims
-                    .extend(unused_claims(given).into_iter().map(|ordinal| (ordinal, Volume::Elsewhere)));
+                state.claims.extend(
+                    ordinals_with_unused_pvcs(given).into_iter().map(|ordinal| (ordinal, Volume::Elsewhere)),
+                );
             }
-            let bounds = RepairBounds { changes_size: scope.any(Repair::scales), unplaced: unplaced(given) };
+            let bounds = RepairBounds {
+                changes_size: scope.any(Repair::scales),
+                unplaced: members_awaiting_pods(given),
+            };
             MemberState::Known(Box::new(state.within(bounds)))
         }
         not_known => not_known,
@@ -174,7 +177,7 @@ fn plan_members(
     findings.add_to(comparison);
     let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut comparison.warnings);
     let Moves { moves, voters, can_lose, complete, .. } = members;
-    let complete = complete && unplaced(given).is_empty();
+    let complete = complete && members_awaiting_pods(given).is_empty();
     // Without volumes, the member's replacement pod already exists, so failed checks need not block the repair.
     if !given.desired.names.data_in_pods {
         comparison.blocked.extend(failed);
@@ -187,36 +190,37 @@ fn plan_members(
         Default::default()
     };
     let mut steps = order::of_a_repair(inputs, &budget, &moves);
-    let compacts = steps.iter().position(|step| step.actions.contains(&Action::Compact));
+    let compaction_index = steps.iter().position(|step| step.actions.contains(&Action::Compact));
     if inputs.snapshot.is_owed()
-        && let Some(index) = compacts
+        && let Some(index) = compaction_index
     {
         steps.insert(index, Step::snapshot());
     }
     for step in &mut steps {
         require_still_down(given, step);
-        mark_claim_of_learner(inputs, scope, step);
+        annotate_learner_pvc(inputs, scope, step);
     }
     (plan.steps, plan.checks, plan.voters, plan.can_lose, plan.complete) =
         (steps, checks, voters, can_lose, complete);
 }
 
 /// Returns the ordinals whose PVCs hold no data, so that new members can reuse them.
-fn unused_claims(given: Given<'_>) -> BTreeSet<usize> {
+fn ordinals_with_unused_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     // A scale-up only starts once the contents of each new PVC are known. If the journal already has the new size,
     // a PVC without a cluster ID is therefore unused, even if the pod that reported this is gone.
     let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
     let was_unused = |known: &Known<'_>| {
-        let is_bare = known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
+        let is_unannotated =
+            known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
         let is_out = known.pod.is_none() && known.record.is_none() && !known.has_started();
-        size == Some(given.desired.stack.members) && is_bare && is_out
+        size == Some(given.desired.stack.members) && is_unannotated && is_out
     };
     given.ordinals(|known| is_unused(known) || was_unused(known))
 }
 
 /// In a stack without volumes, returns the members that should rejoin but whose new pods are not running yet.
 /// Adding them has to wait, because a learner that cannot start prevents every other member from joining.
-fn unplaced(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
+fn members_awaiting_pods(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
     let replica_count = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
     let waits = |known: &Known<'_>| {
         let is_out = |old: &Replaced| {
@@ -244,7 +248,7 @@ fn require_still_down(given: Given<'_>, step: &mut Step) {
 ///
 /// A PVC normally gets that annotation when its member becomes a voter. A learner's PVC holds data too, and without
 /// the annotation the guard could neither reuse nor delete it in a later scale-up.
-fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
+fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     let mark = |action: &Action| {
         let Action::RemoveMember { name, .. } = action else { return None };
         let known = inputs.roster.at(inputs.desired.names.ordinal_named(name)?)?;
@@ -285,7 +289,7 @@ fn require_expected_replicas(Given { desired, observed, .. }: Given<'_>, steps: 
 
 /// Builds a step that recreates a member's pod and keeps its PVC. The step does not wait for the member, because
 /// the guard is only testing whether it can start.
-fn recreate(inputs: &Inputs<'_>, ordinal: usize) -> Step {
+fn recreate_pod_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
     let title = format!("recreate the pod of {name} and keep its PVC: a failed mount looks empty too");
     let restart = restart_pod(inputs, ordinal, RestartReason::Asked, Vec::new());

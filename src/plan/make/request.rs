@@ -79,7 +79,7 @@ impl<'a> Request<'a> {
 
     /// Returns the reasons to block a repair that `compare::only` does not find: an unresolved intent, a journal
     /// copied from another namespace, and dangerous foreign fields in the objects in `keys`.
-    pub fn obstacles(&self, keys: &[ObjectKey]) -> Vec<Blocked> {
+    pub fn repair_blockers(&self, keys: &[ObjectKey]) -> Vec<Blocked> {
         let in_objects: Vec<Foreign> =
             self.foreign.iter().filter(|field| keys.contains(&field.key)).cloned().collect();
         let copied = inventory::foreign(self.desired, &self.observed.live);
@@ -96,8 +96,8 @@ impl<'a> Request<'a> {
         foreign.iter_mut().for_each(|field| field.lost = comparison.recreated.contains_key(&field.key));
         // A journal copied from another namespace does not block a restore, which starts a new cluster and records
         // only this namespace.
-        let starts_here = restore::pending(desired, live, intended).is_some();
-        comparison.blocked.extend(inventory::foreign(desired, live).filter(|_| !starts_here));
+        let is_restoring = restore::pending(desired, live, intended).is_some();
+        comparison.blocked.extend(inventory::foreign(desired, live).filter(|_| !is_restoring));
         comparison.warnings.extend(inventory::ignored(desired, live));
         let help = "install the Prometheus operator, and apply again to create it";
         let unknown = |kind| format!("Kubernetes does not know the kind {kind}: {help}");

@@ -54,11 +54,11 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     comparison.warnings.extend(move_in::warnings(given));
     arriving_users::check(given, &mut comparison.warnings, &mut comparison.blocked);
     let recreate = comparison.recreated.contains_key(&desired.names.stateful_set());
-    let state = state(given, restored, delivery, snapshot, recreate);
+    let state = build_restore_state(given, restored, delivery, snapshot, recreate);
     let state =
         state.and_then(|state| restore::lacks_room(given, intent).map_or(Ok(state), |why| Err(vec![why])));
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
-    let (mut members, findings) = members(given, intent, &state, &inputs, &comparison);
+    let (mut members, findings) = plan_membership(given, intent, &state, &inputs, &comparison);
     // The restore stops a working cluster, so the members needed to end the outage must be schedulable. Returning
     // to an earlier data directory needs all members. Other restores only need the first.
     if given.roster.has_quorum() {
@@ -69,7 +69,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
     let access = access::deferred_to_next_plan(desired, &observed.live);
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
-    super::onward::add(&mut plan, given, None, snapshot);
+    super::onward::add_later_versions(&mut plan, given, None, snapshot);
     plan.saved = restore::already_saved(given).cloned();
     // A restore does not rotate CAs, so a requested rotation is left to the next plan.
     plan.complete &= intended.rotate.is_empty();
@@ -78,7 +78,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
 
 /// Returns the restore's membership changes and their warnings. The current members' health is not checked, because
 /// their data is about to be replaced.
-fn members(
+fn plan_membership(
     given: Given<'_>,
     intent: &Intent,
     state: &MemberState,
@@ -86,11 +86,11 @@ fn members(
     comparison: &Comparison,
 ) -> (Moves, MemberFindings) {
     // When reporting that the data is gone, also explain why the remaining members are unreachable.
-    let gives_up = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
-    let draft = DraftMoves::new(given, state, inputs, comparison, gives_up);
+    let is_data_gone = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
+    let draft = DraftMoves::new(given, state, inputs, comparison, is_data_gone);
     let has_new_authority = lost_authority::creates_client_authority(given.desired, &comparison.issues)
         || lost_authority::locks_clients_out(given.intended, &comparison.issues);
-    let saves = state.known().is_some_and(|state| {
+    let saves_snapshot = state.known().is_some_and(|state| {
         let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
     });
@@ -102,7 +102,7 @@ fn members(
         draft.to_revert(),
         restore::warning(
             given,
-            saves,
+            saves_snapshot,
             !restore::too_small(given, inputs.recreated.contains_key(&given.desired.names.stateful_set()))
                 .is_empty(),
         ),
@@ -114,7 +114,7 @@ fn members(
 /// PVCs to replace. Returns `Err` if the restore is blocked.
 ///
 /// `recreate` says whether the plan recreates the StatefulSet.
-fn state(
+fn build_restore_state(
     given: Given<'_>,
     restored: &Restored,
     delivery: Delivery,
@@ -148,7 +148,7 @@ fn state(
     }
     let Remains { answering, volumes, stops_first } =
         restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|reason| vec![reason])?;
-    if let Some(reason) = cannot_be_saved(given).filter(|_| snapshot.is_owed()) {
+    if let Some(reason) = block_if_snapshot_impossible(given).filter(|_| snapshot.is_owed()) {
         return Err(vec![reason]);
     }
     let mut to_delete = restore::too_small(given, recreate);
@@ -178,7 +178,7 @@ fn state(
 }
 
 /// Blocks the restore if the cluster is serving clients but the run would be unable to save a snapshot of it.
-fn cannot_be_saved(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
+fn block_if_snapshot_impossible(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
     if roster.serves_unseen() {
         return Some(Blocked::because(
             Code::NoSnapshot,

@@ -49,7 +49,12 @@ pub enum Recovery {
 ///
 /// Restoring a snapshot only counts as a recovery if there is no `--prefix`, and the cluster has lost its quorum
 /// and may be discarded.
-pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Option<Recovery> {
+pub fn requested_recovery(
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+    now: Timestamp,
+) -> Option<Recovery> {
     if !desired.names.data_in_pods || intent.scope.is_some() {
         return None;
     }
@@ -59,7 +64,7 @@ pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Times
     );
     let is_lost = || {
         !roster.has_quorum()
-            && may_be_given_up(Given::new(desired, observed, &roster, &Intended::default(), now))
+            && may_discard_cluster(Given::new(desired, observed, &roster, &Intended::default(), now))
     };
     match intent.restore.clone() {
         None => return Some(Recovery::Due(run?.restore.clone()?.source)),
@@ -71,41 +76,49 @@ pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Times
     }
     // Check whether the unfinished run is already filling the new cluster. If that cluster loses its quorum after
     // receiving the keys, it needs another recovery.
-    let is_new = |run: &Intended| {
+    let is_filling_new_cluster = |run: &Intended| {
         run.restore.is_none()
             && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none())
             && (!run.keys_are_back || roster.has_quorum())
     };
-    Some(if run.is_some_and(is_new) { Recovery::Begun } else { Recovery::Due(Source::Survivors) })
+    Some(if run.is_some_and(is_filling_new_cluster) {
+        Recovery::Begun
+    } else {
+        Recovery::Due(Source::Survivors)
+    })
 }
 
 /// Plans a new stack with the keys from `source`, and prepends the steps that save and remove the old cluster.
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Source, now: Timestamp) -> Plan {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
-    let emptied = emptied(desired, observed);
+    let emptied = state_without_old_cluster(desired, observed);
     let restore = Some(match source.clone() {
         Source::Snapshot { sha256, path, contents } => Restore::Snapshot { path, sha256, bytes: 0, contents },
         _ => Restore::unread("the saved snapshot".to_owned()),
     });
-    let of_new_stack = Intent { restore, ..intent.clone() };
-    let mut plan = changing::plan(Request::resolve(desired, &emptied, &of_new_stack, now), Snapshot::Skipped);
+    let new_stack_intent = Intent { restore, ..intent.clone() };
+    let mut plan =
+        changing::plan(Request::resolve(desired, &emptied, &new_stack_intent, now), Snapshot::Skipped);
     plan.intended.restore = Some(Restored { source, instead_of: None, old_version: None });
     let run = intent.unfinished_run(live).filter(|run| run.intended.restore.is_some() && live.has_snapshot);
     plan.saved = run.and_then(|run| run.snapshot.clone());
     let given = Given::new(desired, observed, roster, &plan.intended, now);
     let saved = plan.saved.as_ref().map(|saved| saved.revision);
-    let (refusal, first) = (refused(given).or_else(|| loses_more(given, saved)), first_steps(given, saved));
+    let (refusal, first) = (
+        block_unsafe_recovery(given).or_else(|| block_if_survivors_unsuitable(given, saved)),
+        teardown_steps(given, saved),
+    );
     plan.warnings.extend(way_back::warnings(given));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, first);
-    plan.warnings.push(WHAT_IS_LOST.to_owned());
+    plan.warnings.push(KEYS_ONLY_WARNING.to_owned());
     plan.warnings.extend(evidence::warnings(roster));
     plan.etcd = cluster_health::summary(desired, observed, roster, given.now);
     plan.voters.before = roster.voters();
     plan.sealed(desired, observed)
 }
 
-const WHAT_IS_LOST: &str = "only keys come back, at most 256 MiB of them: no leases, and no users but those of the stack \
+const KEYS_ONLY_WARNING: &str = "only keys come back, at most 256 MiB of them: no leases, and no users but those of the stack \
                             file. The snapshot has those too, and can also be restored into a stack with volumes";
 
 /// Returns the objects to recreate. Deleting the client Service keeps clients out while the new cluster is empty.
@@ -115,7 +128,7 @@ fn recreated_objects(desired: &Desired) -> [ObjectKey; 3] {
 
 /// Predicts the observed state after the old cluster is removed. Its members, pods, PVCs and `recreated_objects`
 /// are gone, and the journal records no cluster.
-fn emptied(desired: &Desired, observed: &Observed) -> Observed {
+fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed {
     let mut emptied = Observed { members: Members::NotRunning, handshakes: [].into(), ..observed.clone() };
     let live = &mut emptied.live;
     for key in recreated_objects(desired) {
@@ -133,13 +146,13 @@ fn emptied(desired: &Desired, observed: &Observed) -> Observed {
 
 /// Blocks the recovery if the cluster has a quorum or may regain it, or if an unresponsive member may have the
 /// newest data. Stopping the members would delete their data permanently.
-fn refused(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
+fn block_unsafe_recovery(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     let cannot = |reason: &str, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     if roster.has_quorum() {
         let help = "`status` shows each member. `--abandon` drops a recovery that did not finish".to_owned();
         return cannot("the cluster has a quorum, so there is nothing to recover", help);
     }
-    if !may_be_given_up(given) {
+    if !may_discard_cluster(given) {
         let help = "once they reach each other, the cluster recovers by itself".to_owned();
         return stalled::too_early(given).or_else(|| cannot("enough members still have their data", help));
     }
@@ -148,7 +161,7 @@ fn refused(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
 
 /// Returns true if too few voters have data to ever form a quorum again, or if the members have been down long
 /// enough for the user to stop waiting.
-fn may_be_given_up(given: Given<'_>) -> bool {
+fn may_discard_cluster(given: Given<'_>) -> bool {
     let live = &given.observed.live;
     // Without any pod there is no data left, even if nothing records who the members were.
     let is_gone = live.pods.found().is_some_and(Vec::is_empty)
@@ -162,14 +175,17 @@ fn may_be_given_up(given: Given<'_>) -> bool {
 /// may be too large for a cluster without volumes. Returns `None` when restoring a backup.
 ///
 /// `saved` is the revision of the snapshot that an interrupted run has saved.
-fn loses_more(given @ Given { roster, intended, .. }: Given<'_>, saved: Option<i64>) -> Option<Blocked> {
+fn block_if_survivors_unsuitable(
+    given @ Given { roster, intended, .. }: Given<'_>,
+    saved: Option<i64>,
+) -> Option<Blocked> {
     intended.restore.as_ref().filter(|restored| restored.is_recovery())?;
     let answers = roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter);
-    let Some(best) = answers.map(|status| status.revision).chain(saved).max() else {
+    let Some(newest_revision) = answers.map(|status| status.revision).chain(saved).max() else {
         let reason = "no member answers, and the data in their pods cannot be read in any other way";
         return Some(Blocked::because(Code::CannotRecover, reason, lost_in_pods::starting_over(given)));
     };
-    if let Some(reason) = way_back::has_more(given, best) {
+    if let Some(reason) = way_back::has_more(given, newest_revision) {
         return Some(reason);
     }
     let known = roster.newest_voter()?;
@@ -186,7 +202,7 @@ fn loses_more(given @ Given { roster, intended, .. }: Given<'_>, saved: Option<i
 /// Returns the steps that remove the old cluster. The first saves a snapshot of each voter that is ahead of
 /// revision `saved`. The second deletes the client Service and stops the members. The third removes the cluster
 /// from the journal. The first two are omitted if there is nothing left to save or stop.
-fn first_steps(
+fn teardown_steps(
     given @ Given { desired, observed, roster, intended, .. }: Given<'_>,
     saved: Option<i64>,
 ) -> Vec<Step> {

@@ -9,22 +9,23 @@ use crate::{
 pub fn refused(key: &ObjectKey, message: &str) -> Blocked {
     let reason = format!("the API server would reject `{key}`: {message}");
     let code = if key.kind == Kind::Pod { Code::PodRefused } else { Code::ClaimRefused };
-    of_platform(code, &reason, message).unwrap_or_else(|| Blocked::because(code, reason, help(message)))
+    of_platform(code, &reason, message)
+        .unwrap_or_else(|| Blocked::because(code, reason, help_for_rejection(message)))
 }
 
 /// Blocks a plan with specific advice if `message` is a known rejection by OpenShift or GKE Autopilot. Such
 /// platforms may also reject the StatefulSet itself.
 pub fn of_platform(code: Code, reason: &str, message: &str) -> Option<Blocked> {
-    let says = |words: &str| message.contains(words);
-    let (key, help) = if says("security context constraint")
-        && (says("runAsUser: Invalid") || says("fsGroup: Invalid"))
+    let mentions = |text: &str| message.contains(text);
+    let (key, help) = if mentions("security context constraint")
+        && (mentions("runAsUser: Invalid") || mentions("fsGroup: Invalid"))
     {
         (
             "pod",
             "OpenShift assigns user and group IDs itself: set `platform_ids = true` under `[pod]`, without \
              `run_as_user` and `fs_group`",
         )
-    } else if says("Autopilot minimum") && says("cpu requests") {
+    } else if mentions("Autopilot minimum") && mentions("cpu requests") {
         (
             "resources.requests",
             "GKE Autopilot needs more CPU for pods that are kept apart: set `requests.cpu = \"500m\"` under \
@@ -43,16 +44,18 @@ pub fn is_quota_exceeded(message: &str) -> bool {
 
 /// Returns true if the error message reports an exceeded ResourceQuota or a violated LimitRange.
 pub fn is_about_room(message: &str) -> bool {
-    is_quota_exceeded(message) || is_out_of_range(message) || message.contains("per PersistentVolumeClaim")
+    is_quota_exceeded(message)
+        || violates_pod_limit_range(message)
+        || message.contains("per PersistentVolumeClaim")
 }
 
-fn is_out_of_range(message: &str) -> bool {
-    let says = |words: &str| message.contains(words);
+fn violates_pod_limit_range(message: &str) -> bool {
+    let mentions = |text: &str| message.contains(text);
     // A valid stack file never requests more than its own limits, so this limit must be a LimitRange default.
-    says("must be less than or equal to") && says(" limit of ")
-        || says("usage per Container")
-        || says("usage per Pod")
-        || says("limit to request ratio")
+    mentions("must be less than or equal to") && mentions(" limit of ")
+        || mentions("usage per Container")
+        || mentions("usage per Pod")
+        || mentions("limit to request ratio")
 }
 
 /// Returns true if the error message mentions a ServiceAccount, which we take to mean that it is missing.
@@ -60,28 +63,28 @@ pub fn is_missing_service_account(message: &str) -> bool {
     message.contains("serviceaccount") || message.contains("service account")
 }
 
-fn help(message: &str) -> &'static str {
-    let says = |words: &str| message.contains(words);
-    if says("violates PodSecurity") && says("runAsUser=0") {
+fn help_for_rejection(message: &str) -> &'static str {
+    let mentions = |text: &str| message.contains(text);
+    if mentions("violates PodSecurity") && mentions("runAsUser=0") {
         return "the namespace's Pod Security standard (`pod-security.kubernetes.io/enforce`) forbids root: ask \
                 for `baseline`, or remove `pod.run_as_user` and have the volumes made writable for user 65532";
     }
-    if says("violates PodSecurity") {
+    if mentions("violates PodSecurity") {
         return "the namespace enforces a Pod Security standard (`pod-security.kubernetes.io/enforce`): \
                 change the fields named in the message under `[pod]`, or ask for a less strict standard";
     }
     if is_quota_exceeded(message) {
         return "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`";
     }
-    if says("failed quota: ") && says("must specify") {
+    if mentions("failed quota: ") && mentions("must specify") {
         return "set the resources named in the message under `[resources]`: a quota in the namespace counts \
                 them, so every pod has to specify them";
     }
-    if says("per PersistentVolumeClaim") {
+    if mentions("per PersistentVolumeClaim") {
         return "a LimitRange in the namespace limits the size of PVCs: set `storage.size` within its \
                 limits";
     }
-    if is_out_of_range(message) {
+    if violates_pod_limit_range(message) {
         return "a LimitRange in the namespace limits the resources of pods: set `[resources]` within its \
                 limits";
     }

@@ -16,7 +16,7 @@ use crate::value::{
 };
 
 /// Metadata fields that the API server maintains.
-const VOLATILE: [&str; 6] =
+const SERVER_METADATA: [&str; 6] =
     ["managedFields", "resourceVersion", "generation", "creationTimestamp", "uid", "selfLink"];
 
 /// Returns the object without its status and the metadata that the API server maintains.
@@ -26,7 +26,7 @@ pub fn stable(body: &Value) -> Value {
         object.remove("status");
     }
     if let Some(metadata) = body.get_mut("metadata").and_then(Value::as_object_mut) {
-        VOLATILE.iter().for_each(|field| {
+        SERVER_METADATA.iter().for_each(|field| {
             metadata.remove(*field);
         });
     }
@@ -60,15 +60,16 @@ pub fn differences(before: &Value, after: &Value) -> Vec<Difference> {
     }
     let whole = |body: &Value| Part { pointer: String::new(), value: stable(body) };
     let mut found = Vec::new();
-    compare("", Some(whole(before)), Some(whole(after)), &mut found);
+    collect_differences("", Some(whole(before)), Some(whole(after)), &mut found);
     found.sort_by(|a, b| a.path.cmp(&b.path));
     found
 }
 
 /// Returns true if two JSON pointers are equal, or one is an ancestor of the other.
-pub fn is_around(one: &str, other: &str) -> bool {
-    let is_below = |one: &str, other: &str| one.strip_prefix(other).is_some_and(|rest| rest.starts_with('/'));
-    one == other || is_below(one, other) || is_below(other, one)
+pub fn is_around(pointer: &str, other: &str) -> bool {
+    let is_below =
+        |pointer: &str, other: &str| pointer.strip_prefix(other).is_some_and(|rest| rest.starts_with('/'));
+    pointer == other || is_below(pointer, other) || is_below(other, pointer)
 }
 
 /// Looks up a value by a path in the format that [`differences`] returns.
@@ -76,7 +77,7 @@ pub fn value_at(body: &Value, path: &str) -> Option<Value> {
     let mut part = Part { pointer: String::new(), value: body.clone() };
     let mut at = String::new();
     while at != path {
-        (at, part) = named(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
+        (at, part) = child_parts(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
     }
     Some(part.value)
 }
@@ -87,10 +88,10 @@ pub fn keys(body: &Value, path: &str) -> Option<Vec<Value>> {
     let mut part = Part { pointer: String::new(), value: body.clone() };
     let (mut at, mut keys) = (String::new(), Vec::new());
     while at != path {
-        let (name, inner) = named(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
+        let (name, inner) = child_parts(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
         let last = inner.pointer.rsplit('/').next()?.replace("~1", "/").replace("~0", "~");
         keys.push(match &part.value {
-            Value::Array(items) => item_keys(items.get(last.parse::<usize>().ok()?)?)?,
+            Value::Array(items) => item_selector(items.get(last.parse::<usize>().ok()?)?)?,
             _ => json!(last),
         });
         (at, part) = (name, inner);
@@ -101,28 +102,30 @@ pub fn keys(body: &Value, path: &str) -> Option<Vec<Value>> {
 /// Returns the path of the first field of `owned` that is missing or different in `stored`. Extra fields in
 /// `stored` are ignored.
 pub fn broken_at(owned: &Value, stored: &Value) -> Option<String> {
-    missing("", &stable(owned), stored)
+    first_mismatch("", &stable(owned), stored)
 }
 
 /// Returns true if `stored` contains every field of `sent` with the same value.
 pub fn is_kept(sent: &Value, stored: &Value) -> bool {
-    missing("", sent, stored).is_none()
+    first_mismatch("", sent, stored).is_none()
 }
 
-fn missing(path: &str, owned: &Value, stored: &Value) -> Option<String> {
+fn first_mismatch(path: &str, owned: &Value, stored: &Value) -> Option<String> {
     if owned == stored {
         return None;
     }
     match (children(path, owned), children(path, stored)) {
         (Some(owned), Some(stored)) => owned.iter().find_map(|(name, (_, value))| {
-            missing(name, value, stored.get(name).map_or(&Value::Null, |(_, stored)| stored))
+            first_mismatch(name, value, stored.get(name).map_or(&Value::Null, |(_, stored)| stored))
         }),
         // Items without a name are compared by position.
         _ if let (Some(owned), Some(stored)) = (owned.as_array(), stored.as_array())
             && owned.len() == stored.len() =>
         {
             let mut pairs = owned.iter().zip(stored).enumerate();
-            pairs.find_map(|(index, (owned, stored))| missing(&format!("{path}[{index}]"), owned, stored))
+            pairs.find_map(|(index, (owned, stored))| {
+                first_mismatch(&format!("{path}[{index}]"), owned, stored)
+            })
         }
         // An empty map or list has no entries that could be missing.
         _ if *owned == json!({}) || *owned == json!([]) => None,
@@ -130,18 +133,18 @@ fn missing(path: &str, owned: &Value, stored: &Value) -> Option<String> {
     }
 }
 
-fn compare(path: &str, before: Option<Part>, after: Option<Part>, found: &mut Vec<Difference>) {
-    let is_there = |part: &Part| !part.value.is_null();
-    let (before, after) = (before.filter(is_there), after.filter(is_there));
+fn collect_differences(path: &str, before: Option<Part>, after: Option<Part>, found: &mut Vec<Difference>) {
+    let is_set = |part: &Part| !part.value.is_null();
+    let (before, after) = (before.filter(is_set), after.filter(is_set));
     if before.as_ref().map(|part| &part.value) == after.as_ref().map(|part| &part.value) {
         return;
     }
-    let parts = |part: &Option<Part>| named(path, part.as_ref()?);
+    let parts = |part: &Option<Part>| child_parts(path, part.as_ref()?);
     match (parts(&before), parts(&after)) {
         (Some(mut before), Some(mut after)) => {
             let names: BTreeSet<String> = before.keys().chain(after.keys()).cloned().collect();
             for name in names {
-                compare(&name, before.remove(&name), after.remove(&name), found);
+                collect_differences(&name, before.remove(&name), after.remove(&name), found);
             }
         }
         _ => found.push(Difference { path: path.to_owned(), before, after }),
@@ -149,7 +152,7 @@ fn compare(path: &str, before: Option<Part>, after: Option<Part>, found: &mut Ve
 }
 
 /// Like `children`, but returns owned values with their JSON pointers.
-fn named(path: &str, whole: &Part) -> Option<BTreeMap<String, Part>> {
+fn child_parts(path: &str, whole: &Part) -> Option<BTreeMap<String, Part>> {
     let part = |(name, (at, value)): (String, Child<'_>)| {
         (name, Part { pointer: format!("{}/{}", whole.pointer, token(&at)), value: value.into_owned() })
     };
@@ -164,11 +167,14 @@ type Child<'a> = (Cow<'a, str>, Cow<'a, Value>);
 fn children<'a>(path: &str, whole: &'a Value) -> Option<BTreeMap<String, Child<'a>>> {
     match whole {
         Value::Object(fields) if !fields.is_empty() => Some(
-            fields.iter().map(|(key, value)| (join(path, key), (key.into(), Cow::Borrowed(value)))).collect(),
+            fields
+                .iter()
+                .map(|(key, value)| (join_path(path, key), (key.into(), Cow::Borrowed(value))))
+                .collect(),
         ),
         Value::Array(items) if !items.is_empty() => {
             let child = |(index, item): (usize, &'a Value)| {
-                let (name, value) = item_name(item)?;
+                let (name, value) = item_name_and_value(item)?;
                 Some((format!("{path}[{name}]"), (index.to_string().into(), value)))
             };
             let all: BTreeMap<String, Child<'_>> =
@@ -180,7 +186,7 @@ fn children<'a>(path: &str, whole: &'a Value) -> Option<BTreeMap<String, Child<'
     }
 }
 
-fn join(path: &str, key: &str) -> String {
+fn join_path(path: &str, key: &str) -> String {
     match (path.is_empty(), key.contains(['.', '/'])) {
         (_, true) => format!("{path}[{key:?}]"),
         (true, false) => key.to_owned(),
@@ -191,24 +197,24 @@ fn join(path: &str, key: &str) -> String {
 /// Returns a list item's name and value. The name is the value of its merge key. An argument such as `--flag=1` is
 /// split into the flag and its value.
 /// <https://kubernetes.io/docs/reference/using-api/server-side-apply/#merge-strategy>
-fn item_name(item: &Value) -> Option<(String, Cow<'_, Value>)> {
+fn item_name_and_value(item: &Value) -> Option<(String, Cow<'_, Value>)> {
     if let Some(flag) = item.as_str() {
         let (name, value) = flag.strip_prefix("--")?.split_once('=')?;
         return Some((format!("--{name}"), Cow::Owned(json!(value))));
     }
-    let key = KEYS.iter().find_map(|key| item.get(key)).or_else(|| item.pointer("/metadata/name"))?;
+    let key = MERGE_KEYS.iter().find_map(|key| item.get(key)).or_else(|| item.pointer("/metadata/name"))?;
     Some((words(key), Cow::Borrowed(item)))
 }
 
 /// The merge keys of Kubernetes' built-in lists, in order of preference.
-const KEYS: [&str; 7] = ["mountPath", "name", "containerPort", "port", "topologyKey", "ip", "type"];
+const MERGE_KEYS: [&str; 7] = ["mountPath", "name", "containerPort", "port", "topologyKey", "ip", "type"];
 
 /// Returns an object that identifies a list item, such as `{"name": "etcd"}` or `{"flag": "--name"}`.
-fn item_keys(item: &Value) -> Option<Value> {
+fn item_selector(item: &Value) -> Option<Value> {
     if item.is_string() {
-        return Some(json!({ "flag": item_name(item)?.0 }));
+        return Some(json!({ "flag": item_name_and_value(item)?.0 }));
     }
-    let own = KEYS.iter().find_map(|key| Some(json!({ *key: item.get(key)? })));
+    let own = MERGE_KEYS.iter().find_map(|key| Some(json!({ *key: item.get(key)? })));
     own.or_else(|| Some(json!({ "metadata": { "name": item.pointer("/metadata/name")? } })))
 }
 
@@ -216,7 +222,7 @@ fn item_keys(item: &Value) -> Option<Value> {
 mod tests {
     use super::*;
 
-    fn paths(before: Value, after: Value) -> Vec<String> {
+    fn diff_lines(before: Value, after: Value) -> Vec<String> {
         let show = |part: Option<Part>| part.map_or("none".to_owned(), |part| part.value.to_string());
         differences(&before, &after)
             .into_iter()
@@ -225,27 +231,27 @@ mod tests {
     }
 
     #[test]
-    fn what_the_server_writes_by_itself_is_no_difference() {
+    fn diff_ignores_status_and_server_metadata() {
         let before = json!({ "metadata": { "name": "a", "resourceVersion": "1", "generation": 1 }, "status": { "x": 1 } });
         let after = json!({ "metadata": { "name": "a", "resourceVersion": "2", "managedFields": [] } });
-        assert_eq!(paths(before, after), Vec::<String>::new());
+        assert_eq!(diff_lines(before, after), Vec::<String>::new());
     }
 
     #[test]
     fn list_items_are_matched_by_name_and_arguments_by_flag() {
         let before = json!({ "env": [{ "name": "A", "value": "1" }, { "name": "B", "value": "2" }], "args": ["--a=1", "--b=2"] });
         let after = json!({ "env": [{ "name": "B", "value": "3" }, { "name": "A", "value": "1" }], "args": ["--b=2", "--a=5"] });
-        assert_eq!(paths(before, after), ["args[--a]: \"1\" -> \"5\"", "env[B].value: \"2\" -> \"3\""]);
+        assert_eq!(diff_lines(before, after), ["args[--a]: \"1\" -> \"5\"", "env[B].value: \"2\" -> \"3\""]);
     }
 
     #[test]
-    fn two_items_of_one_name_do_not_hide_each_other() {
+    fn diff_detects_changes_in_list_items_with_duplicate_names() {
         let spread = |skew: u32| json!({ "spread": [{ "topologyKey": "zone", "maxSkew": 1 }, { "topologyKey": "zone", "maxSkew": skew }] });
-        assert_eq!(paths(spread(1), spread(2)).len(), 1);
-        assert_eq!(paths(spread(2), spread(2)).len(), 0);
+        assert_eq!(diff_lines(spread(1), spread(2)).len(), 1);
+        assert_eq!(diff_lines(spread(2), spread(2)).len(), 0);
         let mounts = |first: &str| json!({ "volumeMounts": [{ "name": "v", "mountPath": first }, { "name": "v", "mountPath": "/b" }] });
         assert_eq!(
-            paths(mounts("/a"), mounts("/c")),
+            diff_lines(mounts("/a"), mounts("/c")),
             [
                 r#"volumeMounts[/a]: {"name":"v","mountPath":"/a"} -> none"#,
                 r#"volumeMounts[/c]: none -> {"name":"v","mountPath":"/c"}"#
@@ -255,16 +261,16 @@ mod tests {
     }
 
     #[test]
-    fn a_label_that_comes_or_goes_is_named_with_its_key() {
+    fn added_and_removed_labels_are_reported_by_key() {
         let before = json!({ "metadata": { "labels": { "a.b/c": "1", "x": "y" } } });
         let after = json!({ "metadata": { "labels": { "x": "y", "team": "db" } } });
         assert_eq!(
-            paths(before, after),
+            diff_lines(before, after),
             ["metadata.labels.team: none -> \"db\"", "metadata.labels[\"a.b/c\"]: \"1\" -> none"]
         );
     }
     #[test]
-    fn a_value_is_found_by_its_path_and_a_part_knows_its_place() {
+    fn diff_paths_resolve_to_values_keys_and_json_pointers() {
         let body = json!({ "spec": { "list": [{ "name": "a" }, { "name": "b", "args": ["--x=1", "--y=2"] }] },
             "metadata": { "labels": { "a.b/c": "1" } } });
         for (path, value) in [

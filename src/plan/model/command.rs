@@ -16,7 +16,7 @@ pub struct Command {
     verb: Verb,
     intent: Intent,
     /// The PVC whose data may be deleted.
-    loses: Option<String>,
+    data_loss_pvc: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -28,11 +28,11 @@ enum Verb {
 
 impl Command {
     pub fn plan(intent: Intent) -> Self {
-        Command { verb: Verb::Plan, intent, loses: None }
+        Command { verb: Verb::Plan, intent, data_loss_pvc: None }
     }
 
     pub fn apply(intent: Intent) -> Self {
-        Command { verb: Verb::Apply, intent, loses: None }
+        Command { verb: Verb::Apply, intent, data_loss_pvc: None }
     }
 
     pub fn replace(member: &str) -> Self {
@@ -68,7 +68,7 @@ impl Command {
     /// Adds `--allow-data-loss` for this PVC. Only use this in Events, where allowances are not filled in
     /// automatically.
     pub fn losing(self, claim: Option<String>) -> Self {
-        Command { loses: claim, ..self }
+        Command { data_loss_pvc: claim, ..self }
     }
 }
 
@@ -78,12 +78,12 @@ impl fmt::Display for Command {
             Ending::Destroy => "destroy",
             Ending::Release => "release",
         });
-        let (verb, first) = match self.verb {
+        let (verb, ending_flag) = match self.verb {
             Verb::Plan => ("plan", ending.map(|ending| format!("--{ending}"))),
             Verb::Apply => (ending.unwrap_or("apply"), None),
         };
-        let allowance = self.loses.as_ref().map(|claim| format!("--allow-data-loss {claim}"));
-        let flags: String = first
+        let allowance = self.data_loss_pvc.as_ref().map(|claim| format!("--allow-data-loss {claim}"));
+        let flags: String = ending_flag
             .into_iter()
             .chain(self.intent.flags())
             .chain(allowance)

@@ -22,7 +22,7 @@ static TABLE: LazyLock<Table> =
     LazyLock::new(|| serde_json::from_str(include_str!("defaults.json")).expect("a test writes the table"));
 
 /// Fields that have no fixed default, because the API server allocates them or copies them from another field.
-const CHOSEN: [(Kind, &str); 5] = [
+const SERVER_ASSIGNED: [(Kind, &str); 5] = [
     (Kind::Service, "spec.clusterIP"),
     (Kind::Service, "spec.clusterIPs"),
     (Kind::Service, "spec.healthCheckNodePort"),
@@ -37,21 +37,23 @@ pub struct Defaults(Option<&'static BTreeMap<Kind, BTreeMap<String, Vec<Value>>>
 impl Defaults {
     /// Returns the defaults for a minor version such as `1.36`. Falls back to the newest version in the table.
     pub fn of(minor: Option<&str>) -> Self {
-        let newest = || TABLE.iter().max_by_key(|(minor, _)| number(minor)).map(|(_, table)| table);
+        let newest = || TABLE.iter().max_by_key(|(minor, _)| version_sort_key(minor)).map(|(_, table)| table);
         Defaults(minor.and_then(|minor| TABLE.get(minor)).or_else(newest))
     }
 
     /// Returns true if `part`, a field of `body`, has a value that the API server sets by default.
-    pub fn have(&self, kind: Kind, body: &Value, part: &Part) -> bool {
+    pub fn is_default(&self, kind: Kind, body: &Value, part: &Part) -> bool {
         let table = self.0.and_then(|table| table.get(&kind));
-        let path = generalised(body, &part.pointer);
-        let chosen = CHOSEN.contains(&(kind, path.as_str()));
-        chosen || table.is_some_and(|table| knows(table, &path, &part.value))
+        let path = pointer_to_table_path(body, &part.pointer);
+        let is_server_assigned = SERVER_ASSIGNED.contains(&(kind, path.as_str()));
+        is_server_assigned || table.is_some_and(|table| matches_defaults(table, &path, &part.value))
     }
 
     /// Returns the default for the field at `pointer`, if the table has exactly one value for it.
     pub fn value(&self, kind: Kind, body: &Value, pointer: &str) -> Option<&'static Value> {
-        let [only] = self.0?.get(&kind)?.get(&generalised(body, pointer))?.as_slice() else { return None };
+        let [only] = self.0?.get(&kind)?.get(&pointer_to_table_path(body, pointer))?.as_slice() else {
+            return None;
+        };
         Some(only)
     }
 
@@ -61,17 +63,17 @@ impl Defaults {
             let below = full.strip_prefix(path).filter(|rest| rest.starts_with(['.', '[']));
             // Only a default that always has the same value can be filled in.
             if let (Some(rest), [only]) = (below, values.as_slice()) {
-                put(part, rest, only);
+                set_if_missing(part, rest, only);
             }
         }
     }
 }
 
 /// Sets the field at `path` if the field is missing and its parent exists.
-fn put(part: &mut Value, path: &str, value: &Value) {
+fn set_if_missing(part: &mut Value, path: &str, value: &Value) {
     if let Some(rest) = path.strip_prefix("[]") {
         let items = part.as_array_mut().into_iter().flatten();
-        return items.for_each(|item| put(item, rest, value));
+        return items.for_each(|item| set_if_missing(item, rest, value));
     }
     let Some(name) = path.strip_prefix('.') else { return };
     let (name, rest) = name.split_at(name.find(['.', '[']).unwrap_or(name.len()));
@@ -79,28 +81,28 @@ fn put(part: &mut Value, path: &str, value: &Value) {
     if rest.is_empty() {
         fields.entry(name).or_insert_with(|| value.clone());
     } else if let Some(below) = fields.get_mut(name) {
-        put(below, rest, value);
+        set_if_missing(below, rest, value);
     }
 }
 
 /// Returns true if `value` is a default for `path`, or is a map or list that contains only defaults.
-fn knows(table: &BTreeMap<String, Vec<Value>>, path: &str, value: &Value) -> bool {
+fn matches_defaults(table: &BTreeMap<String, Vec<Value>>, path: &str, value: &Value) -> bool {
     if table.get(path).is_some_and(|values| values.contains(value)) {
         return true;
     }
     match value {
         Value::Object(fields) if !fields.is_empty() => {
-            fields.iter().all(|(name, value)| knows(table, &format!("{path}.{name}"), value))
+            fields.iter().all(|(name, value)| matches_defaults(table, &format!("{path}.{name}"), value))
         }
         Value::Array(items) if !items.is_empty() => {
-            items.iter().all(|item| knows(table, &format!("{path}[]"), item))
+            items.iter().all(|item| matches_defaults(table, &format!("{path}[]"), item))
         }
         _ => false,
     }
 }
 
 /// Converts a JSON pointer to the table's format: `/spec/ports/1/protocol` becomes `spec.ports[].protocol`.
-fn generalised(body: &Value, pointer: &str) -> String {
+fn pointer_to_table_path(body: &Value, pointer: &str) -> String {
     let mut path = String::new();
     let mut value = Some(body);
     for token in pointer.split('/').skip(1) {
@@ -121,7 +123,7 @@ fn generalised(body: &Value, pointer: &str) -> String {
 }
 
 /// Splits a version into numbers, so that `1.9` sorts before `1.36`.
-fn number(minor: &str) -> Vec<u32> {
+fn version_sort_key(minor: &str) -> Vec<u32> {
     minor.split('.').filter_map(|part| part.parse().ok()).collect()
 }
 
@@ -132,42 +134,42 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_default_is_told_by_its_path_and_its_value() {
+    fn default_must_match_kind_path_and_value() {
         let body = json!({ "spec": { "template": { "spec": { "containers": [
             { "name": "etcd", "terminationMessagePath": "/dev/termination-log" },
         ] } } } });
-        let have = |kind: Kind, minor: Option<&str>, value: Value| {
+        let is_default = |kind: Kind, minor: Option<&str>, value: Value| {
             let pointer = "/spec/template/spec/containers/0/terminationMessagePath".to_owned();
-            Defaults::of(minor).have(kind, &body, &Part { pointer, value })
+            Defaults::of(minor).is_default(kind, &body, &Part { pointer, value })
         };
         let default = json!("/dev/termination-log");
-        assert!(have(Kind::StatefulSet, Some("1.36"), default.clone()));
+        assert!(is_default(Kind::StatefulSet, Some("1.36"), default.clone()));
         // A version that is not in the table gets the newest one's defaults.
-        assert!(have(Kind::StatefulSet, Some("1.99"), default.clone()));
-        assert!(have(Kind::StatefulSet, None, default.clone()));
-        assert!(!have(Kind::StatefulSet, None, json!("/tmp/words")));
-        assert!(!have(Kind::Service, None, default));
+        assert!(is_default(Kind::StatefulSet, Some("1.99"), default.clone()));
+        assert!(is_default(Kind::StatefulSet, None, default.clone()));
+        assert!(!is_default(Kind::StatefulSet, None, json!("/tmp/words")));
+        assert!(!is_default(Kind::Service, None, default));
     }
 
     #[test]
-    fn a_value_with_parts_is_a_default_when_all_of_them_are() {
+    fn map_is_a_default_only_if_all_its_fields_are_defaults() {
         let part = |value: Value| Part { pointer: "/spec".to_owned(), value };
-        let have = |value: Value| {
-            Defaults::of(None).have(Kind::Service, &json!({ "spec": value }), &part(value.clone()))
+        let is_default = |value: Value| {
+            Defaults::of(None).is_default(Kind::Service, &json!({ "spec": value }), &part(value.clone()))
         };
-        assert!(have(json!({ "sessionAffinity": "None", "ipFamilyPolicy": "SingleStack" })));
-        assert!(!have(json!({ "sessionAffinity": "None", "team": "db" })));
+        assert!(is_default(json!({ "sessionAffinity": "None", "ipFamilyPolicy": "SingleStack" })));
+        assert!(!is_default(json!({ "sessionAffinity": "None", "team": "db" })));
     }
 
     #[test]
-    fn what_the_server_chooses_may_have_any_value() {
+    fn any_assigned_node_port_counts_as_a_default() {
         let body = json!({ "spec": { "ports": [{ "port": 1 }, { "port": 2, "nodePort": 32769 }] } });
         let part = Part { pointer: "/spec/ports/1/nodePort".to_owned(), value: json!(32769) };
-        assert!(Defaults::of(None).have(Kind::Service, &body, &part));
+        assert!(Defaults::of(None).is_default(Kind::Service, &body, &part));
     }
 
     #[test]
     fn versions_are_ordered_as_numbers() {
-        assert!(number("1.36") > number("1.9"));
+        assert!(version_sort_key("1.36") > version_sort_key("1.9"));
     }
 }

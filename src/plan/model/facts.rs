@@ -20,13 +20,13 @@ use crate::{
 /// journal was deleted, we use the bootstrap ConfigMap. `destroy` deletes that too, so we fall back to the PVC
 /// annotations, and finally to the stack file.
 pub fn data_folder(desired: &Desired, live: &Live) -> String {
-    let in_use = || live.object(&desired.names.bootstrap()).and_then(desired::data_folder);
-    let of_claims = || live.claims.found()?.iter().find_map(|claim| claim.folder.as_deref());
+    let from_config_map = || live.object(&desired.names.bootstrap()).and_then(desired::data_folder);
+    let from_pvcs = || live.claims.found()?.iter().find_map(|claim| claim.folder.as_deref());
     let known = match live.journal.found() {
         Some(journal) => journal.folder.as_deref(),
-        None => in_use(),
+        None => from_config_map(),
     };
-    known.or_else(of_claims).unwrap_or(desired.names.data_folder()).to_owned()
+    known.or_else(from_pvcs).unwrap_or(desired.names.data_folder()).to_owned()
 }
 
 /// Returns the cluster ID recorded in the journal, on the StatefulSet or on the PVCs. Any one source is enough, but
@@ -146,9 +146,9 @@ pub fn is_scaled_to_zero(desired: &Desired, live: &Live) -> bool {
 pub fn reported_version(observed: &Observed) -> Option<Version> {
     let Members::Read(reading) = &observed.members else { return None };
     let all = reading.versions();
-    all.last()
-        .copied()
-        .filter(|newest| all.iter().all(|one| (one.major, one.minor) == (newest.major, newest.minor)))
+    all.last().copied().filter(|newest| {
+        all.iter().all(|version| (version.major, version.minor) == (newest.major, newest.minor))
+    })
 }
 
 /// Returns the etcd version from the live StatefulSet's image tag, without querying etcd. If someone else set the
@@ -156,14 +156,14 @@ pub fn reported_version(observed: &Observed) -> Option<Version> {
 /// pod shows a version, uses the journal.
 pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     let Some(stateful_set) = live.object(&desired.names.stateful_set()) else {
-        return version_of_pods(live).or_else(|| recorded_version(live));
+        return newest_pod_version(live).or_else(|| recorded_version(live));
     };
     let is_set_by = |is_wanted: fn(&Owner) -> bool| {
         let owners = field::owners_where(&stateful_set.body, is_wanted);
-        owners.iter().flat_map(|owner| &owner.fields).any(|path| path.is_shown_as(IMAGE))
+        owners.iter().flat_map(|owner| &owner.fields).any(|path| path.is_shown_as(ETCD_IMAGE_FIELD))
     };
     if is_set_by(|owner| !owner.is_us()) && !is_set_by(Owner::is_us) {
-        return version_of_pods(live);
+        return newest_pod_version(live);
     }
     let container = stateful_set.etcd()?;
     Version::of_image(container.get("image")?.as_str()?)
@@ -179,12 +179,12 @@ fn recorded_version(live: &Live) -> Option<Version> {
     live.journal.found().filter(|journal| journal.cluster_id.is_some())?.version.as_deref()?.parse().ok()
 }
 
-fn version_of_pods(live: &Live) -> Option<Version> {
+fn newest_pod_version(live: &Live) -> Option<Version> {
     let pods = live.pods.found().into_iter().flatten();
     pods.filter_map(|pod| Version::of_image(pod.image.as_deref()?)).max()
 }
 
-const IMAGE: &str = "spec.template.spec.containers[name=\"etcd\"].image";
+const ETCD_IMAGE_FIELD: &str = "spec.template.spec.containers[name=\"etcd\"].image";
 
 /// Returns a member's backend quota in bytes. Before 3.6, etcd does not report the quota, so we read it from the
 /// StatefulSet.

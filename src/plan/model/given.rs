@@ -59,12 +59,13 @@ impl<'a> Given<'a> {
 
     /// Returns true if this stack has had a running cluster, even if a restore is about to replace its data.
     pub fn has_run(self) -> bool {
-        self.bootstrapped || self.restore.is_some_and(|one| one.instead_of.is_some())
+        self.bootstrapped || self.restore.is_some_and(|restored| restored.instead_of.is_some())
     }
 
     /// Returns the members' peer URLs from the journal. Empty when restoring a snapshot, which assigns new URLs.
     pub fn recorded_urls(self) -> impl Iterator<Item = &'a str> {
-        let is_snapshot = self.restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
+        let is_snapshot =
+            self.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
         let journal = if is_snapshot { None } else { self.observed.live.journal.found() };
         journal
             .into_iter()

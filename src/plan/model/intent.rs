@@ -91,8 +91,8 @@ pub struct Scope {
 
 impl Scope {
     /// Returns true if any repair matches the predicate.
-    pub(crate) fn any(&self, is: impl Fn(Repair) -> bool) -> bool {
-        self.repairs.keys().copied().any(is)
+    pub(crate) fn any(&self, predicate: impl Fn(Repair) -> bool) -> bool {
+        self.repairs.keys().copied().any(predicate)
     }
 
     pub(crate) fn has(&self, repair: Repair) -> bool {
@@ -184,7 +184,7 @@ mod tests {
     };
 
     #[test]
-    fn a_run_resumes_with_the_same_operations_or_with_none() {
+    fn run_resumes_unless_operations_are_added_or_abandoned() {
         let source = Source::Snapshot {
             sha256: "a".to_owned(),
             path: "/here".to_owned(),
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn abandon_can_drop_the_deletions_of_a_destroy() {
+    fn destroy_with_abandon_resumes_only_if_deletions_are_repeated() {
         let claim = ObjectKey::new(Kind::PersistentVolumeClaim, "ns", "data-orders-0");
         let mut run = Intended { end: Some(Ending::Destroy), ..Intended::default() };
         let destroy = Intent { end: run.end, abandon: true, ..Intent::default() };

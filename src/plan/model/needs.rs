@@ -50,20 +50,20 @@ pub fn needed(plan: &Plan) -> Consent {
     let mut needed = Consent::default();
     for cost in plan.steps.iter().flat_map(|step| &step.costs) {
         match cost {
-            Cost::DataLoss { claim } => once(&mut needed.data_loss, claim),
-            Cost::Deletion { object } => once(&mut needed.delete, object),
-            Cost::Downtime { member } => once(&mut needed.downtime, member),
+            Cost::DataLoss { claim } => push_unique(&mut needed.data_loss, claim),
+            Cost::Deletion { object } => push_unique(&mut needed.delete, object),
+            Cost::Downtime { member } => push_unique(&mut needed.downtime, member),
             Cost::Rollback => needed.rollback = true,
-            Cost::EmptiedNode { claim, in_bucket: false } => once(&mut needed.at_risk, claim),
+            Cost::EmptiedNode { claim, in_bucket: false } => push_unique(&mut needed.at_risk, claim),
             Cost::Restart { .. } | Cost::EmptiedNode { in_bucket: true, .. } => {}
         }
     }
     needed
 }
 
-fn once<T: PartialEq + Clone>(list: &mut Vec<T>, one: &T) {
-    if !list.contains(one) {
-        list.push(one.clone());
+fn push_unique<T: PartialEq + Clone>(list: &mut Vec<T>, item: &T) {
+    if !list.contains(item) {
+        list.push(item.clone());
     }
 }
 
@@ -135,7 +135,7 @@ impl Plan {
     /// Counts the etcd roles and users that are created, changed or deleted. Enabling or disabling auth counts as
     /// one change.
     pub fn access_changes(&self) -> usize {
-        self.access.iter().filter(|one| one.verb.is_some()).count()
+        self.access.iter().filter(|change| change.verb.is_some()).count()
     }
 
     /// Returns the allowances needed to apply the plan.
@@ -177,8 +177,11 @@ impl Plan {
     /// Returns the members that restart, ordered by their first restart.
     pub fn restarts(&self) -> Vec<&str> {
         let mut all = Vec::new();
-        for cost in
-            self.steps.iter().filter(|step| self.pause_in(step).is_none()).flat_map(|step| &step.costs)
+        for cost in self
+            .steps
+            .iter()
+            .filter(|step| self.describe_downtime(step).is_none())
+            .flat_map(|step| &step.costs)
         {
             match cost {
                 Cost::Restart { member } | Cost::Downtime { member } if !all.contains(&member.as_str()) => {
@@ -201,10 +204,10 @@ impl Plan {
 
     /// Describes any downtime that is not caused by a restart. The text completes "the cluster is unavailable ...".
     pub fn pause(&self) -> Option<&'static str> {
-        self.steps.iter().find_map(|step| self.pause_in(step))
+        self.steps.iter().find_map(|step| self.describe_downtime(step))
     }
 
-    fn pause_in(&self, step: &Step) -> Option<&'static str> {
+    fn describe_downtime(&self, step: &Step) -> Option<&'static str> {
         step.actions.iter().filter(|_| !step.costs.is_empty()).find_map(|action| match action {
             Action::StopMembers { .. } if !self.needs().rollback => Some("until you wake it"),
             Action::MoveIn { .. } => Some("for writes from the fence until the first member runs here"),

@@ -18,13 +18,13 @@ use crate::{
 
 /// Explains why an object's labels do not match this stack. Returns `None` if they match.
 pub fn others(found: &Object, stack: &str) -> Option<String> {
-    let none = |label: &str| Some(format!("it has no label `{label}`"));
+    let missing_label = |label: &str| Some(format!("it has no label `{label}`"));
     match (found.label(STACK_LABEL), found.label(MANAGED_BY)) {
         (Some(label), Some(manager)) if label == stack && manager == FIELD_MANAGER => None,
         (Some(label), _) if label != stack => Some(format!("it belongs to stack `{label}`")),
         (_, Some(manager)) if manager != FIELD_MANAGER => Some(format!("it is managed by `{manager}`")),
-        (None, _) => none(STACK_LABEL),
-        (Some(_), _) => none(MANAGED_BY),
+        (None, _) => missing_label(STACK_LABEL),
+        (Some(_), _) => missing_label(MANAGED_BY),
     }
 }
 
@@ -42,8 +42,8 @@ pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str
 /// labels and are selected by name, so only their owner references are checked.
 pub fn stays_because(object: &Object, stack: &str) -> Option<String> {
     let labelled = !matches!(object.key.kind, Kind::PersistentVolumeClaim | Kind::Namespace);
-    let alien = if labelled { others(object, stack) } else { None };
-    alien.or_else(|| Some(format!("it belongs to {}", owner(object)?)))
+    let label_mismatch = if labelled { others(object, stack) } else { None };
+    label_mismatch.or_else(|| Some(format!("it belongs to {}", owner(object)?)))
 }
 
 /// Returns the object's first owner reference, such as `Deployment/web`.

@@ -42,60 +42,60 @@ pub const OPERATIONS: &[Operation] = &[
         name: "replace",
         is_for_one_stack: true,
         waits_for_restore: true,
-        typed: |intent| values(&intent.replace),
-        recorded: |run| texts(run.replace.keys()),
-        describe: |run| listed("replace", texts(run.replace.keys())),
+        typed: |intent| flags_with_values(&intent.replace),
+        recorded: |run| to_strings(run.replace.keys()),
+        describe: |run| describe_with_names("replace", to_strings(run.replace.keys())),
     },
     Operation {
         name: "restart",
         is_for_one_stack: false,
         waits_for_restore: false,
-        typed: |intent| switch(intent.restart),
-        recorded: |run| when(!run.restart.is_empty(), ""),
-        describe: |run| listed("restart", texts(run.restart.keys())),
+        typed: |intent| boolean_flag(intent.restart),
+        recorded: |run| text_if(!run.restart.is_empty(), ""),
+        describe: |run| describe_with_names("restart", to_strings(run.restart.keys())),
     },
     Operation {
         name: "rotate_ca",
         is_for_one_stack: false,
         waits_for_restore: false,
-        typed: |intent| values(&intent.rotate),
-        recorded: |run| texts(run.rotate.keys()),
+        typed: |intent| flags_with_values(&intent.rotate),
+        recorded: |run| to_strings(run.rotate.keys()),
         describe: |run| run.rotate.keys().map(|side| format!("replace the {side} CA")).collect(),
     },
     Operation {
         name: "retire_ca",
         is_for_one_stack: false,
         waits_for_restore: true,
-        typed: |intent| values(when(intent.retire, "client")),
-        recorded: |run| when(run.retire.is_some(), "client"),
-        describe: |run| when(run.retire.is_some(), "retire the old client CA"),
+        typed: |intent| flags_with_values(text_if(intent.retire, "client")),
+        recorded: |run| text_if(run.retire.is_some(), "client"),
+        describe: |run| text_if(run.retire.is_some(), "retire the old client CA"),
     },
     Operation {
         name: "allow_new_certificates",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| switch(intent.allow_new_certificates),
-        recorded: |run| when(!run.reissue.is_empty(), ""),
+        typed: |intent| boolean_flag(intent.allow_new_certificates),
+        recorded: |run| text_if(!run.reissue.is_empty(), ""),
         describe: |run| run.reissue.iter().map(|side| format!("give up the lost {side} CA")).collect(),
     },
     Operation {
         name: "remove",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| values(&intent.remove),
-        recorded: |run| texts(&run.remove),
+        typed: |intent| flags_with_values(&intent.remove),
+        recorded: |run| to_strings(&run.remove),
         describe: |run| run.remove.iter().map(|id| format!("remove member {id}")).collect(),
     },
     Operation {
         name: "take",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| values(&intent.take),
-        recorded: |run| texts(&run.take),
+        typed: |intent| flags_with_values(&intent.take),
+        recorded: |run| to_strings(&run.take),
         describe: |run| {
             run.take
                 .iter()
-                .map(|one| format!("take {} from {}", inert(&one.field), inert(&one.manager)))
+                .map(|owned| format!("take {} from {}", inert(&owned.field), inert(&owned.manager)))
                 .collect()
         },
     },
@@ -103,40 +103,42 @@ pub const OPERATIONS: &[Operation] = &[
         name: "adopt",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| values(&intent.adopt),
-        recorded: |run| texts(run.adopt.iter().map(|one| Named::from(&one.object))),
-        describe: |run| run.adopt.iter().map(|one| format!("adopt {}", one.object)).collect(),
+        typed: |intent| flags_with_values(&intent.adopt),
+        recorded: |run| to_strings(run.adopt.iter().map(|adopted| Named::from(&adopted.object))),
+        describe: |run| run.adopt.iter().map(|adopted| format!("adopt {}", adopted.object)).collect(),
     },
     Operation {
         name: "adopt_restored",
         is_for_one_stack: false,
         waits_for_restore: false,
-        typed: |intent| switch(intent.adopt_restored),
-        recorded: |run| when(run.adopt.iter().any(|one| one.object.kind == Kind::PersistentVolumeClaim), ""),
+        typed: |intent| boolean_flag(intent.adopt_restored),
+        recorded: |run| {
+            text_if(run.adopt.iter().any(|adopted| adopted.object.kind == Kind::PersistentVolumeClaim), "")
+        },
         describe: |_| Vec::new(),
     },
     Operation {
         name: "maintain",
         is_for_one_stack: false,
         waits_for_restore: true,
-        typed: |intent| switch(intent.maintain),
-        recorded: |run| when(run.maintain, ""),
-        describe: |run| when(run.maintain, "compact and defragment the databases"),
+        typed: |intent| boolean_flag(intent.maintain),
+        recorded: |run| text_if(run.maintain, ""),
+        describe: |run| text_if(run.maintain, "compact and defragment the databases"),
     },
     Operation {
         name: "restore",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| match intent.restore.as_ref().and_then(Restore::origin).map(|one| one.typed()) {
+        typed: |intent| match intent.restore.as_ref().and_then(Restore::origin).map(|origin| origin.typed()) {
             Some((value, identity)) => vec![Typed { value: Some(value), identity }],
-            None => values(when(intent.restore == Some(Restore::Previous), "previous")),
+            None => flags_with_values(text_if(intent.restore == Some(Restore::Previous), "previous")),
         },
-        recorded: |run| match source(run) {
+        recorded: |run| match restore_source(run) {
             Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
-            None => texts(run.put_back.iter().map(|keys| keys.origin.typed().1)),
-            other => when(matches!(other, Some(Source::Folder(_))), "previous"),
+            None => to_strings(run.put_back.iter().map(|keys| keys.origin.typed().1)),
+            other => text_if(matches!(other, Some(Source::Folder(_))), "previous"),
         },
-        describe: |run| match source(run) {
+        describe: |run| match restore_source(run) {
             Some(Source::Snapshot { path, .. }) => vec![format!("restore {path}")],
             Some(Source::Folder(folder)) => vec![format!("use the data in folder {folder} again")],
             Some(Source::Survivors | Source::Cluster(_)) | None => Vec::new(),
@@ -146,9 +148,9 @@ pub const OPERATIONS: &[Operation] = &[
         name: "prefix",
         is_for_one_stack: true,
         waits_for_restore: true,
-        typed: |intent| values(&intent.prefix),
+        typed: |intent| flags_with_values(&intent.prefix),
         recorded: |run| {
-            texts(run.put_back.iter().map(|keys| &keys.prefix).filter(|prefix| !prefix.0.is_empty()))
+            to_strings(run.put_back.iter().map(|keys| &keys.prefix).filter(|prefix| !prefix.0.is_empty()))
         },
         describe: |run| {
             let words = |keys: &PutBack| {
@@ -161,35 +163,35 @@ pub const OPERATIONS: &[Operation] = &[
         name: "overwrite",
         is_for_one_stack: true,
         waits_for_restore: true,
-        typed: |intent| switch(intent.overwrite),
-        recorded: |run| when(overwrites(run), ""),
-        describe: |run| when(overwrites(run), "overwrite newer keys"),
+        typed: |intent| boolean_flag(intent.overwrite),
+        recorded: |run| text_if(overwrites(run), ""),
+        describe: |run| text_if(overwrites(run), "overwrite newer keys"),
     },
     Operation {
         name: "planned_at",
         is_for_one_stack: true,
         waits_for_restore: true,
-        typed: |intent| values(intent.planned_at),
-        recorded: |run| texts(run.put_back.iter().map(|keys| keys.planned_at)),
+        typed: |intent| flags_with_values(intent.planned_at),
+        recorded: |run| to_strings(run.put_back.iter().map(|keys| keys.planned_at)),
         describe: |_| Vec::new(),
     },
     Operation {
         name: "recover",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| switch(intent.restore == Some(Restore::Survivors)),
-        recorded: |run| when(source(run) == Some(&Source::Survivors), ""),
+        typed: |intent| boolean_flag(intent.restore == Some(Restore::Survivors)),
+        recorded: |run| text_if(restore_source(run) == Some(&Source::Survivors), ""),
         describe: |run| {
-            when(source(run) == Some(&Source::Survivors), "recover from the members that are left")
+            text_if(restore_source(run) == Some(&Source::Survivors), "recover from the members that are left")
         },
     },
     Operation {
         name: "move_in",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| switch(intent.restore == Some(Restore::Moved)),
-        recorded: |run| when(run.moves_in().is_some(), ""),
-        describe: |run| texts(run.moves_in().map(|id| format!("move cluster {id} in"))),
+        typed: |intent| boolean_flag(intent.restore == Some(Restore::Moved)),
+        recorded: |run| text_if(run.moves_in().is_some(), ""),
+        describe: |run| to_strings(run.moves_in().map(|id| format!("move cluster {id} in"))),
     },
 ];
 
@@ -238,17 +240,18 @@ impl Intent {
     /// match exactly, because any that are not repeated would be dropped.
     pub fn repeats(&self, run: &Intended) -> bool {
         let deletes_all = run.delete.keys().all(|key| self.delete.contains(&key.into()));
-        let ends_alike = !self.abandon || (self.end == run.end && deletes_all);
-        ends_alike
-            && OPERATIONS.iter().all(|one| {
-                let typed: BTreeSet<String> = (one.typed)(self).into_iter().map(|one| one.identity).collect();
-                let recorded: BTreeSet<String> = (one.recorded)(run).into_iter().collect();
+        let has_same_ending = !self.abandon || (self.end == run.end && deletes_all);
+        has_same_ending
+            && OPERATIONS.iter().all(|operation| {
+                let typed: BTreeSet<String> =
+                    (operation.typed)(self).into_iter().map(|flag| flag.identity).collect();
+                let recorded: BTreeSet<String> = (operation.recorded)(run).into_iter().collect();
                 if self.abandon { typed == recorded } else { typed.is_subset(&recorded) }
             })
     }
 }
 
-fn source(run: &Intended) -> Option<&Source> {
+fn restore_source(run: &Intended) -> Option<&Source> {
     run.restore.as_ref().map(|restored| &restored.source)
 }
 
@@ -256,24 +259,24 @@ fn overwrites(run: &Intended) -> bool {
     run.put_back.as_ref().is_some_and(|keys| keys.overwrite)
 }
 
-fn texts(all: impl IntoIterator<Item: ToString>) -> Vec<String> {
-    all.into_iter().map(|one| one.to_string()).collect()
+fn to_strings(all: impl IntoIterator<Item: ToString>) -> Vec<String> {
+    all.into_iter().map(|item| item.to_string()).collect()
 }
 
-fn values(all: impl IntoIterator<Item: ToString>) -> Vec<Typed> {
-    texts(all).into_iter().map(|text| Typed { value: Some(text.clone()), identity: text }).collect()
+fn flags_with_values(all: impl IntoIterator<Item: ToString>) -> Vec<Typed> {
+    to_strings(all).into_iter().map(|text| Typed { value: Some(text.clone()), identity: text }).collect()
 }
 
-fn switch(is_set: bool) -> Vec<Typed> {
-    when(is_set, "").into_iter().map(|identity| Typed { value: None, identity }).collect()
+fn boolean_flag(is_set: bool) -> Vec<Typed> {
+    text_if(is_set, "").into_iter().map(|identity| Typed { value: None, identity }).collect()
 }
 
-fn when(holds: bool, text: &str) -> Vec<String> {
-    texts(holds.then_some(text))
+fn text_if(condition: bool, text: &str) -> Vec<String> {
+    to_strings(condition.then_some(text))
 }
 
-fn listed(verb: &str, names: Vec<String>) -> Vec<String> {
-    when(!names.is_empty(), &format!("{verb} {}", names.join(", ")))
+fn describe_with_names(verb: &str, names: Vec<String>) -> Vec<String> {
+    text_if(!names.is_empty(), &format!("{verb} {}", names.join(", ")))
 }
 
 #[cfg(test)]
@@ -281,7 +284,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_field_of_an_intent_is_an_operation_or_known_not_to_be_one() {
+    fn operations_table_matches_the_fields_of_intent() {
         // Adding a field to `Intent` breaks this test until it is listed below. Operations go before the `;`.
         macro_rules! names {
             ($($operation:ident),*; $($other:ident),*) => {{
@@ -297,7 +300,7 @@ mod tests {
         // `--recover` and `--move-in` are values of `restore`.
         let rows = OPERATIONS
             .iter()
-            .map(|one| one.name.trim_end_matches("_ca"))
+            .map(|operation| operation.name.trim_end_matches("_ca"))
             .filter(|name| !["recover", "move_in"].contains(name));
         assert_eq!(fields, rows.collect());
     }

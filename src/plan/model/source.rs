@@ -64,33 +64,33 @@ pub struct Sides<'a> {
 /// Returns every field that differs, with the cause of each change.
 pub fn differences(sides: &Sides<'_>) -> Vec<FieldChange> {
     let Sides { before, after, .. } = sides;
-    let owners = LazyCell::new(|| (Owned::of(before), Owned::of(after)));
+    let owners = LazyCell::new(|| (FieldOwnership::of(before), FieldOwnership::of(after)));
     let found = change::differences(before, after).into_iter();
-    found.map(|one| sides.with_source(one, &owners)).collect()
+    found.map(|difference| sides.with_source(difference, &owners)).collect()
 }
 
 /// JSON pointers to an object's fields, grouped by whether this tool or another field manager owns them.
-struct Owned {
+struct FieldOwnership {
     ours: Vec<String>,
     others: Vec<String>,
 }
 
-impl Owned {
-    fn of(body: &Value) -> Owned {
+impl FieldOwnership {
+    fn of(body: &Value) -> FieldOwnership {
         let owners = field::owners(body);
         let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.manager == OURS);
-        let places = |owners: Vec<&field::Owner>| {
+        let pointers = |owners: Vec<&field::Owner>| {
             let leaves = owners.into_iter().flat_map(|owner| owner.leaves());
             leaves.filter_map(|path| path.pointer(body)).collect()
         };
-        Owned { ours: places(ours), others: places(others) }
+        FieldOwnership { ours: pointers(ours), others: pointers(others) }
     }
 }
 
 impl Sides<'_> {
-    fn with_source(&self, one: Difference, owners: &(Owned, Owned)) -> FieldChange {
-        let source = self.source(&one, owners);
-        let Difference { path, before, after } = one;
+    fn with_source(&self, difference: Difference, owners: &(FieldOwnership, FieldOwnership)) -> FieldChange {
+        let source = self.source(&difference, owners);
+        let Difference { path, before, after } = difference;
         FieldChange {
             path,
             before: before.map(|part| part.value),
@@ -99,26 +99,28 @@ impl Sides<'_> {
         }
     }
 
-    fn source(&self, one: &Difference, (before, after): &(Owned, Owned)) -> Source {
+    fn source(&self, difference: &Difference, (before, after): &(FieldOwnership, FieldOwnership)) -> Source {
         // A dry-run result always lists us as a field manager, so here `after` is only the apply body.
         if after.ours.is_empty() {
-            let theirs = |part: &Part| before.ours.is_empty() && has(&before.others, part);
-            let goes = one.after.is_none() && one.before.as_ref().is_some_and(theirs);
-            return if goes { Source::Other } else { Source::Stack };
+            let theirs = |part: &Part| before.ours.is_empty() && overlaps_owned_field(&before.others, part);
+            let removes_foreign_field =
+                difference.after.is_none() && difference.before.as_ref().is_some_and(theirs);
+            return if removes_foreign_field { Source::Other } else { Source::Stack };
         }
-        let (owned, part) = match (&one.after, &one.before) {
+        let (owned, part) = match (&difference.after, &difference.before) {
             (Some(part), _) => (after, part),
             (None, Some(part)) => (before, part),
             (None, None) => return Source::Stack,
         };
-        let was_ours = || one.before.as_ref().is_some_and(|part| has(&before.ours, part));
-        if has(&owned.ours, part) {
-            if self.is_sent(one) { Source::Stack } else { Source::Admission }
-        } else if has(&owned.others, part) {
+        let was_ours =
+            || difference.before.as_ref().is_some_and(|part| overlaps_owned_field(&before.ours, part));
+        if overlaps_owned_field(&owned.ours, part) {
+            if self.has_sent_value(difference) { Source::Stack } else { Source::Admission }
+        } else if overlaps_owned_field(&owned.others, part) {
             Source::Other
         } else if was_ours() {
             Source::Stack
-        } else if self.defaults.have(self.kind, self.side(one), part) {
+        } else if self.defaults.is_default(self.kind, self.body_with_field(difference), part) {
             Source::Default
         } else {
             Source::Admission
@@ -126,15 +128,15 @@ impl Sides<'_> {
     }
 
     /// Returns the version of the object that contains the field: `after`, unless the field is removed.
-    fn side(&self, one: &Difference) -> &Value {
-        if one.after.is_some() { self.after } else { self.before }
+    fn body_with_field(&self, difference: &Difference) -> &Value {
+        if difference.after.is_some() { self.after } else { self.before }
     }
 
     /// Returns true if a field that we own still has the value that we sent. A mutating webhook can change the
     /// value without taking ownership.
-    fn is_sent(&self, one: &Difference) -> bool {
-        let Some(after) = &one.after else { return true };
-        let sent = change::value_at(self.sent, &one.path);
+    fn has_sent_value(&self, difference: &Difference) -> bool {
+        let Some(after) = &difference.after else { return true };
+        let sent = change::value_at(self.sent, &difference.path);
         sent.is_none_or(|sent| {
             change::is_kept(&sent, &after.value) || Quantity::are_equal(&sent, &after.value)
         })
@@ -142,6 +144,6 @@ impl Sides<'_> {
 }
 
 /// Returns true if `owned` contains the field, one of its ancestors or one of its descendants.
-fn has(owned: &[String], part: &Part) -> bool {
-    owned.iter().any(|one| change::is_around(one, &part.pointer))
+fn overlaps_owned_field(owned: &[String], part: &Part) -> bool {
+    owned.iter().any(|pointer| change::is_around(pointer, &part.pointer))
 }
