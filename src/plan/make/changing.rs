@@ -41,7 +41,8 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     comparison.unread.extend(access.unread.iter().cloned());
     comparison.warnings.extend(access.warnings.iter().cloned());
     let foreign = request.foreign_fields(&mut comparison);
-    let (inputs, requested_snapshot) = (Inputs::of(given, &comparison, snapshot), snapshot);
+    let inputs = Inputs::of(given, &comparison, snapshot);
+    let requested_snapshot = snapshot;
     // Only the first of these stages saves a snapshot: adoption, upgrade, key restore, destructive membership
     // change.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));

@@ -42,7 +42,8 @@ pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent
     let Some(index) = plan.steps.iter().position(stops_all_members) else { return };
     let kept = pvcs_on_emptied_nodes(plan, &plan.steps[index], desired, live);
     let with_locality = |is_local| kept.iter().filter(|claim| claim.is_local == is_local).collect::<Vec<_>>();
-    let (local, unknown) = (with_locality(Some(true)), with_locality(None));
+    let local = with_locality(Some(true));
+    let unknown = with_locality(None);
     let in_bucket = is_saved_in_bucket(plan, desired, live, intent);
     if !kept.is_empty() {
         plan.checks.push(volume_check(live, &local, &unknown));
@@ -76,7 +77,8 @@ fn pvcs_on_emptied_nodes<'a>(
     desired: &Desired,
     live: &'a Live,
 ) -> Vec<KeptPvc<'a>> {
-    let (names, deleted) = (&desired.names, plan.needs().data_loss);
+    let names = &desired.names;
+    let deleted = plan.needs().data_loss;
     let kept_claim = |wait: &Wait| {
         let Wait::Gone { ordinal } = *wait else { return None };
         let node = live.pod(&names.member(ordinal))?.node.as_deref()?;

@@ -45,7 +45,8 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
         return None;
     }
     let gap = served::gap(desired, observed)?;
-    let (way_back, finish) = (Command::apply(gap.way_back?), Command::apply(Intent::default()));
+    let way_back = Command::apply(gap.way_back?);
+    let finish = Command::apply(Intent::default());
     Some(Blocked::because(
         Code::UnfinishedRestore,
         format!("`--abandon` cannot undo this restore, because the members already point at {}", gap.what),
@@ -103,10 +104,15 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
                     .or_else(|| requested_run.map(abandoned_run_warning)),
             );
             let is_down = ending == Ending::Release && observed.members == Members::NotRunning;
-            warnings.extend(is_down.then(|| "no member runs, and `release` starts none".to_owned()));
+            if is_down {
+                warnings.push("no member runs, and `release` starts none".to_owned());
+            }
             let keeps_data = plan.needs().data_loss.is_empty();
-            let gap = served::gap(desired, observed).filter(|_| keeps_data);
-            warnings.extend(gap.map(|gap| gap.of("the next start would serve")));
+            if let Some(gap) = served::gap(desired, observed)
+                && keeps_data
+            {
+                warnings.push(gap.of("the next start would serve"));
+            }
         }
     }
     plan.warnings.splice(..0, warnings);
@@ -122,7 +128,8 @@ fn describe_operations(run: &Run) -> Vec<String> {
 
 /// Warns that the plan discards `run`, and says how far the run got and what it was asked to do.
 fn abandoned_run_warning(run: &Run) -> String {
-    let (done, total) = (run.steps.done, run.steps.all);
+    let done = run.steps.done;
+    let total = run.steps.all;
     match describe_operations(run).join("; ") {
         requests if requests.is_empty() => format!(
             "`--abandon` undoes none of the {done} of {total} steps that the unfinished run has done: this plan follows \

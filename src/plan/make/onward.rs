@@ -27,7 +27,10 @@ use crate::{
 /// recreates an object.
 pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
     let Given { desired, observed, .. } = given;
-    let Some(last) = desired.onward.last().filter(|_| plan.is_applicable()) else { return };
+    let Some(last) = desired.onward.last() else { return };
+    if !plan.is_applicable() {
+        return;
+    }
     let keeps_members =
         plan.complete && plan.voters.before == plan.voters.after && plan.counts().recreate == 0;
     let Some(mut state) = state.filter(|state| keeps_members && state.sick.is_empty()) else {
@@ -42,7 +45,8 @@ pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State
     for version in &desired.onward {
         let wanted = settled_later(desired, *version, &observed.live);
         let inputs = Inputs::of(Given { desired: &wanted, ..given }, &Comparison::default(), snapshot);
-        let (old, upgrade) = (before.objects(), Upgrade::later(given, *version, &mut plan.warnings));
+        let old = before.objects();
+        let upgrade = Upgrade::later(given, *version, &mut plan.warnings);
         let changed: Vec<&Object> =
             wanted.objects().into_iter().filter(|object| !old.contains(object)).collect();
         let applied =
@@ -50,7 +54,10 @@ pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State
         let keys = Vec::from_iter(changed.iter().map(|object| object.key.to_string())).join(", ");
         let actions =
             [Action::RecordVersion { version: version.to_string() }].into_iter().chain(applied).collect();
-        let mut steps = Vec::from_iter((snapshot != Snapshot::Skipped).then(Step::snapshot));
+        let mut steps = Vec::new();
+        if snapshot != Snapshot::Skipped {
+            steps.push(Step::snapshot());
+        }
         steps.push(
             Step::new(format!("apply {keys} with etcd {version}"), actions)
                 .requires([Precondition::VotersHealthy]),

@@ -109,7 +109,9 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
 fn compare_in_scope(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison {
     let Given { desired, observed, now, .. } = given;
     let mut leaves = due_leaves(desired, &observed.live, now);
-    leaves.retain(|_, _| scope.has(Repair::Certificates));
+    if !scope.has(Repair::Certificates) {
+        leaves.clear();
+    }
     let member_objects = [desired.names.stateful_set(), desired.names.bootstrap()];
     let mut keys: Vec<ObjectKey> = leaves.keys().copied().cloned().collect();
     if scope.is_about_members() {
@@ -200,8 +202,11 @@ fn plan_members(
         require_still_down(given, step);
         annotate_learner_pvc(inputs, scope, step);
     }
-    (plan.steps, plan.checks, plan.voters, plan.can_lose, plan.complete) =
-        (steps, checks, voters, can_lose, complete);
+    plan.steps = steps;
+    plan.checks = checks;
+    plan.voters = voters;
+    plan.can_lose = can_lose;
+    plan.complete = complete;
 }
 
 /// Returns the ordinals whose PVCs hold no data, so that new members can reuse them.
@@ -252,9 +257,12 @@ fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     let mark = |action: &Action| {
         let Action::RemoveMember { name, .. } = action else { return None };
         let known = inputs.roster.at(inputs.desired.names.ordinal_named(name)?)?;
-        known.has_started().then_some(())?;
+        if !known.has_started() {
+            return None;
+        }
         let claim = known.claim.filter(|claim| claim.cluster_id.is_none() && known.record.is_none())?;
-        let (object, expects) = (bare_claim(inputs, known.ordinal), Expects::Uid(claim.uid.clone()));
+        let object = bare_claim(inputs, known.ordinal);
+        let expects = Expects::Uid(claim.uid.clone());
         Some(Action::Apply { object, expects, fill: vec![Fill::ClusterId], take: Vec::new() })
     };
     if scope.has(Repair::Sizes)

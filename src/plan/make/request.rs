@@ -97,7 +97,9 @@ impl<'a> Request<'a> {
         // A journal copied from another namespace does not block a restore, which starts a new cluster and records
         // only this namespace.
         let is_restoring = restore::pending(desired, live, intended).is_some();
-        comparison.blocked.extend(inventory::foreign(desired, live).filter(|_| !is_restoring));
+        if !is_restoring {
+            comparison.blocked.extend(inventory::foreign(desired, live));
+        }
         comparison.warnings.extend(inventory::ignored(desired, live));
         let help = "install the Prometheus operator, and apply again to create it";
         let unknown = |kind| format!("Kubernetes does not know the kind {kind}: {help}");

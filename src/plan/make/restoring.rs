@@ -54,10 +54,13 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     comparison.warnings.extend(move_in::warnings(given));
     arriving_users::check(given, &mut comparison.warnings, &mut comparison.blocked);
     let recreate = comparison.recreated.contains_key(&desired.names.stateful_set());
-    let state = build_restore_state(given, restored, delivery, snapshot, recreate);
-    let state =
-        state.and_then(|state| restore::lacks_room(given, intent).map_or(Ok(state), |why| Err(vec![why])));
-    let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
+    let state = match build_restore_state(given, restored, delivery, snapshot, recreate) {
+        Err(reasons) => MemberState::Blocked(reasons),
+        Ok(state) => match restore::lacks_room(given, intent) {
+            Some(reason) => MemberState::Blocked(vec![reason]),
+            None => MemberState::Known(Box::new(state)),
+        },
+    };
     let (mut members, findings) = plan_membership(given, intent, &state, &inputs, &comparison);
     // The restore stops a working cluster, so the members needed to end the outage must be schedulable. Returning
     // to an earlier data directory needs all members. Other restores only need the first.
@@ -98,7 +101,7 @@ fn plan_membership(
         // `--move-in` has its own check, which compares the CA with the source cluster's.
         (has_new_authority && given.desired.uses_tls() && given.intended.moves_in().is_none())
             .then(|| lost_authority::what_clients_need(given.desired)),
-        restore::room_needed(given, intent).filter(|_| state.known().is_some()),
+        if state.known().is_some() { restore::room_needed(given, intent) } else { None },
         draft.to_revert(),
         restore::warning(
             given,
@@ -148,7 +151,9 @@ fn build_restore_state(
     }
     let Remains { answering, volumes, stops_first } =
         restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|reason| vec![reason])?;
-    if let Some(reason) = block_if_snapshot_impossible(given).filter(|_| snapshot.is_owed()) {
+    if let Some(reason) = block_if_snapshot_impossible(given)
+        && snapshot.is_owed()
+    {
         return Err(vec![reason]);
     }
     let mut to_delete = restore::too_small(given, recreate);
@@ -186,7 +191,11 @@ fn block_if_snapshot_impossible(Given { desired, observed, roster, .. }: Given<'
             "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
         ));
     }
-    let serves = roster.reading.filter(|_| roster.has_quorum())?.membership.cluster_id;
+    let reading = roster.reading?;
+    if !roster.has_quorum() {
+        return None;
+    }
+    let serves = reading.membership.cluster_id;
     let recorded = recorded_cluster(desired, &observed.live).ok()??;
     (serves != recorded).then(|| {
         Blocked::because(

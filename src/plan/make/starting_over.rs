@@ -58,10 +58,8 @@ pub fn requested_recovery(
     if !desired.names.data_in_pods || intent.scope.is_some() {
         return None;
     }
-    let (run, roster) = (
-        intent.unfinished_run(&observed.live).map(|run| &run.intended),
-        Roster::of(&desired.names, observed),
-    );
+    let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
+    let roster = Roster::of(&desired.names, observed);
     let is_lost = || {
         !roster.has_quorum()
             && may_discard_cluster(Given::new(desired, observed, &roster, &Intended::default(), now))
@@ -90,7 +88,8 @@ pub fn requested_recovery(
 
 /// Plans a new stack with the keys from `source`, and prepends the steps that save and remove the old cluster.
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Source, now: Timestamp) -> Plan {
-    let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
+    let live = &observed.live;
+    let roster = &Roster::of(&desired.names, observed);
     let emptied = state_without_old_cluster(desired, observed);
     let restore = Some(match source.clone() {
         Source::Snapshot { sha256, path, contents } => Restore::Snapshot { path, sha256, bytes: 0, contents },
@@ -104,13 +103,11 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Sou
     plan.saved = run.and_then(|run| run.snapshot.clone());
     let given = Given::new(desired, observed, roster, &plan.intended, now);
     let saved = plan.saved.as_ref().map(|saved| saved.revision);
-    let (refusal, first) = (
-        block_unsafe_recovery(given).or_else(|| block_if_survivors_unsuitable(given, saved)),
-        teardown_steps(given, saved),
-    );
+    let refusal = block_unsafe_recovery(given).or_else(|| block_if_survivors_unsuitable(given, saved));
+    let teardown = teardown_steps(given, saved);
     plan.warnings.extend(way_back::warnings(given));
     plan.blocked.extend(refusal);
-    plan.steps.splice(..0, first);
+    plan.steps.splice(..0, teardown);
     plan.warnings.push(KEYS_ONLY_WARNING.to_owned());
     plan.warnings.extend(evidence::warnings(roster));
     plan.etcd = cluster_health::summary(desired, observed, roster, given.now);
@@ -135,9 +132,11 @@ fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed
         emptied.proposals.remove(&key);
         live.objects.insert(key, Lookup::Absent);
     }
-    (live.pods, live.claims) =
-        (live.pods.clone().map(|_| Vec::new()), live.claims.clone().map(|_| Vec::new()));
-    (live.keys, live.evidence, live.snapshots) = Default::default();
+    live.pods = live.pods.clone().map(|_| Vec::new());
+    live.claims = live.claims.clone().map(|_| Vec::new());
+    live.keys = None;
+    live.evidence = Default::default();
+    live.snapshots = Default::default();
     // The old pods still count against the observed quotas, so the new pods are not checked against those quotas.
     live.quotas = Lookup::Found(Vec::new());
     live.journal = live.journal.clone().map(|journal| Journal { run: None, ..journal.without_cluster() });
@@ -179,7 +178,9 @@ fn block_if_survivors_unsuitable(
     given @ Given { roster, intended, .. }: Given<'_>,
     saved: Option<i64>,
 ) -> Option<Blocked> {
-    intended.restore.as_ref().filter(|restored| restored.is_recovery())?;
+    if !intended.restore.as_ref()?.is_recovery() {
+        return None;
+    }
     let answers = roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter);
     let Some(newest_revision) = answers.map(|status| status.revision).chain(saved).max() else {
         let reason = "no member answers, and the data in their pods cannot be read in any other way";
@@ -206,7 +207,8 @@ fn teardown_steps(
     given @ Given { desired, observed, roster, intended, .. }: Given<'_>,
     saved: Option<i64>,
 ) -> Vec<Step> {
-    let (live, names) = (&observed.live, &desired.names);
+    let live = &observed.live;
+    let names = &desired.names;
     let members =
         |ordinals: &[usize]| ordinals.iter().map(|ordinal| names.member(*ordinal)).collect::<Vec<_>>();
     let delete =

@@ -96,7 +96,8 @@ impl Blocked {
 
     /// Creates a reason to block a plan, with a diagnostic code and a help text.
     pub fn new(code: &str, reason: String, help: impl Into<String>) -> Self {
-        let (code, help) = (code.to_owned(), Some(help.into()));
+        let code = code.to_owned();
+        let help = Some(help.into());
         Blocked { code, reason, facts: Vec::new(), help, key: None, contested: None }
     }
 

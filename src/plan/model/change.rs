@@ -26,9 +26,9 @@ pub fn stable(body: &Value) -> Value {
         object.remove("status");
     }
     if let Some(metadata) = body.get_mut("metadata").and_then(Value::as_object_mut) {
-        SERVER_METADATA.iter().for_each(|field| {
-            metadata.remove(*field);
-        });
+        for field in SERVER_METADATA {
+            metadata.remove(field);
+        }
     }
     body
 }
@@ -86,7 +86,8 @@ pub fn value_at(body: &Value, path: &str) -> Option<Value> {
 /// item is represented by its merge key, as in `{"name": "etcd"}`, so it still matches if the list is reordered.
 pub fn keys(body: &Value, path: &str) -> Option<Vec<Value>> {
     let mut part = Part { pointer: String::new(), value: body.clone() };
-    let (mut at, mut keys) = (String::new(), Vec::new());
+    let mut at = String::new();
+    let mut keys = Vec::new();
     while at != path {
         let (name, inner) = child_parts(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
         let last = inner.pointer.rsplit('/').next()?.replace("~1", "/").replace("~0", "~");
@@ -94,7 +95,8 @@ pub fn keys(body: &Value, path: &str) -> Option<Vec<Value>> {
             Value::Array(items) => item_selector(items.get(last.parse::<usize>().ok()?)?)?,
             _ => json!(last),
         });
-        (at, part) = (name, inner);
+        at = name;
+        part = inner;
     }
     Some(keys)
 }
@@ -135,7 +137,8 @@ fn first_mismatch(path: &str, owned: &Value, stored: &Value) -> Option<String> {
 
 fn collect_differences(path: &str, before: Option<Part>, after: Option<Part>, found: &mut Vec<Difference>) {
     let is_set = |part: &Part| !part.value.is_null();
-    let (before, after) = (before.filter(is_set), after.filter(is_set));
+    let before = before.filter(is_set);
+    let after = after.filter(is_set);
     if before.as_ref().map(|part| &part.value) == after.as_ref().map(|part| &part.value) {
         return;
     }

@@ -48,8 +48,17 @@ impl<'a> Given<'a> {
         intended: &'a Intended,
         now: Timestamp,
     ) -> Self {
-        let (removals, bootstrapped, recorded, restore) = (&[], false, None, None);
-        Given { desired, observed, roster, intended, removals, bootstrapped, recorded, restore, now }
+        Given {
+            desired,
+            observed,
+            roster,
+            intended,
+            removals: &[],
+            bootstrapped: false,
+            recorded: None,
+            restore: None,
+            now,
+        }
     }
 
     /// Returns the ordinals of the members for which `test` is true.

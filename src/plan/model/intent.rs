@@ -139,12 +139,16 @@ impl Intent {
     pub(crate) fn pin(&mut self, planned: &Intended) {
         let keys =
             self.restore.as_ref().and(planned.put_back.as_ref()).filter(|keys| keys.cluster_id.is_some());
-        (self.planned_at, self.show_keys) = (self.planned_at.or(keys.map(|keys| keys.planned_at)), false);
+        self.planned_at = self.planned_at.or(keys.map(|keys| keys.planned_at));
+        self.show_keys = false;
     }
 
     /// Returns the interrupted run to resume. Returns `None` if there is none, or with `--abandon`.
     pub fn unfinished_run<'a>(&self, live: &'a Live) -> Option<&'a Run> {
-        live.journal.found().and_then(Journal::unfinished).filter(|_| !self.abandon)
+        if self.abandon {
+            return None;
+        }
+        live.journal.found().and_then(Journal::unfinished)
     }
 }
 

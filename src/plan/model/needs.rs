@@ -208,7 +208,10 @@ impl Plan {
     }
 
     fn describe_downtime(&self, step: &Step) -> Option<&'static str> {
-        step.actions.iter().filter(|_| !step.costs.is_empty()).find_map(|action| match action {
+        if step.costs.is_empty() {
+            return None;
+        }
+        step.actions.iter().find_map(|action| match action {
             Action::StopMembers { .. } if !self.needs().rollback => Some("until you wake it"),
             Action::MoveIn { .. } => Some("for writes from the fence until the first member runs here"),
             Action::Defragment { .. } => Some("while a member is being defragmented"),
