@@ -17,18 +17,18 @@ pub use condition::{Precondition, Wait};
 /// One step of a plan.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Step {
-    /// An instruction for people: `promote orders-1 once it has caught up`.
+    /// A description of the step, such as `promote orders-1 once it has caught up`.
     pub title: String,
     /// What to do, in order. Each action can be repeated safely.
     pub actions: Vec<Action>,
-    /// What must hold when the step begins.
+    /// The preconditions that are checked before the step starts.
     pub before: Vec<Precondition>,
-    /// What must hold for the step to be done.
+    /// The conditions to wait for after the actions.
     pub after: Vec<Wait>,
-    /// The voters after the step, if it affects them. For a restart, `can_lose` applies
+    /// The voter counts after the step, if it affects voters. For a restart, `can_lose` applies
     /// while the member is down.
     pub tally: Option<Tally>,
-    /// What the step costs.
+    /// The step's impact, such as downtime or data loss.
     pub costs: Vec<Cost>,
 }
 
@@ -70,25 +70,25 @@ impl Step {
     }
 }
 
-/// What a step costs the users of the cluster.
+/// The impact of a step on the cluster's users.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "cost")]
 pub enum Cost {
     /// This member restarts.
     Restart {
-        /// Its name.
+        /// The member's name.
         member: String,
     },
     /// The cluster is unavailable while this member restarts.
     Downtime {
-        /// Its name.
+        /// The member's name.
         member: String,
     },
-    /// Clients go back to older data. What was written since is set aside.
+    /// The cluster is rolled back to older data, so clients no longer see later writes.
     Rollback,
-    /// This claim and its data are deleted.
+    /// This PVC and its data are deleted.
     DataLoss {
-        /// The claim's name.
+        /// The PVC's name.
         claim: String,
     },
     /// This object is deleted and cannot be recreated as it was.
@@ -96,23 +96,23 @@ pub enum Cost {
         /// The object.
         object: Named,
     },
-    /// This claim is kept, but its volume is lost if an autoscaler removes the node that the step empties.
+    /// This PVC is kept, but its volume is lost if an autoscaler removes the node that the step empties.
     EmptiedNode {
-        /// The claim's name.
+        /// The PVC's name.
         claim: String,
-        /// Whether a snapshot is in a bucket by then. If not, the risk needs an allowance.
+        /// Whether a snapshot is saved to a bucket first. If not, the risk needs an allowance.
         in_bucket: bool,
     },
 }
 
-/// Voters after a step.
+/// The voter counts after a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Tally {
-    /// How many vote.
+    /// The number of voters.
     pub voters: usize,
-    /// How many must agree.
+    /// The number of voters that form a quorum.
     pub quorum: usize,
-    /// How many can fail without losing the quorum.
+    /// The number of voters that can fail without losing the quorum.
     pub can_lose: usize,
 }
 

@@ -70,7 +70,7 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
             let undo = served::gap(desired, observed).map_or(abandon, |gap| gap.way_back);
             let undo = undo.map(|intent| format!(", or undo it with {}", Command::apply(intent)));
             (
-                "a restore is unfinished, and the cluster is not seen to serve".to_owned(),
+                "a restore is unfinished, and the cluster does not appear to be serving clients".to_owned(),
                 format!("finish it with {}{}", Command::apply(Intent::default()), undo.unwrap_or_default()),
             )
         }
@@ -105,7 +105,7 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
             );
             let is_down = ending == Ending::Release && observed.members == Members::NotRunning;
             if is_down {
-                warnings.push("no member runs, and `release` starts none".to_owned());
+                warnings.push("no member runs, and `release` will leave the cluster stopped".to_owned());
             }
             let keeps_data = plan.needs().data_loss.is_empty();
             if let Some(gap) = served::gap(desired, observed)
@@ -118,8 +118,8 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
     plan.warnings.splice(..0, warnings);
 }
 
-const NOTHING_TO_ABANDON: &str = "`--abandon` has nothing to give up: no unfinished run is recorded here. It lifts no \
-                                  fence either, and the plan is the same as without it";
+const NOTHING_TO_ABANDON: &str = "`--abandon` has nothing to give up: no unfinished run is recorded here. It does not \
+                                  unblock writes to the source of a move, and has no effect on this plan";
 
 /// Describes each one-time operation that `run` was asked to perform.
 fn describe_operations(run: &Run) -> Vec<String> {
@@ -132,8 +132,8 @@ fn abandoned_run_warning(run: &Run) -> String {
     let total = run.steps.all;
     match describe_operations(run).join("; ") {
         requests if requests.is_empty() => format!(
-            "`--abandon` undoes none of the {done} of {total} steps that the unfinished run has done: this plan follows \
-             the stack file"
+            "the unfinished run completed {done} of {total} steps, and `--abandon` does not undo them: this plan \
+             follows the stack file"
         ),
         requests => {
             format!(

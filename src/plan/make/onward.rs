@@ -35,9 +35,10 @@ pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State
         plan.complete && plan.voters.before == plan.voters.after && plan.counts().recreate == 0;
     let Some(mut state) = state.filter(|state| keeps_members && state.sick.is_empty()) else {
         let reason = format!(
-            "an upgrade over several minor versions to {last} needs healthy members, and a plan that does not change them"
+            "an upgrade over several minor versions to {last} needs healthy members, and cannot be combined with \
+             other changes to the members"
         );
-        let help = "make the other change first, with `cluster.version` at what the members run";
+        let help = "make the other change first, with `cluster.version` set to the running version";
         return plan.blocked.push(Blocked::because(Code::Upgrade, reason, help).about("cluster.version"));
     };
     state.rollout.outdated = state.members.keys().copied().collect();
@@ -79,7 +80,7 @@ pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State
     let images =
         Vec::from_iter([&desired.stack.version].into_iter().chain(&desired.onward).map(image)).join(", ");
     plan.warnings.push(format!(
-        "etcd reaches {last} one release at a time, and every member restarts for each of these images: {images}. \
-         The changes above only show the first"
+        "etcd is upgraded to {last} one release at a time, and every member restarts for each of these images: {images}. \
+         The changes above only show the first image"
     ));
 }

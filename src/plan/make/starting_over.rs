@@ -115,8 +115,8 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Sou
     plan.sealed(desired, observed)
 }
 
-const KEYS_ONLY_WARNING: &str = "only keys come back, at most 256 MiB of them: no leases, and no users but those of the stack \
-                            file. The snapshot has those too, and can also be restored into a stack with volumes";
+const KEYS_ONLY_WARNING: &str = "only keys are recovered, up to 256 MiB. Leases are lost, as are users that are not \
+                                 in the stack file. To keep those, restore the snapshot into a stack with volumes";
 
 /// Returns the objects to recreate. Deleting the client Service keeps clients out while the new cluster is empty.
 fn recreated_objects(desired: &Desired) -> [ObjectKey; 3] {

@@ -28,7 +28,7 @@ pub fn of_platform(code: Code, reason: &str, message: &str) -> Option<Blocked> {
     } else if mentions("Autopilot minimum") && mentions("cpu requests") {
         (
             "resources.requests",
-            "GKE Autopilot needs more CPU for pods that are kept apart: set `requests.cpu = \"500m\"` under \
+            "GKE Autopilot needs more CPU for pods with anti-affinity: set `requests.cpu = \"500m\"` under \
              `[resources]`, or more if the message says so",
         )
     } else {

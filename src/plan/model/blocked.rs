@@ -62,12 +62,12 @@ pub struct Contested {
     pub meaning: Option<String>,
 }
 
-/// One fact about a reason.
+/// A labelled detail about why a plan is blocked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Fact {
-    /// What it is, in a word or two.
+    /// A short label for the detail.
     pub label: String,
-    /// The fact, in words.
+    /// The text of the detail.
     pub text: String,
 }
 

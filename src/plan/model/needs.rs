@@ -11,20 +11,19 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-/// What must be allowed by name, because it cannot be undone or makes the cluster
-/// unavailable.
+/// The effects that need an explicit allowance, because they are irreversible or cause downtime.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Needs {
-    /// Claims whose data is deleted.
+    /// PVCs whose data is deleted.
     pub data_loss: BTreeSet<String>,
     /// Objects that are deleted and cannot be created again as they are.
     pub delete: BTreeSet<Named>,
     /// Members whose restart makes the cluster unavailable.
     pub downtime: BTreeSet<String>,
-    /// Whether clients go back to older data.
+    /// Whether the cluster is rolled back to older data.
     #[serde(default)]
     pub rollback: bool,
-    /// Claims whose data is lost if an autoscaler removes their nodes. They need the same allowance as
+    /// PVCs whose data is lost if an autoscaler removes their nodes. They need the same allowance as
     /// those in `data_loss`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub at_risk: BTreeSet<String>,

@@ -33,17 +33,17 @@ pub struct FieldChange {
     pub source: Source,
 }
 
-/// Who caused a difference.
+/// The cause of a change to a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Source {
-    /// The stack file asks for it.
+    /// The stack file requests the change.
     Stack,
-    /// The API server fills it in, on every cluster of its version.
+    /// The value is an API server default in this Kubernetes version.
     Default,
-    /// The cluster's policies and webhooks set it.
+    /// An admission policy or webhook sets the value.
     Admission,
-    /// It belongs to another manager.
+    /// Another field manager owns the field.
     Other,
 }
 

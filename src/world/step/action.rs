@@ -29,23 +29,22 @@ pub enum Action {
         /// The namespace.
         object: Object,
     },
-    /// Issues a certificate and stores it in a Secret, with its key and the authorities to
-    /// trust.
+    /// Issues a certificate and stores it in a Secret, with its private key and the CAs to trust.
     Issue {
         /// The Secret without values.
         object: Object,
-        /// The certificate.
+        /// The certificate to issue.
         request: Request,
-        /// The authority that signs it. For an authority, the one that it is a copy of, or
-        /// `None` if it signs itself.
+        /// The Secret of the signing CA. When issuing a CA, this is the Secret to copy it from, or null if it is
+        /// self-signed.
         authority: Option<ObjectKey>,
-        /// What is written.
+        /// Which parts of the Secret to write.
         writes: Writes,
-        /// Why it is issued now.
+        /// Why the certificate is issued.
         reason: IssueReason,
         /// The state that the Secret is expected to be in.
         expects: Expects,
-        /// Fields to take from other managers, as requested.
+        /// Fields that the user asked to take from other field managers.
         #[serde(default)]
         take: Vec<Conflict>,
     },
@@ -57,41 +56,40 @@ pub enum Action {
         expects: Expects,
         /// Values that are only known when the action runs.
         fill: Vec<Fill>,
-        /// Fields to take from other managers, as requested. The apply is only forced if
-        /// a dry-run just before it conflicts in these fields and no others.
+        /// Fields that the user asked to take from other field managers. The apply is only forced if a fresh dry
+        /// run finds conflicts in these fields and no others.
         take: Vec<Conflict>,
     },
-    /// Does one part of a move.
+    /// Performs one stage of `--move-in`, which copies another etcd cluster into this stack.
     MoveIn {
-        /// Which one.
+        /// The stage to perform.
         part: MovePart,
         /// The cluster ID of the source.
         source: Id,
-        /// The first member's claim.
+        /// The first member's PVC.
         claim: Object,
-        /// The pod that restores the source there.
+        /// The pod that restores the source cluster's data onto the PVC.
         pod: Object,
     },
-    /// Records that members are meant to run this version from now on.
+    /// Records in the journal which etcd version the members should run from now on.
     RecordVersion {
-        /// The next one of an upgrade over several.
+        /// The next version in a multi-version upgrade.
         version: String,
     },
-    /// Lifts the fence of a move that is given up.
+    /// Lets the source cluster accept writes again after `--move-in` is abandoned.
     GiveSourceBack,
-    /// Writes the Secret that an application mounts, unless it has data of others by then.
+    /// Writes the Secret that an application mounts, unless someone else has put data in it.
     Bind {
         /// The Secret, and where its values come from.
         binding: Binding,
-        /// What is written.
+        /// Which parts of the Secret to write.
         binds: Binds,
     },
-    /// Adopts an object that another tool made: ownership of its fields is transferred to
-    /// us, and no value changes.
+    /// Adopts an object that another tool created, by taking ownership of its fields. No values change.
     Adopt {
         /// The full body of the apply that follows.
         object: Object,
-        /// Its uid when the plan was made. If recreated since, it is not adopted.
+        /// The object's UID when the plan was made. An object with a different UID is not adopted.
         uid: String,
         /// The managers whose fields are transferred, and those fields. The step fails if
         /// any other manager has set one of our fields since.
@@ -101,283 +99,280 @@ pub enum Action {
     RemoveField {
         /// The object.
         key: ObjectKey,
-        /// Its uid when the plan was made. If recreated since, it is left alone.
+        /// The object's UID when the plan was made. An object with a different UID is left alone.
         uid: String,
-        /// The field, as the server shows it in a conflict.
+        /// The field's path, as the API server prints it in a conflict.
         field: String,
-        /// All managers that set it. The step fails if another one has set it since.
+        /// The field's managers. The step fails if another manager has set the field since the plan was made.
         managers: BTreeSet<String>,
     },
     /// Records in the journal a cluster that another tool runs. From now on, it belongs to
     /// this stack.
     AdoptCluster {
-        /// Its ID.
+        /// The cluster ID.
         cluster_id: Id,
     },
-    /// Sets a Helm release aside: Helm no longer finds it, and so cannot delete what this
-    /// stack has adopted.
+    /// Hides a release from Helm, so that Helm cannot delete the objects that this stack has adopted.
     SetAside {
-        /// The namespace that it is stored in.
+        /// The namespace of the Helm release.
         namespace: String,
-        /// Its name.
+        /// The name of the Helm release.
         release: String,
     },
-    /// Removes etcd's objects from the manifest of every revision of a Helm release that has other
-    /// programs too. Helm then neither changes nor deletes them, whichever revision it goes to.
+    /// Removes etcd's objects from every revision of a Helm release that also deploys other applications. Later
+    /// Helm upgrades and rollbacks then leave those objects alone.
     TakeOutOfRelease {
-        /// The namespace that it is stored in.
+        /// The namespace of the Helm release.
         namespace: String,
-        /// Its name.
+        /// The name of the Helm release.
         release: String,
         /// The objects in the stack's namespace, each as `Kind/name`.
         objects: BTreeSet<String>,
     },
-    /// Disarms the stop hook of a pod that another tool created, so that its member stays
-    /// in the cluster when the pod stops.
+    /// Disables the preStop hook of a pod that another tool created, so that its member stays in the cluster when
+    /// the pod stops.
     DisarmStopHook {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its name.
+        /// The member's name.
         name: String,
     },
-    /// Records in the journal that the bootstrap begins. From now on, the claim of
+    /// Records in the journal that the bootstrap begins. From now on, the PVC of
     /// ordinal 0 may contain data.
     BeginFounding,
-    /// Records in the journal the ID of the cluster that ordinal 0 bootstrapped, and the
-    /// claim of that member. From now on, the cluster can never be bootstrapped again. A
-    /// NOSPACE alarm that came with a snapshot is cleared first.
+    /// Records the new cluster's ID and the first member's PVC in the journal, which prevents a second bootstrap.
+    /// First clears any NOSPACE alarm inherited from a snapshot.
     RecordCluster,
     /// Adds a member to etcd as a learner, unless it is already listed.
     AddLearner {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its name, for display: etcd learns it from the member itself.
+        /// The member's name. This is only for display, because etcd learns the name from the member itself.
         name: String,
-        /// Its peer URL.
+        /// The member's peer URL.
         peer_url: String,
     },
-    /// Promotes a learner to a voter, once it is shown to be connected and caught up.
+    /// Promotes a learner to a voter once it is connected and has caught up.
     Promote {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its name.
+        /// The member's name.
         name: String,
-        /// Its peer URL.
+        /// The member's peer URL.
         peer_url: String,
     },
     /// Saves a snapshot, in the stack's bucket or on the machine that runs the apply, and verifies
     /// it. It is taken from a healthy follower, if there is one.
     Snapshot,
-    /// Saves a snapshot of each of these members, which are the only voters that answer in a cluster
-    /// without a quorum, and records the newest one in the journal. A recovery restores that one.
+    /// Saves a snapshot of each voter that still responds in a cluster without a quorum. The newest snapshot is
+    /// recorded in the journal for the recovery to restore.
     SaveSurvivors {
-        /// Ordinals.
+        /// The members' ordinals.
         ordinals: Vec<usize>,
     },
-    /// Restores and reads a copy of the database on each of these volumes, which stay as they are.
-    /// Saves the newest one as a snapshot, which a recovery then restores. Fails if none is usable, or
-    /// if an existing snapshot has more writes.
+    /// Reads a copy of the database on each volume, without changing the original, and saves the newest as a
+    /// snapshot for the recovery to restore. Fails if no database is usable, or if an existing snapshot has more
+    /// writes.
     ReadVolumes {
-        /// The pod that reads each, by the name of its member.
+        /// The pod that reads each volume, by member name.
         pods: BTreeMap<String, Object>,
-        /// Whether a snapshot of a surviving member was saved, which a volume has to be newer than.
+        /// Whether a surviving member's snapshot was saved first. If so, a volume is only used if its data is
+        /// newer.
         after_survivors: bool,
         /// The cluster's newest snapshot.
         newest: Option<NewestSnapshot>,
     },
-    /// Removes a member from etcd. If it leads, leadership is first transferred to the
-    /// first member of `hand_over` that is healthy. If etcd no longer lists the peer URL,
-    /// only the alarms that the member raised are cleared.
+    /// Removes a member from etcd. If the member is the leader, leadership is first transferred to the first
+    /// healthy member in `hand_over`. If etcd no longer lists the peer URL, only the member's alarms are cleared.
     RemoveMember {
-        /// Its name, or its peer URL if it has none.
+        /// The member's name, or its peer URL if it has no name.
         name: String,
-        /// Its peer URL.
+        /// The member's peer URL.
         peer_url: String,
-        /// Its ID when the plan was made. Another member at this peer URL is not removed.
-        /// `None` if etcd no longer listed the peer URL.
+        /// The member's ID when the plan was made, or null if etcd no longer listed the peer URL. A member with a
+        /// different ID is not removed.
         id: Option<Id>,
-        /// Ordinals of possible new leaders, the best one first.
+        /// Ordinals of possible new leaders, in order of preference.
         hand_over: Vec<usize>,
     },
-    /// Sets and removes labels and annotations on the claim with this uid.
+    /// Sets and removes labels and annotations on the PVC with this UID.
     LabelClaim {
-        /// The claim.
+        /// The PVC.
         key: ObjectKey,
-        /// Its uid when the plan was made.
+        /// The PVC's UID when the plan was made.
         uid: String,
-        /// The merge patch for its `metadata`.
+        /// The merge patch for the PVC's `metadata`.
         patch: serde_json::Value,
     },
-    /// Deletes the cluster from the journal, once its members and their data are gone. The snapshot that this
-    /// run restores becomes the origin of the keys to put back.
+    /// Removes the cluster from the journal once its members and their data are gone. The keys in this run's
+    /// snapshot will be written to a new cluster.
     ForgetCluster,
     /// Deletes a removed member's entry from the journal.
     ForgetMember {
-        /// Its name.
+        /// The member's name.
         name: String,
     },
-    /// Deletes the claim with this uid, and its data with it.
+    /// Deletes the PVC with this UID, and its data with it.
     DeleteClaim {
         /// The member's ordinal.
         ordinal: usize,
-        /// The claim's name.
+        /// The PVC's name.
         claim: String,
-        /// Its uid when the plan was made. If recreated since, it is kept.
+        /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
         uid: String,
     },
-    /// Deletes the object with this uid, if it still belongs to this stack, and waits
+    /// Deletes the object with this UID, if it still belongs to this stack, and waits
     /// until it is gone.
     Delete {
         /// The object.
         key: ObjectKey,
-        /// Its uid when the plan was made. If recreated since, it is kept.
+        /// The object's UID when the plan was made. An object with a different UID is kept.
         uid: String,
     },
-    /// Applies the StatefulSet without replicas, so that every member stops, whatever etcd
-    /// lists.
+    /// Scales the StatefulSet to zero to stop every member, regardless of etcd's member list.
     StopMembers {
         /// The full apply body.
         object: Object,
         /// The state that the object is expected to be in.
         expects: Expects,
-        /// Fields to take from other managers, as requested.
+        /// Fields that the user asked to take from other field managers.
         take: Vec<Conflict>,
     },
-    /// Brings a snapshot into a pod, which verifies it and keeps it until the members have stopped.
+    /// Copies a snapshot to a pod, which verifies it and keeps it until the members have stopped.
     StageSnapshot {
         /// The snapshot.
         snapshot: SnapshotFile,
-        /// The pod, without the disk that it requests for the snapshot.
+        /// The pod to create, without its storage request for the snapshot.
         pod: Object,
     },
-    /// Restores a snapshot into a new folder on the first member's volume. The data that is
-    /// there stays in its own folder.
+    /// Restores a snapshot into a new data directory on the first member's volume. The existing data directory is
+    /// kept.
     Restore {
-        /// The snapshot; `None` for the one that this run has saved.
+        /// The snapshot to restore. If absent, the snapshot that this run saved is used.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         snapshot: Option<SnapshotFile>,
-        /// The volume's claim, which is created unless it exists.
+        /// The first member's PVC, which is created if it is missing.
         claim: Object,
-        /// The pod that does it, unless one already has the snapshot.
+        /// The pod that runs the restore, unless the snapshot is already staged in a pod.
         pod: Object,
     },
-    /// Writes old keys again while the cluster serves, each only if nobody has changed it since the plan.
+    /// Restores keys while the cluster stays available. A key is only written if it has not changed since the plan
+    /// was made.
     PutKeysBack {
-        /// Which keys.
+        /// The keys to restore.
         keys: PutBack,
         /// The size of the largest request that the members accept.
         max_request: u64,
     },
     /// Deletes the pods with these ordinals, left behind by a deleted StatefulSet.
     EndPods {
-        /// Ordinals.
+        /// The members' ordinals.
         ordinals: Vec<usize>,
     },
     /// Deletes, all at once, the pods with these ordinals that were created from an older
     /// template, and waits until they are gone. The StatefulSet recreates them.
     RestartTogether {
-        /// Ordinals.
+        /// The members' ordinals.
         ordinals: Vec<usize>,
     },
-    /// Releases the object with this uid: its fields keep their values, but this tool no
+    /// Releases the object with this UID: its fields keep their values, but this tool no
     /// longer owns them.
     Release {
         /// The object.
         key: ObjectKey,
-        /// Its uid when the plan was made. If recreated since, it is left alone.
+        /// The object's UID when the plan was made. An object with a different UID is left alone.
         uid: String,
     },
     /// Deletes the journal and the lock. Nothing is written after that.
     DeleteRecords,
-    /// Deletes the namespace with this uid and everything in it, including the journal
+    /// Deletes the namespace with this UID and everything in it, including the journal
     /// and the lock. Nothing is written after that.
     DeleteNamespace {
-        /// The object.
+        /// The namespace.
         key: ObjectKey,
-        /// Its uid when the plan was made.
+        /// The namespace's UID when the plan was made.
         uid: String,
     },
-    /// Deletes the claim of a member that etcd does not list, and its pod, because a
-    /// claim is kept while a pod uses it. The StatefulSet recreates both.
+    /// Deletes the PVC of a member that etcd does not list. Also deletes the pod, because Kubernetes keeps a PVC
+    /// that is in use. The StatefulSet recreates both.
     Empty {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its name.
+        /// The member's name.
         name: String,
-        /// Its uid when the plan was made. If recreated since, it is kept.
+        /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
         claim_uid: String,
     },
-    /// Deletes a pod so that it is recreated from the current template. If it
-    /// leads, leadership is first transferred to the first member of
-    /// `hand_over` that is healthy.
+    /// Deletes a pod so that it is recreated from the current template. If the member is the leader, leadership is
+    /// first transferred to the first healthy member in `hand_over`.
     Restart {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its name.
+        /// The member's name.
         name: String,
-        /// The pod's uid when the plan was made. If it has changed, the pod has already
-        /// restarted, unless an earlier step of this plan did that.
+        /// The pod's UID when the plan was made. A different UID means that this restart is already done, unless an
+        /// earlier step of this plan recreated the pod.
         pod_uid: String,
-        /// Why it restarts.
+        /// Why the pod restarts.
         why: RestartReason,
-        /// Ordinals of possible new leaders, the best one first.
+        /// Ordinals of possible new leaders, in order of preference.
         hand_over: Vec<usize>,
     },
-    /// Deletes the StatefulSet with this uid but keeps its pods, provided that it still
-    /// has this many replicas, and waits until it is gone. Pods of an earlier release are first
-    /// protected from Argo CD, if that is permitted.
+    /// Deletes the StatefulSet but keeps its pods, and waits until it is gone. Its UID and replica count must still
+    /// match. If permissions allow, pods created by an older version of this tool are first protected from pruning
+    /// by Argo CD.
     Orphan {
         /// The StatefulSet.
         key: ObjectKey,
-        /// Its uid when the plan was made.
+        /// The StatefulSet's UID when the plan was made.
         uid: String,
-        /// Its replicas. The StatefulSet that replaces it gets the same number.
+        /// The expected replica count, which the new StatefulSet also gets.
         replicas: usize,
     },
-    /// Requests a larger volume for the claim with this uid.
+    /// Requests a larger volume for the PVC with this UID.
     Grow {
         /// The member's ordinal.
         ordinal: usize,
-        /// The claim's name.
+        /// The PVC's name.
         claim: String,
-        /// Its uid when the plan was made. If recreated since, it is left alone.
+        /// The PVC's UID when the plan was made. A PVC with a different UID is left alone.
         uid: String,
         /// The new size.
         #[schemars(with = "String")]
         size: Quantity,
     },
-    /// Adds the annotations that keep Argo CD from pruning a claim, unless it has them.
+    /// Adds any missing annotations that keep Argo CD from pruning a PVC.
     ProtectClaim {
         /// The member's ordinal.
         ordinal: usize,
-        /// The claim's name.
+        /// The PVC's name.
         claim: String,
     },
-    /// Creates a pod and its claim, unless they exist. The StatefulSet does not: its
-    /// controller stops at the first pod that lacks the claim of its template.
+    /// Creates a member's pod and PVC if they are missing. The StatefulSet controller cannot do this, because it
+    /// stops at the first pod that does not mount the PVC from its template.
     CreatePod {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its claim.
+        /// The member's PVC.
         claim: Object,
-        /// Its pod.
+        /// The member's pod.
         pod: Object,
     },
-    /// Deletes the pod of an added member that has never started, if it is waiting in a
-    /// back-off, so that it reads the current bootstrap list.
+    /// Deletes the pod of a newly added member that has never started and is in back-off, so that the new pod reads
+    /// the current bootstrap ConfigMap.
     StartAgain {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its name.
+        /// The member's name.
         name: String,
-        /// Its peer URL.
+        /// The member's peer URL.
         peer_url: String,
     },
-    /// Sets the URLs at which other members reach this one.
+    /// Sets a member's peer URLs.
     SetPeerUrls {
-        /// Its name.
+        /// The member's name.
         name: String,
-        /// The URLs. They have the same host and port, which identify the member.
+        /// The new peer URLs. They all share the host and port that identify the member.
         peer_urls: Vec<String>,
     },
     /// Changes a user or a role of etcd, or enables or disables auth. Does nothing if that
@@ -390,39 +385,37 @@ pub enum Action {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         password: Option<SecretVersion>,
     },
-    /// Lets the cluster be downgraded, which changes the format of its data, or ends that.
+    /// Enables or cancels an etcd downgrade, which changes the storage version.
     Downgrade {
-        /// The minor version, such as `3.5`; `None` to end it.
+        /// The target minor version, such as `3.5`, or null to cancel the downgrade.
         to: Option<String>,
     },
-    /// Makes every member save what it has applied of its log, by changing the format of the
-    /// data to that of etcd 3.5 and back.
+    /// Forces every member to take a Raft snapshot, by lowering the storage version to 3.5 and raising it again.
     FlushLogs,
     /// Deletes the old values of all keys; the current values are kept.
     Compact,
-    /// Gives free space in a member's database back to its volume. If it leads, leadership is
-    /// first transferred to the first member of `hand_over` that is healthy.
+    /// Defragments a member's database to free disk space. If the member is the leader, leadership is first
+    /// transferred to the first healthy member in `hand_over`.
     Defragment {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its name.
+        /// The member's name.
         name: String,
-        /// Ordinals of possible new leaders, the best one first.
+        /// Ordinals of possible new leaders, in order of preference.
         hand_over: Vec<usize>,
     },
-    /// Clears the alarm for a full database, and checks that etcd accepts a write.
+    /// Clears the NOSPACE alarm, and checks that etcd accepts a write.
     Disarm,
-    /// Records the verified member and its claim in the journal, and the cluster ID on
-    /// the claim. A claim from the template of an earlier release is protected from Argo CD.
+    /// Records a verified member and its PVC in the journal, and annotates the PVC with the cluster ID. A PVC
+    /// created by an older version of this tool is also protected from pruning by Argo CD.
     RecordMember {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its name.
+        /// The member's name.
         name: String,
-        /// Its peer URL.
+        /// The member's peer URL.
         peer_url: String,
-        /// The claim's metadata to apply, without the cluster ID, which is filled in; `None`
-        /// if the data is in the pod.
+        /// The PVC metadata to apply. The cluster ID is added at run time. Absent if the stack has no volumes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         claim: Option<Object>,
     },
@@ -431,19 +424,19 @@ pub enum Action {
 /// A snapshot in a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SnapshotFile {
-    /// The SHA-256 of its database.
+    /// The SHA-256 of the snapshot's database.
     pub sha256: String,
-    /// The file, on the machine that runs the apply; or its address in a bucket. With `@REVISION` after that,
-    /// it is built from that snapshot and the change log, and `sha256` stands for both.
+    /// A file path on the machine that runs the apply, or a bucket URL. With an `@REVISION` suffix, the data is
+    /// rebuilt from the snapshot and the change log, and `sha256` covers both.
     pub path: String,
 }
 
 /// The snapshot that recovered data is compared with.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NewestSnapshot {
-    /// The file, or its address in a bucket.
+    /// The snapshot's file path or bucket URL.
     pub path: String,
-    /// The revision that it includes at least.
+    /// A lower bound for the snapshot's revision.
     pub revision: i64,
 }
 
@@ -451,11 +444,11 @@ pub struct NewestSnapshot {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Expects {
-    /// It does not exist.
+    /// The object does not exist.
     Absent,
-    /// It exists, with this uid, as when the plan was made.
+    /// The object still has this UID.
     Uid(String),
-    /// It exists and is ours, because an earlier step of this plan created it.
+    /// The object was created by an earlier step of this plan.
     MadeBefore,
 }
 
@@ -470,10 +463,10 @@ pub enum Fill {
     LiveToken,
     /// The recorded cluster ID for the annotation `etcdctl-stack/cluster-id`.
     ClusterId,
-    /// The folder that a snapshot was restored into; once members use it, the live object's
-    /// `data.data-folder`.
+    /// The data directory that a snapshot was restored into. Once the members use it, the value is read from the
+    /// live object's `data.data-folder`.
     DataFolder,
-    /// When the first certificate expires, for the alert about that.
+    /// The earliest certificate expiry time, which the expiry alert uses.
     Expiry,
 }
 
@@ -481,28 +474,25 @@ pub enum Fill {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum RestartReason {
-    /// It was created from an older template. If that is no longer true when the step
-    /// runs, it is left alone.
+    /// The pod was created from an older template. It is left alone if it is up to date when the step runs.
     Outdated,
-    /// A user requested it, or auth was enabled: watches that are already open are never
-    /// checked.
+    /// A user requested the restart, or auth was enabled. etcd does not check permissions for watches that are
+    /// already open.
     Asked,
-    /// The file system of its volume only grows on a restart. If it has grown by then,
-    /// the pod is left alone.
+    /// The volume's file system can only be expanded by a restart. The pod is left alone if the expansion has
+    /// finished when the step runs.
     Volume,
-    /// It has loaded other authorities than the others will soon use, and only reads them
-    /// on a restart.
+    /// The trusted CAs are changing, and etcd only loads them at startup.
     Authority,
-    /// Another tool created it without a volume. Its data is lost with it, and its member
-    /// joins again.
+    /// Another tool created the pod without a volume. The restart deletes its data, and the member rejoins.
     NoVolume,
-    /// It has loaded an authority that is not valid. Members reject each other because of
-    /// it, so all of them restart at once, whatever their health.
+    /// The members have loaded an invalid CA and reject each other. They all restart at once, regardless of their
+    /// health.
     Refusing,
-    /// It has not answered since it got the pod template that is being replaced. Unless its
-    /// step has a precondition for it, it restarts whatever the health of the others.
+    /// The member has been unresponsive since it received the pod template that is now being replaced. The other
+    /// members' health is not checked, unless the step has a precondition for this member.
     Unreachable,
-    /// The pod that an earlier step has created needs the next version of an upgrade over several.
+    /// A multi-version upgrade restarts the pod again for the next etcd version.
     NextVersion,
 }
 
@@ -510,34 +500,34 @@ pub enum RestartReason {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum IssueReason {
-    /// There is none.
+    /// The certificate does not exist.
     Missing,
-    /// It expires within the renewal period. Contains the number of days left.
+    /// The certificate expires within the renewal period. The value is the number of days left.
     Expiring(i64),
-    /// It is not valid before this time: a clock was wrong when it was issued.
+    /// The certificate is not valid until this time, because a clock was wrong when it was issued.
     NotYet(#[schemars(with = "String")] Timestamp),
-    /// Its authority has, or is about to get, another certificate for the same key.
+    /// The CA's certificate has been or is about to be renewed with the same key.
     Authority,
-    /// The authority with this name is about to replace its authority, or the authority
-    /// itself.
+    /// The CA is being rotated. The value is the name of the new CA.
     Rotation(String),
-    /// Some of its names are missing or wrong.
+    /// Some of the names in the certificate are missing or wrong.
     Names(String),
-    /// It is not usable, for this reason: another authority signed it, its key belongs to
-    /// another certificate, or it cannot be read.
+    /// The certificate is unusable. The value says why: another CA signed it, it does not match its key, or it
+    /// cannot be read.
     Broken(String),
 }
 
-/// A part of a move.
+/// A stage of `--move-in`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum MovePart {
-    /// Everything slow, while the source serves.
+    /// Does the slow preparation while the source cluster still accepts writes.
     Prepare,
-    /// Makes the source refuse writes.
+    /// Blocks writes to the source cluster.
     Fence,
-    /// Its data goes onto the first member's volume.
+    /// Copies the source cluster's data to the first member's volume.
     Copy,
-    /// A person stops it. If it has changed since the copy, the last two parts are repeated first.
+    /// Waits for the user to stop the source cluster. If its data has changed since the copy, `fence` and `copy`
+    /// are repeated first.
     Stop,
 }

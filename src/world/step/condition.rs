@@ -5,16 +5,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::value::{certificate::Side, field::takeover::Predecessor, object::ObjectKey, quantity::Quantity};
 
-/// What must hold when a step begins, checked in the live cluster just before.
+/// A condition that is checked against the live cluster just before a step starts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "guard")]
 #[schemars(rename = "Guard")]
 pub enum Precondition {
-    /// No cluster ID is recorded, neither in the journal nor on the StatefulSet.
+    /// Neither the journal nor the StatefulSet records a cluster ID.
     NeverFounded,
-    /// The StatefulSet has one of these numbers of replicas. An absent one has zero.
+    /// The StatefulSet has an expected replica count. A missing StatefulSet counts as zero.
     Replicas {
-        /// The allowed numbers.
+        /// The accepted replica counts.
         one_of: Vec<usize>,
     },
     /// A linearizable member list contains this peer URL.
@@ -22,26 +22,25 @@ pub enum Precondition {
         /// The member's peer URL.
         peer_url: String,
     },
-    /// The claim does not exist.
+    /// The PVC does not exist.
     ClaimAbsent {
         /// The member's ordinal.
         ordinal: usize,
     },
-    /// The claim of the first member, once recorded, is still the same one.
+    /// The first member's PVC has not been recreated since it was recorded.
     SameFoundingClaim,
-    /// Every voter answers without errors, they agree on a leader, and
-    /// no alarm is raised.
+    /// All voters respond without errors and agree on a leader, and no alarm is raised.
     VotersHealthy,
-    /// Every member's pod was started with TLS between members, or every one without.
+    /// Every member's pod was started with the expected peer TLS setting.
     PeersSpeak {
-        /// Whether with TLS.
+        /// Whether peer TLS must be enabled or disabled.
         tls: bool,
     },
-    /// Every member has loaded this authority.
+    /// Every member has loaded this CA.
     Accepts {
-        /// Of which side.
+        /// Whether this is the client CA or the peer CA.
         side: Side,
-        /// The authority's name.
+        /// The CA's name.
         authority: String,
     },
     /// A linearizable member list does not contain this peer URL.
@@ -49,64 +48,63 @@ pub enum Precondition {
         /// The peer URL.
         peer_url: String,
     },
-    /// The claim with this uid is gone: it was deleted, and perhaps recreated.
+    /// The PVC with this UID is gone: it was deleted, and perhaps recreated.
     ClaimIsNot {
         /// The member's ordinal.
         ordinal: usize,
-        /// The uid of the claim that held the removed member's data.
+        /// The UID of the PVC that held the removed member's data.
         uid: String,
     },
-    /// The member can be removed. A learner always can. A voter can if all voters are
-    /// healthy and no alarm is raised but that of a full database, or if this one is not
-    /// healthy and those that vote are a quorum before and after.
+    /// The member can be removed safely. This is always true for a learner. Removing a healthy voter requires all
+    /// voters to be healthy, with no alarm other than NOSPACE. Removing an unhealthy voter requires a quorum both
+    /// before and after.
     Removable {
         /// The member's peer URL.
         peer_url: String,
     },
-    /// The member does not answer, so it has not come back since the plan was made.
+    /// The member is still unresponsive.
     StillDown {
         /// The member's ordinal.
         ordinal: usize,
     },
-    /// The member serves nothing, as far as can be told from here, or every voter is
+    /// The member can be restarted safely. Either it does not appear to be serving clients, or every voter is
     /// healthy and no alarm is raised.
     MayRestart {
         /// The member's ordinal.
         ordinal: usize,
-        /// Whether a full database is allowed, because the member restarts
-        /// with enough quota.
+        /// Whether a NOSPACE alarm is tolerated, because the member restarts with a large enough quota.
         #[serde(default)]
         full: bool,
-        /// Whether the member itself need not answer, because it stopped doing so with the
-        /// pod template that is being replaced. The healthy voters must then be a quorum.
+        /// Whether this member may be unresponsive, because it stopped responding under the pod template that is
+        /// being replaced. The healthy voters must still form a quorum.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         unreachable: bool,
     },
-    /// The member can be unavailable for a while: every voter is healthy, and no alarm is raised
-    /// but that of a full database.
+    /// The member can be paused safely: every voter is healthy, and there is no alarm other than NOSPACE.
     MayPause {
         /// The member's ordinal.
         ordinal: usize,
     },
-    /// These claims exist and hold their members' data: the journal has their uids, or
+    /// These PVCs exist and hold their members' data: the journal has their UIDs, or
     /// they are annotated with the cluster ID.
     RecordedClaims {
-        /// Ordinals.
+        /// The members' ordinals.
         ordinals: Vec<usize>,
     },
-    /// The claims of these ordinals are kept when the StatefulSet and its pods are
-    /// deleted: neither owns them, and they are not being deleted.
+    /// These members' PVCs will survive the deletion of the StatefulSet and its pods. The PVCs are not owned by
+    /// those objects, and are not already being deleted.
     ClaimsStay {
-        /// Ordinals.
+        /// The members' ordinals.
         ordinals: Vec<usize>,
     },
-    /// No member gets its member list confirmed by a quorum, so the cluster has not come back.
+    /// The cluster still has no quorum: no member can return a linearizable member list.
     NoQuorum,
-    /// All voters hold the same data, so a snapshot of one is a snapshot of all.
+    /// All voters hold the same data, so a snapshot of any voter is enough.
     SameData,
-    /// The snapshot that is to be restored was read to its end, by the machine or the pod that will need it.
+    /// The machine or pod that will restore the snapshot can read it in full.
     SnapshotReadable,
-    /// The streamer is Ready, or has had half a minute for that: clients wait no longer for a backup.
+    /// The change log streamer is Ready. After 30 seconds the run continues anyway, so that clients are not kept
+    /// waiting.
     StreamerStarted,
     /// A pod still has the snapshot that is to be restored.
     SnapshotStaged {
@@ -116,15 +114,14 @@ pub enum Precondition {
     /// No voter's database marks a listed member as removed. etcd 3.5 ignores such a mark, but
     /// 3.6 rejects the member.
     NobodyMarkedRemoved,
-    /// The namespace contains nothing that does not belong to this stack.
+    /// Everything in the namespace belongs to this stack.
     NothingOfOthers,
     /// The object has no foreign fields, or is gone.
     SetByNobodyElse {
         /// The object.
         key: ObjectKey,
     },
-    /// The object has no foreign fields except those in the plan, which are lost with it,
-    /// or is gone.
+    /// The object is gone, or its only foreign fields are those that the plan shows as being deleted with it.
     SetByThese {
         /// The object.
         key: ObjectKey,
@@ -133,41 +130,40 @@ pub enum Precondition {
     },
     /// The cluster is sealed: members without data cannot start.
     Sealed,
-    /// A linearizable member list contains this many members, from ordinal 0 on, and no
-    /// others of this stack.
+    /// A linearizable member list contains this stack's first `members` ordinals, and none of its higher ordinals.
     FirstListed {
-        /// How many.
+        /// The expected number of members.
         members: usize,
     },
-    /// etcd lists no learner, except perhaps this one.
+    /// etcd lists no learner other than the one at `peer_url`.
     NoOtherLearner {
         /// The peer URL of the learner that may be listed.
         peer_url: String,
     },
 }
 
-/// What must hold for a step to be done. The live cluster is checked until it does.
+/// A condition that must hold before a step is complete. The run polls the live cluster until it holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "wait")]
 pub enum Wait {
-    /// The member answers and is the leader.
+    /// The member responds and is the leader.
     Founded {
         /// The member's ordinal.
         ordinal: usize,
     },
-    /// The member answers, belongs to the recorded cluster, and etcd
+    /// The member responds, belongs to the recorded cluster, and etcd
     /// lists it with its name.
     Joined {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its peer URL.
+        /// The member's peer URL.
         peer_url: String,
     },
     /// The member is listed as a voter and its pod is Ready.
     Voting {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its peer URL.
+        /// The member's peer URL.
         peer_url: String,
     },
     /// The pod is gone.
@@ -175,18 +171,18 @@ pub enum Wait {
         /// The member's ordinal.
         ordinal: usize,
     },
-    /// The claim is gone.
+    /// The PVC is gone.
     ClaimGone {
         /// The member's ordinal.
         ordinal: usize,
-        /// The claim's uid.
+        /// The PVC's UID.
         uid: String,
     },
-    /// The StatefulSet has created a new claim in place of the deleted one.
+    /// The StatefulSet has created a new PVC in place of the deleted one.
     Emptied {
         /// The member's ordinal.
         ordinal: usize,
-        /// The uid of the claim that was deleted.
+        /// The UID of the PVC that was deleted.
         claim_uid: String,
     },
     /// The pod was recreated from the current template and is Ready. Its member has
@@ -194,41 +190,41 @@ pub enum Wait {
     Restarted {
         /// The member's ordinal.
         ordinal: usize,
-        /// Its peer URL.
+        /// The member's peer URL.
         peer_url: String,
-        /// The pod's uid when the plan was made.
+        /// The pod's UID when the plan was made.
         pod_uid: String,
     },
-    /// The StatefulSet's controller has observed it and adopted this many pods.
+    /// The StatefulSet controller has observed the StatefulSet and adopted its pods.
     Adopted {
-        /// How many.
+        /// The expected number of pods.
         replicas: usize,
     },
-    /// The volume behind the claim has at least this size, and so does its file system.
+    /// The member's volume and its file system have reached the requested size.
     Grown {
         /// The member's ordinal.
         ordinal: usize,
-        /// The size.
+        /// The minimum size.
         #[schemars(with = "String")]
         size: Quantity,
     },
-    /// Every member presents a certificate that this authority signed.
+    /// Every member presents a certificate signed by this CA.
     Presents {
-        /// On which side.
+        /// Whether this is the client CA or the peer CA.
         side: Side,
-        /// The authority's name.
+        /// The CA's name.
         authority: String,
     },
-    /// Every member's data has the format of this version.
+    /// Every member reports this storage version.
     DataOf {
         /// The minor version, such as `3.6`.
         minor: String,
-        /// Whether no downgrade may be under way either.
+        /// Whether to also wait until no downgrade is in progress.
         settled: bool,
     },
-    /// All voters among these members answer, agree on a leader and are Ready.
+    /// All voters among these members respond, agree on a leader and are Ready.
     Back {
-        /// Ordinals.
+        /// The members' ordinals.
         ordinals: Vec<usize>,
     },
 }
