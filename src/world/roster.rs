@@ -1,11 +1,11 @@
-//! Every member of a stack, with everything that is known about it.
+//! Collects everything that is known about each member of a stack.
 //!
-//! Kubernetes knows a member's pod and claim, etcd its list entry and status, and the journal what earlier runs
-//! verified. All of that is joined here, once, for plans and for `status`. What is wrong with a member is judged in
-//! `diagnosis`.
+//! Kubernetes provides a member's pod and PVC, etcd its member list entry and status, and the journal what earlier
+//! runs verified. This module joins them for the planner and for `status`. `diagnosis` works out what is wrong with
+//! a member.
 //!
-//! A member *answers* if it has returned its own status. An *unknown member* is in etcd's list, but not at the
-//! address of any of this stack's pods.
+//! A member *responds* if it has returned its status to this tool. An *unknown member* is in etcd's member list,
+//! but its address matches none of this stack's pods.
 
 use crate::{
     desired::{Names, ORDINALS},
@@ -27,15 +27,15 @@ use diagnosis::Diagnosis;
 pub(crate) use diagnosis::Proof;
 pub(crate) use endpoints::{Endpoint, Mismatch};
 
-/// The members by ordinal, and what the cluster says as a whole.
+/// A stack's members, indexed by ordinal, together with the status of the etcd cluster.
 #[derive(Debug)]
 pub struct Roster<'a> {
     members: Vec<Known<'a>>,
-    /// What the members answered. `None` if none runs, or none could be asked.
+    /// The status that etcd reported. `None` if no member is running or none could be queried.
     pub reading: Option<&'a EtcdReading>,
 }
 
-/// What is known about one member; nothing, if it has never existed.
+/// Everything known about one member. The optional fields are `None` if the member has never existed.
 #[derive(Debug)]
 pub struct Known<'a> {
     /// The number at the end of the member's name; `usize::MAX` for an unknown member.
@@ -45,26 +45,26 @@ pub struct Known<'a> {
     /// The member's entry in etcd's member list, found by its peer URL. `None` if there is none, or no list was
     /// read.
     pub listed: Option<&'a Member>,
-    /// The member's own status, or why it does not answer. `None` if it was not asked.
+    /// The member's etcd status, or the error from requesting it. `None` if the member was not queried.
     pub status: Option<&'a Result<Status, String>>,
     /// The member's pod.
     pub pod: Option<&'a Pod>,
     /// Why the API server refuses to create the member's pod, if the StatefulSet wants that pod and it is missing.
     pub refusal: Option<&'a str>,
-    /// The node of the member's pod. `None` if the pod has none, or the node was not found.
+    /// The node of the member's pod. `None` if there is no scheduled pod, or the node was not found.
     pub node: Option<&'a Node>,
-    /// The claim with the member's data. `None` if there is none, claims could not be read, or the pod mounts none
-    /// although the stack keeps its data on volumes.
+    /// The member's PVC. `None` if it does not exist, PVCs could not be read, or the pod should mount a PVC but
+    /// does not.
     pub claim: Option<&'a Claim>,
     /// The member's record in the journal.
     pub record: Option<&'a RecordedMember>,
-    /// Opaque. A private field would keep other programs from writing `..Known::named(name)`.
+    /// For internal use. The field is only public so that other crates can write `..Known::named(name)`.
     #[doc(hidden)]
     pub diagnosis: Diagnosis<'a>,
 }
 
 impl<'a> Roster<'a> {
-    /// Joins what was observed into one `Known` for every possible ordinal, and diagnoses each.
+    /// Builds and diagnoses one `Known` for every possible ordinal.
     pub fn of(names: &Names, observed: &'a Observed) -> Self {
         let live = &observed.live;
         let reading = match &observed.members {
@@ -132,19 +132,19 @@ impl<'a> Roster<'a> {
         self.members().find(|known| known.id() == Some(id))
     }
 
-    /// Unknown members: etcd lists them, but they do not belong to this stack.
+    /// Returns the entries in etcd's member list that do not belong to this stack.
     pub fn unknown(&self) -> impl Iterator<Item = &'a Member> {
         let listed = self.reading.into_iter().flat_map(|reading| &reading.membership.members);
         listed.filter(|member| self.with_id(member.id).is_none())
     }
 
-    /// The list entry of a member whose address has changed: etcd lists the ID that the journal records for the
-    /// member, but at another address than its pod's. `None` if there is no such entry.
+    /// If a member's peer URL no longer matches its pod, finds its member list entry by the ID in the journal.
     pub(crate) fn moved(&self, known: &Known<'_>) -> Option<&'a Member> {
         self.unknown().find(|member| known.record.is_some_and(|record| record.id == member.id))
     }
 
-    /// The member's entry in etcd's list: by its name, if the stack file has changed its peer URL.
+    /// Returns the member's entry in etcd's list. Falls back to matching by name, because the stack file may have
+    /// changed the peer URL.
     pub(crate) fn listed_or_named(&self, known: &Known<'a>) -> Option<&'a Member> {
         known.listed.or_else(|| self.unknown().find(|member| member.name == known.name))
     }
@@ -159,21 +159,21 @@ impl<'a> Roster<'a> {
         self.reading.is_some_and(|reading| reading.linearizable)
     }
 
-    /// Whether there is a quorum although too few voters answer this tool to form one. Some voter that does not
-    /// answer must then still be voting.
+    /// Whether the cluster has a quorum even though too few voters respond to form one. If so, at least one
+    /// unresponsive voter is still voting.
     pub(crate) fn relies_on_silent_voters(&self) -> bool {
         self.reading.is_some_and(|reading| {
             reading.linearizable && links::answering(reading).count() < quorum(self.voters())
         })
     }
 
-    /// Whether at least one member answers, with or without a quorum.
+    /// Whether at least one member responds, with or without a quorum.
     pub fn has_answers(&self) -> bool {
         self.members().any(|known| known.answer().is_some())
     }
 
-    /// Whether a member seems to serve clients, although none can be asked from here. Such a cluster must not be
-    /// treated as down: only this tool's connection may be at fault.
+    /// Whether some member appears to serve clients even though this tool could not query any. Such a cluster must
+    /// not be treated as down, because the fault may be in our own connection.
     pub fn serves_unseen(&self) -> bool {
         let serves =
             |known: &Known<'_>| known.seems_to_serve() && known.pod.is_some_and(|pod| !pod.terminating);
@@ -185,39 +185,41 @@ impl<'a> Roster<'a> {
         self.with_id(self.reading?.leader()?)
     }
 
-    /// Of the voters that answer, the one that has applied the most raft entries.
+    /// Returns the responding voter that has applied the most raft entries.
     pub(crate) fn newest_voter(&self) -> Option<&Known<'a>> {
         let (_, status) =
             links::answering(self.reading?).max_by_key(|(_, status)| status.raft_applied_index)?;
         self.with_id(status.member_id)
     }
 
-    /// What is wrong with a listed member, in words that follow its name. A mixup is named in place of the symptom
-    /// that it causes. `None` if the member is healthy, but also if it is not listed or no list was read.
+    /// Describes what is wrong with a member, as a phrase to put after its name. If the member has the wrong
+    /// volume, reports that instead of the symptom.
+    ///
+    /// Returns `None` if the member is healthy, but also if etcd does not list it or the list was not read.
     pub fn complaint(&self, known: &Known<'_>) -> Option<String> {
         self.ailment(known).as_ref().map(Ailment::to_string)
     }
 
-    /// What `complaint` puts into words.
+    /// Returns the member's health problem as a value. `complaint` returns it as text.
     pub(crate) fn ailment(&self, known: &Known<'_>) -> Option<Ailment> {
         let shown = health::ailment(self.reading?, known.listed?, &known.name)?;
         Some(known.describe_mixup().map_or(shown, Ailment::Mixup))
     }
 }
 
-/// The names of the claims that these members have.
+/// Returns the names of these members' PVCs.
 pub(crate) fn claims_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'a>>) -> Vec<&'k str> {
     members.filter_map(|known| Some(known.claim?.name.as_str())).collect()
 }
 
-/// Whether all peer URLs of a member lead to this address. A member has two URLs while TLS between members is
-/// switched on or off.
+/// Whether all of the member's peer URLs have the same address as `url`. A member has two URLs while peer TLS is
+/// being switched on or off.
 fn is_only_at(member: &Member, url: &str) -> bool {
     !member.peer_urls.is_empty() && member.peer_urls.iter().all(|peer_url| same_address(peer_url, url))
 }
 
 impl Known<'_> {
-    /// An unknown member, about which nothing but its name is known.
+    /// Creates an entry for a member outside the stack, with only the name filled in.
     pub fn named(name: &str) -> Self {
         let name = name.to_owned();
         let (listed, status, pod, node, claim, record) = (None, None, None, None, None, None);
@@ -240,8 +242,7 @@ impl Known<'_> {
         self.listed.is_some_and(|member| !member.name.is_empty())
     }
 
-    /// The name of the member's node, if that node is not Ready. No kubelet would then confirm that the pod has
-    /// stopped.
+    /// Returns the name of the member's node if it is NotReady. Such a node cannot confirm that a pod has stopped.
     pub fn silent_node(&self) -> Option<&str> {
         self.node.filter(|node| !node.ready).map(|node| node.name.as_str())
     }
@@ -251,12 +252,12 @@ impl Known<'_> {
         self.pod?.trouble.as_ref()
     }
 
-    /// What the member's process logged before it died, while its pod does not run.
+    /// Returns the last output of the member's crashed process, if its pod is currently not running.
     pub(crate) fn last_words(&self) -> Option<&str> {
         self.trouble()?.last_words.as_deref()
     }
 
-    /// The member's own status; `None` if it does not answer or was not asked.
+    /// Returns the member's etcd status, or `None` if it did not respond or was not queried.
     pub fn answer(&self) -> Option<&Status> {
         self.status?.as_ref().ok()
     }

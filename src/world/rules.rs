@@ -1,7 +1,7 @@
-//! The rules that must hold, each defined once. A plan checks a rule for the members as they will be at that step,
-//! and a run checks it again for the members as they are.
+//! The safety rules shared by the planner and the executor. The planner checks a rule against the state that it
+//! predicts for each step, and the executor checks it again against the actual state.
 //!
-//! Each module answers one question from what was observed, and reads and writes nothing itself.
+//! These modules work only on data that has already been read, and perform no I/O.
 
 pub(crate) mod admission;
 pub(crate) mod causes;

@@ -1,8 +1,8 @@
-//! Does one member use far more of something than the others? All have the same data, so their figures, such as the
-//! size of the database, should be about the same.
+//! Finds members that use far more of a resource than the others. All members hold the same data, so measurements
+//! such as database size should be similar.
 //!
-//! For example, if the smallest database of a healthy voter has 100 MiB, a member with 160 MiB stands out, and a
-//! member with 140 MiB does not.
+//! For example, if the smallest database of a healthy voter is 100 MiB, then 160 MiB is an outlier and 140 MiB is
+//! not.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use super::{Known, Roster};
 use crate::value::vitals::Vitals;
 
 impl Roster<'_> {
-    /// What the member's metrics say; `None` if they were not read.
+    /// Returns the member's metrics, if they were read.
     pub(crate) fn vitals(&self, known: &Known<'_>) -> Option<&Vitals> {
         self.reading?.vitals.get(&known.name)?.as_ref().ok()
     }
@@ -20,8 +20,8 @@ impl Roster<'_> {
         self.vitals(known).is_some_and(|vitals| vitals.snapshots > 0)
     }
 
-    /// The members whose `figure` exceeds the usual one by more than half, and by more than `margin`. The usual
-    /// figure is the lowest among the healthy voters. Each name maps to the member's own figure and the usual one.
+    /// Returns the members whose measurement exceeds the baseline by more than 50% and by more than `margin`. The
+    /// baseline is the lowest value among healthy voters. Each name maps to `(value, baseline)`.
     pub(crate) fn outliers(
         &self,
         margin: u64,
@@ -34,8 +34,8 @@ impl Roster<'_> {
         figures.filter(|(_, (own, usual))| *own > usual + margin.max(usual / 2)).collect()
     }
 
-    /// The members whose database is larger than usual by more than half and by more than 16 MiB, each with its own
-    /// size and the usual size in bytes.
+    /// Returns the members whose database is over 50% and over 16 MiB larger than the smallest among healthy
+    /// voters. Each name maps to `(size, smallest size)` in bytes.
     pub(crate) fn grown(&self) -> BTreeMap<&str, (u64, u64)> {
         self.outliers(16 << 20, |known| Some(known.answer()?.db_size.unsigned_abs()))
     }

@@ -1,21 +1,20 @@
-//! What is wrong with one member, and how much evidence each decision needs.
+//! Works out what is wrong with one member, and defines how much evidence each decision requires.
 //!
-//! The thresholds differ on purpose: a guard that deletes a claim needs more than a person who is
-//! advised to. `tests/diagnosis/table.txt` shows them for each combination of evidence. Pod, claim
-//! and answer are read at different moments, so no state of one rules out a state of another.
+//! The thresholds differ on purpose: the guard needs stronger evidence to delete a PVC than we need to suggest that
+//! to the user. `tests/diagnosis/table.txt` lists the result for each combination of evidence. The pod, the PVC and
+//! the etcd status are read at different times, so any combination of their states can occur.
 //!
 //! Terms:
 //!
-//! - A member *answers* if it has returned its own status to this tool.
-//! - Its *last words* are what its process logged before it died.
-//! - It is *unseen* if it may be running although this tool or Kubernetes cannot see it. `Mixup::Unseen` is
-//!   something else: etcd has found no data of its own, on a volume that may have someone else's.
-//! - It is *stranded* if no node can reach its volume.
-//! - `Evidence` is the events and logs that are read about a member that does not serve.
+//! - A *mixup* means that a member's volume holds the data of another member or cluster. `Mixup::Unseen` is a
+//!   suspected mixup: etcd found none of its own data on the volume.
+//! - A member *serves* or *votes unseen* if it does so while this tool or Kubernetes has lost contact with it.
+//! - A member is *stranded* if no node can reach its volume.
+//! - `Evidence` holds the Events and logs collected for a member that is not serving.
 //!
-//! For example, `orders-2` does not answer, and its pod is Pending because no node can reach its volume. If the
-//! other members no longer hear it, `should_be_replaced` advises a person to replace it. But the node may come
-//! back, so `proof_of_loss` gives a guard nothing until the volume's only node has been deleted.
+//! For example, `orders-2` is unresponsive, and its pod is Pending because no node can reach its volume. If the
+//! other members no longer hear from it, `should_be_replaced` advises the user to replace it. But the node may come
+//! back, so `proof_of_loss` does not let the guard act until the volume's only node has been deleted.
 
 use super::Known;
 use crate::{
@@ -33,36 +32,35 @@ use crate::{
     },
 };
 
-/// What a member's pod and claim mean, given the rest of what was read. Only the methods in this
-/// file draw conclusions from it.
+/// Facts derived from a member's pod, PVC, logs and etcd status. Only the methods in this file interpret them.
 #[derive(Debug, Default)]
 pub struct Diagnosis<'a> {
-    /// What is wrong with the claim. A claim that could not be read looks absent, so check `are_claims_read` too.
+    /// What is wrong with the PVC. An unreadable PVC looks absent, so check `are_claims_read` too.
     doubt: Option<Doubt>,
-    /// `false` if listing the claims has failed.
+    /// `false` if listing the PVCs failed.
     are_claims_read: bool,
-    /// Whether the claim names this cluster, or any cluster if the journal names none.
+    /// Whether the PVC is annotated with this cluster's ID. Any ID counts if the journal records none.
     is_annotated: bool,
-    /// Whether the claim's storage class is known not to allow a larger volume.
+    /// Whether the PVC's StorageClass is known not to allow volume expansion.
     cannot_grow: bool,
-    /// The volume of the claim, if its only node does not exist.
+    /// The name of the member's volume, if it is pinned to a node that no longer exists.
     volume_without_node: Option<&'a str>,
-    /// Whether the data was in a pod, and the journal records another pod than the present one.
+    /// Whether the member keeps its data in the pod, and the pod was recreated after the journal recorded it.
     is_new_pod: bool,
-    /// The loss that the last words of the process report. `None` also if the log shows that the operating system
-    /// has refused something, because the last words then prove nothing about the data.
+    /// The data loss that etcd reported when it crashed. `None` if the log also shows an operating system error,
+    /// because the data may then be intact but unreadable.
     loss: Option<Loss>,
     /// Whether etcd has a CORRUPT alarm for the member.
     is_corrupt: bool,
     /// Whether the other voters say that the member takes part in the cluster.
     is_heard: bool,
-    /// Whose data the pod has, if not its own.
+    /// Set if the member's volume holds, or may hold, the data of another member or cluster.
     mixup: Option<Mixup>,
-    /// A proven gap between the member and another voter.
+    /// A confirmed connection failure between the member and another voter.
     cut: Option<Gap>,
-    /// What is reported about the member, if it does not serve.
+    /// The Events and logs about the member, if it is not serving.
     evidence: Option<Evidence>,
-    /// The cause that `evidence` shows.
+    /// The cause of failure found in `evidence`.
     cause: Option<Cause>,
 }
 
@@ -83,12 +81,12 @@ impl<'a> Diagnosis<'a> {
             causes::shown(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
         });
         let cut = reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name));
-        // The last words may be too short to include why etcd could not read its data.
+        // Search the whole log: the termination message may be too short to say why etcd could not read its data.
         let mut log = evidence.iter().flat_map(|evidence| evidence.log.iter().flatten());
         let is_hindered = log.any(|line| crash_log::refusal(&line.text).is_some());
         let loss = known.last_words().and_then(crash_log::loss).filter(|_| !is_hindered);
-        // If each member has its own folder on its volume, another member's volume looks empty to etcd. So an empty
-        // folder on a volume that may be someone else's counts as a mixup.
+        // If each member's data directory has a different name, another member's volume looks empty to etcd. So
+        // missing data counts as a mixup whenever the volume could belong to someone else.
         let is_unseen =
             names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_another_volume();
         let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for());
@@ -117,7 +115,7 @@ impl<'a> Diagnosis<'a> {
     }
 }
 
-/// What is reported about a member, without the Events that a later change has answered.
+/// Returns the Events and logs about a member, leaving out Events whose problem has since been resolved.
 fn current_evidence(known: &Known<'_>, live: &Live) -> Option<Evidence> {
     let mut evidence = live.evidence.get(&known.name)?.clone();
     if let Some(pod) = known.pod {
@@ -128,47 +126,47 @@ fn current_evidence(known: &Known<'_>, live: &Live) -> Option<Evidence> {
     Some(evidence)
 }
 
-/// The strongest sign that a member is running, from the strongest to none.
+/// The best evidence that a member is running. The variants are ordered from strongest to weakest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum SignOfLife {
     /// The member has returned its status to this tool.
     Answers,
-    /// The other voters hear the member, although Kubernetes has lost sight of its node or its volume.
+    /// The other voters hear from the member, although its node is NotReady or no node can reach its volume.
     VotesUnseen,
     /// The member's pod is Ready.
     PodIsReady,
     /// The pod's node is unknown or not Ready, so the state of the pod may be out of date.
     NodeIsSilent,
-    /// A node that answers says that the pod is not Ready, or no node has the pod.
+    /// A Ready node reports that the pod is not Ready, or the pod is missing or unscheduled.
     Nothing,
 }
 
-/// Why a member's data is certainly lost.
+/// Proof that a member's data is lost.
 pub enum Proof<'a> {
-    /// The data was in a pod, and another pod has started.
+    /// The member kept its data in the pod, and the pod has been recreated.
     NewPod,
-    /// etcd has exited because its data is lost. The text says what its last words mean.
+    /// etcd exited because its data is lost. The text explains its error message.
     Exit(&'static str),
-    /// The only node of this volume does not exist.
+    /// The named volume is pinned to a node that no longer exists.
     NodeDeleted(&'a str),
 }
 
-/// Whose data the pod has.
+/// Detecting a member that has the wrong volume.
 impl Known<'_> {
-    /// Whose data the pod has instead of its own; `None` if nothing shows a mixup.
+    /// If the member appears to have the wrong volume, returns whose data is on it.
     pub(crate) fn mixup(&self) -> Option<&Mixup> {
         self.diagnosis.mixup.as_ref()
     }
 
-    /// The mixup for which the member was stopped: by a person, who gave the pod an image that names the mixup, or
-    /// by etcd itself, which found none of its own data. `None` if the member was not stopped for a mixup.
+    /// Returns the volume mixup that caused the member to stop, if any. Either the user stopped the member by
+    /// setting a pod image that names the mixup, or etcd exited because it found none of its own data.
     pub(crate) fn stopped_for(&self) -> Option<Mixup> {
         let by_itself = self.mixup().filter(|mixup| **mixup == Mixup::Unseen).cloned();
         by_itself.or_else(|| Mixup::stopped_by(self.pod?.image.as_deref()?))
     }
 
-    /// Whether a recorded member is down on a volume that someone else may have used. Provisioners name a volume
-    /// that they create for a new claim after that claim.
+    /// Whether a recorded member is down and its volume could belong to someone else. A newly provisioned volume
+    /// cannot, and is recognised by its name, which ends in the new PVC's UID.
     fn may_have_another_volume(&self) -> bool {
         self.claim.zip(self.record).is_some_and(|(claim, record)| {
             let is_new = claim.uid != record.claim_uid
@@ -182,18 +180,19 @@ impl Known<'_> {
         matches!(self.mixup(), Some(Mixup::Foreign(_)))
     }
 
-    /// Whether the pod is Ready, and nothing shows that it does not serve this cluster's clients.
+    /// Whether the pod is Ready, unless the member was stopped for having the wrong volume or never opened its
+    /// client port.
     pub(crate) fn seems_to_serve(&self) -> bool {
         self.pod.is_some_and(|pod| pod.ready) && self.stopped_for().is_none() && !self.is_only_ready()
     }
 
-    /// Whether the pod is Ready although the member serves nobody: it does not answer, and its log shows that it
-    /// has not opened its client port.
+    /// Whether the pod is Ready even though the member is unresponsive and its log shows that it has not opened its
+    /// client port.
     pub(crate) fn is_only_ready(&self) -> bool {
         self.answer().is_none() && self.shown_cause() == Some(&Cause::Unpublished)
     }
 
-    /// The mixup, in words that follow the member's name; `None` if there is none.
+    /// If the member has the wrong volume, describes that as a phrase to put after its name.
     pub(crate) fn describe_mixup(&self) -> Option<String> {
         let volume = self.claim.map(|claim| {
             let volume = claim.volume.as_ref().map(|name| format!(" (volume {name})"));
@@ -214,10 +213,12 @@ impl Known<'_> {
     }
 }
 
-/// Whether the member's data is lost, from the most evidence to the least.
+/// Deciding whether the member's data is lost. The methods that require the strongest evidence come first.
 impl Known<'_> {
-    /// The proof that lets a guard give the member's data up without asking; `None` if there is none. A member that
-    /// may be up has no proof, and neither has one with a mixup, whose data may be intact on another volume.
+    /// Returns proof that the member's data is lost, which lets the guard replace the member without asking.
+    ///
+    /// Always returns `None` if the member may be running, or if it has the wrong volume, since its data may then
+    /// be intact on another volume.
     pub(crate) fn proof_of_loss(&self) -> Option<Proof<'_>> {
         let is_down = self.answer().is_none() && !self.votes_unseen() && self.mixup().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
@@ -232,20 +233,21 @@ impl Known<'_> {
         }
     }
 
-    /// What the last words of the process mean, if they report lost data, even if the process was killed then or
-    /// answers again. Having been removed from the cluster does not count as lost data.
+    /// If etcd's last crash message reports lost data, returns an explanation of it. This applies even if the
+    /// process was then killed or now responds again. Removal from the cluster does not count as lost data.
     pub(crate) fn logged_loss(&self) -> Option<&'static str> {
         self.diagnosis.loss.filter(|loss| *loss != Loss::RemovedFromCluster)?;
         crash_log::meaning(self.last_words()?)
     }
 
-    /// Whether the member is down and can never start again: its claim or volume is gone, its last words report a
-    /// loss, or it has another cluster's data. It [may hold data](Self::may_hold_data) all the same.
+    /// Whether the member is down and can never start again: its PVC or volume is gone, its crash message reports a
+    /// loss, or it has another cluster's data. It [may still hold data](Self::may_hold_data).
     pub(crate) fn cannot_start_again(&self) -> bool {
         let lacks_its_claim = match self.diagnosis.doubt {
             Some(Doubt::Absent) => self.diagnosis.are_claims_read,
             Some(Doubt::Terminating | Doubt::Another) => true,
-            // A claim that was bound again may have all its data: only the member's log shows that it has not.
+            // A recreated PVC may be bound to the original volume. Only the member's log can show that data is
+            // missing.
             Some(Doubt::Recreated | Doubt::Unrecorded) | None => false,
         };
         self.answer().is_none()
@@ -255,23 +257,23 @@ impl Known<'_> {
                 || self.is_foreign())
     }
 
-    /// Whether the member cannot start again, or can never join the others as it is: its volume is full and cannot
-    /// grow, or its data lists the members in another namespace. Such a member is no help towards a future quorum.
+    /// Whether the member cannot help to regain a quorum. That is the case if it cannot start again, its volume is
+    /// full and cannot be expanded, or its data has peer URLs in another namespace.
     pub(crate) fn cannot_serve_again(&self) -> bool {
         self.cannot_start_again()
             || self.is_full_for_good()
             || matches!(self.shown_cause(), Some(Cause::LooksIn(_)))
     }
 
-    /// Whether a person is advised to replace the member. This needs less evidence than `proof_of_loss`, because
-    /// the person still decides.
+    /// Whether to advise the user to replace the member. This needs less evidence than `proof_of_loss`, because the
+    /// user makes the final decision.
     pub(crate) fn should_be_replaced(&self) -> bool {
         let is_stuck = self.is_stranded() || self.is_full_for_good();
         self.cannot_start_again() || self.lost_claim().is_some() || is_stuck || self.is_corrupt()
     }
 
-    /// Whether the member's claim is bound and may have this cluster's data: the journal records the claim, or the
-    /// claim is annotated with the cluster's ID. Only reading the volume shows what is left.
+    /// Whether the member's PVC is bound and may hold this cluster's data, because it is recorded in the journal or
+    /// annotated with the cluster ID. Only reading the volume can confirm that.
     pub(crate) fn may_hold_data(&self) -> bool {
         let Some(claim) = self.claim.filter(|claim| claim.phase == "Bound" && !self.is_foreign()) else {
             return false;
@@ -279,13 +281,13 @@ impl Known<'_> {
         self.diagnosis.is_annotated || self.record.is_some_and(|record| record.claim_uid == claim.uid)
     }
 
-    /// Whether a member without a volume still has the pod with its data, as far as anything tells.
+    /// For a member that keeps its data in the pod, whether that data appears to still exist.
     pub(crate) fn has_data_in_pod(&self) -> bool {
         let is_replaced = self.diagnosis.is_new_pod && self.record.map(|record| record.id) == self.id();
         self.pod.is_some() && !is_replaced && self.diagnosis.loss.is_none()
     }
 
-    /// Whether etcd has found no data at all, even if it was killed then.
+    /// Whether etcd's last crash message says that it found no data, even if the process was then killed.
     pub(crate) fn has_found_no_data(&self) -> bool {
         self.diagnosis.loss == Some(Loss::VolumeEmpty)
     }
@@ -296,43 +298,43 @@ impl Known<'_> {
     }
 }
 
-/// Whether the member would come back on its claim. A running member does not show that it would not.
+/// Checking that the member could restart from its PVC. A member can keep running even though it could not.
 impl Known<'_> {
-    /// What has happened to the claim with which this very member was recorded. `apply` does not restart such a
-    /// member, because it might not come back.
+    /// Returns what is wrong with the PVC that the journal records for this member. `apply` does not restart a
+    /// member with such a problem, because it might not start again.
     ///
-    /// `None` if the claim is in order, claims could not be read, or the journal has no record with this member's
-    /// ID. A claim that is being deleted is always reported.
+    /// Returns `None` if the PVC is fine, PVCs could not be read, or the journal has no record with this member's
+    /// ID. A PVC that is being deleted is always reported.
     pub(crate) fn lost_claim(&self) -> Option<Doubt> {
         let is_recorded = self.record.is_some_and(|record| self.id().is_none_or(|id| id == record.id));
         let is_known = is_recorded && self.diagnosis.are_claims_read;
         self.diagnosis.doubt.filter(|doubt| is_known || *doubt == Doubt::Terminating)
     }
 
-    /// Why a member with a pod might not come back when `destroy` restarts it to disconnect clients; `None` if
-    /// nothing says so. Unlike `lost_claim`, this also reports a claim that could not be read, or that was recorded
-    /// for a former member.
+    /// Returns a PVC problem that could keep the member from starting when `destroy` restarts its pod to disconnect
+    /// clients. Unlike `lost_claim`, this also reports a PVC that is unreadable or was recorded for a former
+    /// member.
     pub(crate) fn doubt_before_last_restart(&self) -> Option<Doubt> {
         self.diagnosis.doubt.filter(|doubt| self.pod.is_some() && *doubt != Doubt::Unrecorded)
     }
 
-    /// Whether the recorded claim is gone, and nothing says that its successor holds any data.
+    /// Whether the recorded PVC was replaced by a new PVC that is not annotated with the cluster ID.
     pub(crate) fn has_another_claim(&self) -> bool {
         self.diagnosis.doubt == Some(Doubt::Another)
     }
 
-    /// Whether the claim only exists for as long as a pod or a finalizer keeps it.
+    /// Whether the member's PVC is being deleted.
     pub(crate) fn claim_is_terminating(&self) -> bool {
         self.diagnosis.doubt == Some(Doubt::Terminating)
     }
 
-    /// Whether the volume of the claim was deleted, so that no pod can use the claim.
+    /// Whether the PVC's volume was deleted, which leaves the PVC unusable.
     pub(crate) fn volume_is_gone(&self) -> bool {
         self.claim.is_some_and(|claim| claim.phase == "Lost")
     }
 }
 
-/// Why the member is down, and whether it really is.
+/// Deciding whether the member is really down, and why.
 impl Known<'_> {
     fn sign_of_life(&self) -> SignOfLife {
         let is_out_of_sight = self.silent_node().is_some() || self.is_stranded();
@@ -350,16 +352,16 @@ impl Known<'_> {
         }
     }
 
-    /// Whether nothing rules out that the member serves.
+    /// Whether the member might be serving clients. Only `false` if it is known to be down.
     pub(crate) fn may_be_serving(&self) -> bool {
         self.sign_of_life() != SignOfLife::Nothing
     }
 
-    /// Whether the member may be serving clients without this tool seeing it. While any member may, a cluster that
-    /// seems to have no quorum is not given up.
+    /// Whether the member might be serving clients even if this tool cannot reach it. While this is true of any
+    /// member, an apparent loss of quorum is not treated as real.
     ///
-    /// If the pod is not Ready and its log could be read, the member does not count: a kubelet that has just sent a
-    /// log would also report that the pod is Ready.
+    /// A pod that is not Ready does not count if we could read its log. That proves that its kubelet is working, so
+    /// the pod's status is up to date.
     pub(crate) fn may_serve_unseen(&self) -> bool {
         let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
         let may_run_unseen = match self.sign_of_life() {
@@ -369,44 +371,44 @@ impl Known<'_> {
         self.seems_to_serve() || may_run_unseen && self.mixup().is_none() && !has_sent_log
     }
 
-    /// The name of the member's node, if neither the member nor the node answers. The member may still be running
-    /// there.
+    /// Returns the name of the member's node if the member is unresponsive and the node is NotReady. The member may
+    /// still be running there.
     pub(crate) fn unseen_on(&self) -> Option<&str> {
         if self.answer().is_none() { self.silent_node() } else { None }
     }
 
-    /// Whether the other voters still hear the member, although it does not answer this tool and Kubernetes has
-    /// lost sight of its node or its volume.
+    /// Whether the other voters still hear from an unresponsive member whose node is NotReady or whose volume no
+    /// node can reach.
     pub(crate) fn votes_unseen(&self) -> bool {
         self.sign_of_life() == SignOfLife::VotesUnseen
     }
 
-    /// Whether no node can reach the volume. Only people know whether such a node comes back.
+    /// Whether no node can reach the member's volume. Only the user can know whether that is permanent.
     pub(crate) fn is_stranded(&self) -> bool {
         self.claim.is_some() && self.trouble().is_some_and(Trouble::is_of_stranded_volume)
     }
 
-    /// Whether the member does not answer, because its volume is full.
+    /// Whether the member is unresponsive because its volume is full.
     pub(crate) fn is_out_of_disk(&self) -> bool {
         self.answer().is_none() && self.hindrances().any(|hindrance| hindrance == Hindrance::DiskFull)
     }
 
-    /// Whether the member does not answer because its volume is full, and that volume cannot grow.
+    /// Whether the member is unresponsive because its volume is full, and the volume cannot be expanded.
     pub(crate) fn is_full_for_good(&self) -> bool {
         self.is_out_of_disk() && self.diagnosis.cannot_grow
     }
 
-    /// Whether the member is down for a known reason that says nothing against its data, such as a full disk.
+    /// Whether the member hit an operating system error that leaves its data intact, such as a full disk.
     pub(crate) fn is_hindered(&self) -> bool {
         self.hindrances().any(Hindrance::spares_data)
     }
 
-    /// Whether the member does not answer, because its user may not write to its volume.
+    /// Whether the member is unresponsive because it lacks permission to write to its volume.
     pub(crate) fn may_not_write(&self) -> bool {
         self.answer().is_none() && self.hindrances().any(|hindrance| hindrance == Hindrance::VolumeUnwritable)
     }
 
-    /// What the operating system has refused the member, according to its log and its last words.
+    /// Returns the operating system errors found in the member's log and termination message.
     fn hindrances(&self) -> impl Iterator<Item = Hindrance> {
         let logged = match self.shown_cause() {
             Some(Cause::Hindered(hindrance)) => Some(*hindrance),
@@ -415,73 +417,73 @@ impl Known<'_> {
         logged.into_iter().chain(self.trouble().and_then(Trouble::hindrance))
     }
 
-    /// Whether the API server refuses the pod, for another reason than a claim that is being deleted.
+    /// Whether the API server rejects the member's pod. Always `false` while its PVC is being deleted.
     pub(crate) fn is_refused(&self) -> bool {
         self.refusal.is_some() && !self.claim_is_terminating()
     }
 
-    /// The finalizers that a person is advised to remove: those that keep the pod of a member that does not answer,
-    /// or the claim of a member that was removed. Only a member list that a quorum has confirmed shows a removal.
+    /// Returns the finalizers that we advise the user to remove: those that block the deletion of an unresponsive
+    /// member's pod, or of a removed member's PVC. A member only counts as removed if a quorum confirmed the list.
     pub(crate) fn hold_to_lift(&self, has_quorum: bool) -> Option<Hold> {
         let pod = if self.answer().is_none() { self.pod } else { None };
         Hold::on_deletion(pod, if has_quorum && self.listed.is_none() { self.claim } else { None }).next()
     }
 
-    /// Describes what keeps the member's pod or claim from being deleted, or its pod from being created: another
-    /// program's finalizer, or the API server's refusal. `None` if neither does.
+    /// Describes a finalizer that blocks the deletion of the member's pod or PVC or, failing that, the API server's
+    /// reason for rejecting its pod.
     pub(crate) fn held_up(&self) -> Option<String> {
         let hold = Hold::on_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
         hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
     }
 
-    /// Describes a cause that the state of the pod does not show. The first that applies counts: what holds the pod
-    /// up, a voter that the member cannot reach, or what the evidence shows.
+    /// Describes a cause of failure that the pod's status does not show. In order of preference: a finalizer or a
+    /// rejected pod, a broken peer connection, or a cause found in Events and logs.
     pub(crate) fn outside_cause(&self) -> Option<String> {
         let cut = || self.diagnosis.cut.as_ref().map(Gap::to_string);
         self.held_up().or_else(cut).or_else(|| self.shown_cause().map(Cause::hedged))
     }
 
-    /// Describes why the member is down. The first that applies counts: what holds the pod up, why the pod is not
-    /// running, or what the evidence shows. `None` if no reason is known.
+    /// Describes why the member is down, if known. In order of preference: a finalizer or a rejected pod, the pod's
+    /// status, or a cause found in Events and logs.
     pub(crate) fn why_down(&self) -> Option<String> {
         let shown = || self.shown_cause().map(Cause::hedged);
         self.held_up().or_else(|| Some(self.trouble()?.describe())).or_else(shown)
     }
 }
 
-/// What is reported about a member that does not serve.
+/// Events and logs about a member that is not serving.
 impl Known<'_> {
-    /// The evidence; `None` if the member serves, or nothing was read, as in a recording.
+    /// Returns the member's Events and logs. `None` if it is serving or they were not read, as in a recording.
     pub(crate) fn evidence(&self) -> Option<&Evidence> {
         self.diagnosis.evidence.as_ref()
     }
 
-    /// The part of the evidence that is shown to the user.
+    /// Returns the Events and log lines to show to the user.
     pub(crate) fn clues(&self) -> Vec<Clue> {
         self.evidence().map(|evidence| evidence.clues(self.pod)).unwrap_or_default()
     }
 
-    /// The cause that the evidence shows; `None` if it shows none.
+    /// Returns the cause of failure found in the member's Events and logs, if any.
     pub(crate) fn shown_cause(&self) -> Option<&Cause> {
         self.diagnosis.cause.as_ref()
     }
 
-    /// What the evidence suggests, and does not prove.
+    /// Returns the cause of failure if it is only inferred from symptoms.
     pub(crate) fn likely(&self) -> Option<&Cause> {
         self.shown_cause().filter(|cause| cause.is_only_likely())
     }
 
-    /// The cause that the failing program gives itself.
+    /// Returns the cause of failure if etcd or the kubelet reported it directly.
     pub(crate) fn certain_cause(&self) -> Option<&Cause> {
         self.shown_cause().filter(|cause| !cause.is_only_likely())
     }
 
-    /// What to tell the user about the cause: the cause that the evidence shows, unless that is only `likely`, or the
-    /// description of the pod's state already includes it.
+    /// Returns the cause of failure to show to the user, if it is certain and not already part of the pod's
+    /// description.
     ///
-    /// If evidence was read and nothing explains why the member is down, says that the cause is not known. That is
-    /// not said of a member that answers, which may only lack the others, nor if its pod is being deleted or its
-    /// node is silent. `None` if there is nothing to add.
+    /// If Events and logs were read but nothing explains the failure, the text says that the cause is unknown. That
+    /// text is omitted if the member responds (it may just be waiting for its peers), its pod is being deleted, or
+    /// its node is NotReady.
     pub(crate) fn verdict(&self) -> Option<String> {
         let is_open = self.outside_cause().or_else(|| self.why_down()).is_none()
             && self.answer().is_none()

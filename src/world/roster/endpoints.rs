@@ -1,12 +1,12 @@
-//! Do the Services lead to the members, and to nothing else?
+//! Checks that the Services route to the members, and to nothing else.
 //!
-//! An *endpoint* is an address to which a Service sends connections. Those of the client Service should be the
-//! healthy voters, and the peer Service should have every member that runs. One comparison shows a stray pod or
-//! EndpointSlice, a lost label, a failing probe, and a controller that has stopped. If EndpointSlices cannot be
-//! read, the pods stand in for them, which shows all of that but the slices and the controller.
+//! The client Service should route to the healthy voters, and the peer Service to every running member. Comparing
+//! their endpoints with the members reveals a stray pod or EndpointSlice, a missing label, a failing probe, or a
+//! stalled EndpointSlice controller. If EndpointSlices cannot be read, we infer the endpoints from the pods, and so
+//! cannot detect a stray slice or a stalled controller.
 //!
-//! For example, three members are healthy, and someone has added an EndpointSlice with `10.88.2.250`. That is a
-//! `Stranger`, to which a quarter of all new connections go.
+//! For example, three members are healthy, and someone has added an EndpointSlice with `10.88.2.250`. That address
+//! receives a quarter of all new connections, and is reported as `Mismatch::Stranger`.
 
 use std::net::IpAddr;
 
@@ -23,15 +23,15 @@ use crate::{
 /// A difference between the endpoints and the members.
 #[derive(Debug)]
 pub(crate) enum Mismatch<'a> {
-    /// The client Service leads to something that is no member.
+    /// The client Service routes to an address that is not a member.
     Stranger(Endpoint<'a>),
-    /// A member's pod lacks labels by which both Services select it.
+    /// A member's pod is missing labels that both Services select on.
     Unlabelled(&'a Pod),
     /// A healthy voter's pod is not Ready.
     Unready(&'a Pod),
-    /// The client Service leads to a member whose pod is not Ready.
+    /// The client Service routes to a member whose pod is not Ready.
     Unfit(&'a Pod),
-    /// Nothing about a member's pod explains why the Service of this side does not lead to it.
+    /// The client or peer Service does not route to a member, although its pod looks fine.
     LeftOut(&'a Pod, Side),
 }
 
@@ -40,15 +40,15 @@ pub(crate) enum Mismatch<'a> {
 pub(crate) struct Endpoint<'a> {
     pub address: Option<IpAddr>,
     pub port: Option<u16>,
-    /// The pod in the stack's namespace that is said to have the address.
+    /// The name of the pod that the endpoint refers to, if that pod is in the stack's namespace.
     pub pod: Option<&'a str>,
-    /// The EndpointSlice that lists the address; `None` if the pod stands in for it.
+    /// The EndpointSlice that lists the address. `None` if the endpoint was inferred from a pod.
     pub slice: Option<&'a Value>,
 }
 
 impl Endpoint<'_> {
-    /// Whether this is the address of that pod. Only a pod's first address is known, so one of the other family is
-    /// matched by the pod's name.
+    /// Whether this endpoint points to `pod`. We only know a pod's primary IP, so an endpoint in the other IP
+    /// family is matched by pod name.
     fn is_at(&self, pod: &Pod) -> bool {
         match self.address.zip(pod.ip) {
             Some((address, ip)) if address.is_ipv4() == ip.is_ipv4() => address == ip,
@@ -60,7 +60,7 @@ impl Endpoint<'_> {
         self.is_at(pod) && pod.client_port.is_none_or(|port| self.port == Some(port))
     }
 
-    /// Whether Kubernetes itself keeps the EndpointSlice, by the Service's selector.
+    /// Whether Kubernetes generated this endpoint from the Service's selector.
     pub fn is_selected(&self) -> bool {
         self.slice.is_none_or(|slice| {
             slice["metadata"]["labels"]["endpointslice.kubernetes.io/managed-by"]
@@ -70,8 +70,10 @@ impl Endpoint<'_> {
 }
 
 impl<'a> Roster<'a> {
-    /// Every difference, strangers first. There is none without the client Service, or if pods could not be read.
-    /// EndpointSlices lag, so a pod that has changed lately makes no difference.
+    /// Compares the Services' endpoints with the members. Endpoints that are not members are listed first.
+    ///
+    /// Returns nothing if the client Service is missing or pods could not be read. EndpointSlices lag behind, so a
+    /// pod that changed recently is only checked for missing labels.
     pub(crate) fn mismatches(&self, names: &Names, live: &'a Live, now: Timestamp) -> Vec<Mismatch<'a>> {
         let (Some(pods), Some(_)) = (live.pods.found(), live.object(&names.client_service())) else {
             return Vec::new();
@@ -113,13 +115,14 @@ impl<'a> Roster<'a> {
     }
 }
 
-/// The ready endpoints of one side's Service; `None` if EndpointSlices were not read. kube-proxy ignores a slice
-/// that has no port with the name of the Service's port.
+/// Returns the ready endpoints of the client or peer Service, or `None` if EndpointSlices were not read. For the
+/// client Service, skips slices that lack its named port, as kube-proxy does.
 fn listed<'a>(names: &Names, live: &'a Live, side: Side) -> Option<Vec<Endpoint<'a>>> {
     let service = if side == Side::Client { names.client_service() } else { names.peer_service() };
     let ports =
         || live.object(&service).into_iter().flat_map(|service| items(&service.body["spec"]["ports"]));
-    // Others may have added ports, and the stack file may be about to change the number.
+    // Someone may have added ports to the Service, so look up the client port by number. Fall back to its name,
+    // because the stack file may be about to change the number.
     let port = ports()
         .find(|port| port["port"] == names.ports.client)
         .or_else(|| ports().find(|port| port["name"] == "client"));

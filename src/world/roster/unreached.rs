@@ -1,11 +1,11 @@
-//! Who cannot reach a member that seems to serve? "We could not reach it" is never "it is down".
+//! Distinguishes a member that is down from one that we merely cannot reach.
 //!
-//! This tool reaches members through port-forwards, and the guard through the pod network. If only one of them gets
-//! no answer, its own way is the suspect.
+//! This tool connects to members through port-forwards, and the guard through the pod network. If only one of the
+//! two gets no response, its network path is probably at fault.
 //!
-//! For example, on an overloaded machine this tool's connections to all five members time out, while their pods are
-//! Ready. The cluster's health is then unknown. If instead `orders-1` answers this tool and not the guard, the
-//! member is healthy, and the connection from other pods has failed.
+//! For example, on an overloaded machine this tool's connections to all five members time out while their pods are
+//! Ready. The cluster's health is then unknown. If instead `orders-1` responds to this tool but not to the guard,
+//! the member is healthy, but other pods cannot reach it.
 
 use jiff::Timestamp;
 
@@ -19,8 +19,8 @@ use crate::{
 };
 
 impl Known<'_> {
-    /// Why the member did not answer this tool, if nothing else speaks against the member: its pod is Ready, on a
-    /// node that is not known to be silent, and its log shows no fault.
+    /// Returns the error from querying the member, provided that it otherwise looks healthy: its pod is Ready, its
+    /// node is not reported as NotReady, and its log shows no fault.
     pub(crate) fn only_unreached(&self) -> Option<&str> {
         let seems_well = self.seems_to_serve()
             && self.pod?.runs()
@@ -32,8 +32,8 @@ impl Known<'_> {
 }
 
 impl Roster<'_> {
-    /// Whether too few voters answer this tool to judge the cluster, while nothing else speaks against any voter.
-    /// A member that had really lost the others says so after an election timeout: it has no leader.
+    /// Whether too few voters respond to assess the cluster, although all voters otherwise look healthy. If the
+    /// rest were really down, the responding voters would report having no leader after an election timeout.
     pub(crate) fn is_out_of_reach(&self) -> bool {
         let Some(reading) = self.reading else { return false };
         let mut silent = self.members().filter(|known| known.is_voter() && known.answer().is_none());
@@ -43,8 +43,8 @@ impl Roster<'_> {
             && silent.all(|known| known.only_unreached().is_some())
     }
 
-    /// The members that answer this tool and not the guard. A pod that has changed lately does not count, because
-    /// the guard may not have looked again yet.
+    /// Returns the members that this tool can reach but the guard cannot. Skips pods that changed recently, because
+    /// the guard's report may predate the change.
     pub(crate) fn unreached_by_guard<'l>(&self, live: &'l Live, now: Timestamp) -> Vec<&'l Unreached> {
         let is_up = |unreached: &&Unreached| {
             self.members().filter(|known| known.name == unreached.member).any(|known| {

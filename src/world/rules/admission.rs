@@ -1,34 +1,33 @@
-//! Would the API server admit the pod that takes the place of a member's present one? If not, deleting the present
-//! pod would leave the member down.
+//! Checks whether the API server would admit a member's replacement pod. If not, deleting the current pod would
+//! leave the member down.
 //!
-//! The new pod is the *successor*. It is tried in a dry-run while the present pod still exists, so the answer needs
-//! interpreting.
+//! The replacement is dry-run while the current pod still exists, so some rejections can be ignored.
 //!
-//! For example, a quota allows 3 pods and 3 exist, so the dry-run is refused. The successor counts as admitted all
-//! the same, because deleting the present pod frees a place. With 4 pods, it counts as refused.
+//! For example, a ResourceQuota allows 3 pods and 3 exist, so the dry run is rejected. The replacement still counts
+//! as admitted, because deleting the current pod makes room for it. If 4 pods exist, it counts as rejected.
 
 use std::collections::BTreeMap;
 
 use crate::{value::quantity::Quantity, world::observed::Proposal};
 
-/// What the answer to a dry-run means for the successor.
+/// Whether the API server would admit a replacement pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Admission<'a> {
     Admitted,
-    /// The successor would be refused, with these words of the API server.
+    /// The pod would be rejected with this error message.
     Refused(&'a str),
-    /// The dry-run says nothing, for this reason.
+    /// The dry run was inconclusive for this reason.
     Unknown(&'a str),
 }
 
-/// Amounts by the names that quotas have for them.
+/// Resource quantities, keyed by their names in a ResourceQuota.
 pub type Amounts = BTreeMap<String, Quantity>;
 
-/// Judges the answer to a dry-run of a pod whose predecessor still exists. `freed` is what quotas count for the
-/// predecessor, and so get back when it is deleted.
+/// Interprets the dry run of a replacement pod. `freed` is the current pod's quota usage, which is released when
+/// that pod is deleted.
 pub fn of_successor<'a>(answer: &'a Proposal, freed: Option<&Amounts>) -> Admission<'a> {
     match answer {
-        // The API server checks names after admission, so a pod whose name is taken has been admitted.
+        // The API server checks for name conflicts after admission, so a conflict means that admission passed.
         Proposal::Accepted { .. } | Proposal::Exists | Proposal::Conflict { .. } => Admission::Admitted,
         Proposal::Rejected { message, .. } if fits_once_deleted(message, freed) => Admission::Admitted,
         Proposal::Rejected { message, .. } => Admission::Refused(message),
@@ -38,8 +37,7 @@ pub fn of_successor<'a>(answer: &'a Proposal, freed: Option<&Amounts>) -> Admiss
     }
 }
 
-/// Whether a quota only refuses the successor because the present pod still counts. Reads the amounts from the API
-/// server's message:
+/// Whether `message` is a quota error that deleting the current pod would resolve. The message looks like this:
 ///
 /// ```text
 /// exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3

@@ -1,11 +1,11 @@
-//! Why does a member not serve? This module names what the evidence shows. Where it shows nothing, nothing is claimed.
+//! Finds out why a member is not serving, from its Events, its log, and what its peers logged about it.
 //!
-//! The *evidence* is the events about a member, its own log, and what its peers have logged about it. What etcd or the
-//! kubelet says of itself is a cause. What is inferred from a failed request is only likely.
+//! A cause is certain if etcd or the kubelet reports it directly, and only likely if we infer it from symptoms.
+//! Without evidence, no cause is reported.
 //!
-//! For example, five seconds ago `orders-1` logged `dial tcp 10.0.0.7:2380: i/o timeout`, and a running pod has that
-//! address. The connection between them has likely failed. If no running pod has the address, the line shows nothing:
-//! the peer may simply be down.
+//! For example, five seconds ago `orders-1` logged `dial tcp 10.0.0.7:2380: i/o timeout`, and a running pod has
+//! that address. A network failure between the two is then likely. If no running pod has the address, the line is
+//! ignored, because the peer may simply be down.
 
 use std::{fmt, net::SocketAddr};
 
@@ -20,34 +20,34 @@ use crate::{
     world::observed::{Evidence, Pod},
 };
 
-/// A running member repeats a complaint about the network every five seconds. One that is older than this is over.
+/// A running member repeats a network error every five seconds, so an error older than this has been resolved.
 const REPEATED: SignedDuration = SignedDuration::from_secs(12);
 
-/// For so long, DNS and NetworkPolicies may not know a new pod yet.
+/// How long DNS and NetworkPolicies may take to catch up with a new pod.
 const NEW_POD: SignedDuration = SignedDuration::from_secs(30);
 
 /// Why a member does not serve.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// The folder or device of the member's volume is not on its node.
+    /// The directory or device behind the member's volume is missing from its node.
     VolumeMissing,
     /// The member waits for the lock on its database.
     Locked,
-    /// The member's data lists the members at addresses in this other namespace.
+    /// The peer URLs stored in the member's data point to another namespace, which is named here.
     LooksIn(String),
-    /// The operating system refuses the member something.
+    /// The member hit an operating system error, such as a full disk.
     Hindered(Hindrance),
-    /// The member has exited since Kubernetes last reported on its pod. The text says what its last line means.
+    /// The member has exited, but its pod's status does not show that yet. The text explains its fatal log line.
     Exited(&'static str),
     /// The member and a peer belong to different clusters.
     OtherCluster,
     /// Writes to the member's disk stall.
     SlowDisk,
-    /// A request between the member and a running peer has just stopped at this link, with this line in a log.
+    /// A request between the member and a running peer failed. Holds the stage (DNS, TCP or TLS) and the log line.
     Link(Link, Line),
     /// The member's pod is Ready, but the member has not opened its client port.
     Unpublished,
-    /// The member keeps failing to join, because peers that run do not answer it.
+    /// The member keeps failing to join, because its peers are running but do not respond to it.
     Unanswered,
 }
 
@@ -78,31 +78,31 @@ impl fmt::Display for Cause {
 
 const POLICIES: &str = "docs/production.md has the policies for a namespace that denies everything";
 
-/// A new member fails once or twice while its name gets into DNS, or until a NetworkPolicy admits it.
+/// How many restarts are normal for a new member while DNS and NetworkPolicies catch up with its pod.
 const EARLY_FAILURES: i32 = 2;
 
 impl Cause {
-    /// Whether the cause is between the members, where a new member would meet it too.
+    /// Whether this is a network problem between members, which would also affect a replacement member.
     pub(crate) fn is_of_network(&self) -> bool {
         matches!(self, Cause::Link(..) | Cause::Unanswered)
     }
 
-    /// Whether this is inferred, and not said by the program that fails.
+    /// Whether the cause is inferred from symptoms, rather than reported by etcd or the kubelet.
     pub(crate) fn is_only_likely(&self) -> bool {
         self.is_of_network() || *self == Cause::SlowDisk
     }
 
-    /// The words for this cause, which say so if it is only likely.
+    /// Describes the cause, prefixed with "likely:" if it is uncertain.
     pub(crate) fn hedged(&self) -> String {
         if self.is_only_likely() { self.as_line() } else { self.to_string() }
     }
 
-    /// The words for this cause, after the label for their kind of sentence.
+    /// Describes the cause, prefixed with "likely:" or "cause:".
     pub(crate) fn as_line(&self) -> String {
         format!("{}: {self}", if self.is_only_likely() { "likely" } else { "cause" })
     }
 
-    /// What a person has to do about this cause, for the member with this name.
+    /// Tells the user how to fix the member called `name`.
     pub fn cure(&self, name: &str) -> String {
         match self {
             Cause::VolumeMissing => format!("mount the disk of {name} again"),
@@ -134,13 +134,12 @@ impl Cause {
     }
 }
 
-/// The cause that the evidence shows for the member with this name and peer URL; `None` if it shows none. `pods`
-/// are the stack's pods. If several causes fit, the first in the order below counts.
+/// Searches a member's Events and logs for the cause of its failure. `pods` are all of the stack's pods. If several
+/// causes match, the first one checked wins.
 pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> Option<Cause> {
     let running = || pods.iter().filter(|pod| pod.runs()).map(|pod| pod.name.as_str());
     let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
-    // The whole log is searched, because the last words that Kubernetes keeps with a pod are often too short to
-    // include the fault.
+    // Search the whole log, because the pod's termination message is often too short to include the fault.
     let logged = || own().find_map(lasting_fault);
     if !running().any(|pod_name| pod_name == name) {
         let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
@@ -151,7 +150,7 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
             .or_else(logged)
             .or_else(|| not_joining(name, evidence, pods));
     }
-    // Without the time of reading, the end of the log stands in for it.
+    // If we don't know when the log was read, use the time of its newest line.
     let now =
         evidence.read_at.or(evidence.log.iter().flatten().map(|line| line.at).max()).unwrap_or_default();
     let is_current = |line: &&Line| now.duration_since(line.at) <= REPEATED;
@@ -164,26 +163,26 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         .or_else(|| own().find_map(|text| other_namespace(text, peer_url)).map(Cause::LooksIn))
         .or_else(logged)
         .or_else(|| evidence.log.iter().flatten().find_map(exit))
-        // A member that its peers refuse cannot announce itself either.
+        // Check TLS first: a member that its peers reject also fails to publish itself to the cluster.
         .or_else(|| link.clone().filter(|link| matches!(link, Cause::Link(Link::Tls, _))))
         .or_else(|| when(is_ready && evidence.is_unpublished, Cause::Unpublished))
         .or(link)
         .or_else(|| when(current().any(|line| line.text.starts_with("slow fdatasync")), Cause::SlowDisk))
 }
 
-/// The furthest link at which a request between running members has stopped in these lines. A request that got so far
-/// has passed the earlier links, whatever was logged before.
+/// Returns the logged peer connection failure that reached the latest stage (DNS, then TCP, then TLS). Reaching a
+/// stage proves that the earlier stages work, even if they failed before.
 fn furthest_link<'a>(lines: impl Iterator<Item = &'a Line>, pods: &[&Pod]) -> Option<Cause> {
     let stopped = lines.filter_map(|line| Some((failed_link(line, pods)?, line)));
     stopped.max_by_key(|(link, line)| (*link, line.at)).map(|(link, line)| Cause::Link(link, line.clone()))
 }
 
-/// The link between running members that has failed in this line. `None` for a line about a client, and for one that
-/// a peer which is down, hangs or has only just started would cause too.
+/// Returns the stage at which a peer connection failed in this log line. Ignores errors about clients, and errors
+/// that a stopped, hung or newly started peer would also cause.
 fn failed_link(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Option<Link> {
     let is_established = |pod: &&Pod| pod.created.is_none_or(|created| at.duration_since(created) >= NEW_POD);
     let pods: &[&Pod] = &Vec::from_iter(pods.iter().copied().filter(is_established));
-    // Errors of the network also follow from a lasting fault.
+    // A persistent fault in the member can cause network errors as a side effect.
     if text.contains("client endpoint") || crash_log::is_lasting_fault(text) {
         return None;
     }
@@ -200,20 +199,20 @@ fn is_stalled_handshake(text: &str) -> bool {
     text.starts_with("rejected connection on peer") && text.ends_with("i/o timeout")
 }
 
-/// The fault of its disk, its limits or its cluster that a member reports in this line.
+/// Recognises a persistent fault in a log line: a disk error, a resource limit, or a cluster ID mismatch.
 fn lasting_fault(line: &str) -> Option<Cause> {
     let of_cluster = line.contains(crash_log::ID_MISMATCH).then_some(Cause::OtherCluster);
     Hindrance::lasting(line).map(Cause::Hindered).or(of_cluster)
 }
 
-/// Why a member has exited with this line; `None` if it has not, or if the line is not known.
+/// If this is a fatal log line that we recognise, returns why the member exited.
 fn exit(line: &Line) -> Option<Cause> {
     let text = line.is_fatal().then_some(&line.text)?;
     crash_log::hindrance(text).map(Cause::Hindered).or_else(|| crash_log::fault(text).map(Cause::Exited))
 }
 
-/// Why a member exits again and again without joining the members that are Ready. `None` if it has not failed often
-/// enough yet, has not logged that it cannot join, or no member is Ready for it to join.
+/// Returns why a crash-looping member cannot join the cluster. Returns `None` unless it has restarted often enough,
+/// it has logged a failure to join, and some pod is Ready.
 fn not_joining(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
     let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     let ready = || pods.iter().filter(|pod| pod.ready);
@@ -223,8 +222,8 @@ fn not_joining(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> 
     Some(furthest_link(evidence.log.iter().flatten(), pods).unwrap_or(Cause::Unanswered))
 }
 
-/// Whether an error says that a connection to the present address of a running pod was neither accepted nor
-/// refused. The kernel does one or the other even for a process that hangs, so the network must be at fault.
+/// Whether the error shows that a connection to a running pod was neither accepted nor refused. The kernel does one
+/// or the other even if the process hangs, so the network must be at fault.
 fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
     let Some((_, dialled)) = text.split_once("dial tcp ") else { return false };
     let address =
@@ -237,8 +236,8 @@ fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
             .any(|error| dialled.ends_with(error))
 }
 
-/// The namespace in which a log line says that a member was looked up, if it differs from the namespace of
-/// `peer_url`. Both addresses have the form `MEMBER.SERVICE.NAMESPACE.svc`.
+/// If the log line shows a DNS lookup of a member outside the namespace of `peer_url`, returns the namespace that
+/// was looked up. Both host names have the form `MEMBER.SERVICE.NAMESPACE.svc`.
 fn other_namespace(text: &str, peer_url: &str) -> Option<String> {
     let mut parts = peer_url.split('.').skip(1);
     let (service, ours) = (parts.next()?, parts.next()?);

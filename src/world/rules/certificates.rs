@@ -1,11 +1,11 @@
-//! Would the certificates in the Secrets work for a member that starts now? A running member does not show that,
-//! because it may have loaded earlier ones.
+//! Checks that the certificates in the Secrets would work for a member that starts now. A running member does not
+//! prove that, because it may have loaded older certificates.
 //!
-//! A *flaw* is within one Secret. A *misfit* is between two: the members' server Secret, and the operator Secret
-//! with which this tool connects. A *leaf* is a Secret's own certificate, as opposed to the CAs that it trusts.
+//! A `Flaw` is a problem within one Secret. A `Misfit` is a trust mismatch between the members' server Secret and
+//! the operator Secret, which holds this tool's client certificate.
 //!
-//! For example, the server Secret is renewed from a new CA, while the operator Secret trusts only the old CA.
-//! Neither Secret has a flaw, but they are a misfit: this tool could not connect to a member that has restarted.
+//! For example, the server Secret is renewed from a new CA, while the operator Secret trusts only the old CA. Each
+//! Secret is valid on its own, but this tool could not connect to a member that has restarted.
 
 use std::fmt;
 
@@ -16,7 +16,7 @@ use crate::{
     world::observed::SecretFacts,
 };
 
-/// What is wrong within one Secret.
+/// Why a TLS Secret cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Flaw {
     Missing,
@@ -24,7 +24,8 @@ pub enum Flaw {
     Expired,
 }
 
-/// The certificate in a Secret, or why etcd could not use it now. `held` is `None` if the Secret does not exist.
+/// Returns the certificate in a Secret, or the reason why etcd could not use it now. Pass `None` if the Secret does
+/// not exist.
 pub fn usable(held: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Flaw> {
     let facts = whole(held.ok_or(Flaw::Missing)?)?;
     if facts.not_after < now { Err(Flaw::Expired) } else { Ok(facts) }
@@ -54,22 +55,22 @@ impl fmt::Display for Flaw {
     }
 }
 
-/// A Secret with its contents.
+/// A Secret's identity and its parsed contents.
 pub type Held<'a> = (&'a ObjectKey, &'a SecretFacts);
 
-/// Two Secrets that are each in order, but whose holders would refuse each other.
+/// A trust mismatch: the certificate in one Secret is not signed by any CA in the other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Misfit {
     /// The Secret whose certificate is refused.
     pub presented: ObjectKey,
-    /// The Secret whose authorities did not sign it.
+    /// The Secret whose CAs did not sign the refused certificate.
     pub trusting: ObjectKey,
-    /// Whether the Secrets alone prove the misfit. If not, a chain of intermediate CAs may join the two.
+    /// Whether the mismatch is proven. If not, the certificate may still be trusted through intermediate CAs.
     pub is_certain: bool,
 }
 
-/// Why this tool and the members would refuse each other; `None` if nothing shows that they would. `is_mutual` says
-/// whether members check the certificates of clients. If they do not, only the server's certificate is checked.
+/// Looks for a trust mismatch between this tool and the members. The server certificate is always checked. The
+/// operator certificate is only checked if `is_mutual`, which means that members verify client certificates.
 pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
     let trusts =
         |held: &SecretFacts, key: &String| held.trusts.iter().any(|authority| authority.key_sha256 == *key);
@@ -83,7 +84,7 @@ pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<M
     Some(Misfit { presented: presented.clone(), trusting: trusting.clone(), is_certain })
 }
 
-/// The Secret's own certificate; `None` if it has none that can be read.
+/// Returns the Secret's leaf certificate, or `None` if it is missing or cannot be parsed.
 fn leaf(held: &SecretFacts) -> Option<&Facts> {
     held.certificate.as_ref()?.as_ref().ok()
 }
@@ -98,7 +99,7 @@ fn is_signed_directly(held: &SecretFacts) -> bool {
 }
 
 impl Misfit {
-    /// What to do about a misfit.
+    /// Tells the user how to fix a trust mismatch.
     pub const HELP: &str = "give both Secrets certificates from one CA, or add each CA to the \
                             trusted ones of the other Secret. A restart does not help";
 }

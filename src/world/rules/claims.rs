@@ -1,11 +1,10 @@
-//! Does a claim hold a member's data? Its name does not tell, because a claim can be deleted and created again.
+//! Checks whether a PVC holds a member's data. Its name is not enough, because a PVC can be deleted and recreated.
 //!
-//! A *doubt* is a reason to think that the claim may not. Two things speak for a claim: the uid that the journal
-//! records for the member, and the cluster ID with which the claim is annotated.
+//! We compare the PVC's UID with the journal, and look for the cluster ID in its annotations.
 //!
-//! For example, the journal records the uid `a1` for `data-orders-0`, and the claim now has the uid `b2`. With this
-//! cluster's ID on the claim, the doubt is `Recreated`, and the data may well be there. Without it, the doubt is
-//! `Another`.
+//! For example, the journal records the UID `a1` for `data-orders-0`, but the PVC now has the UID `b2`. If the PVC
+//! is annotated with this cluster's ID, the result is `Doubt::Recreated`, and the data may well be there. Otherwise
+//! it is `Doubt::Another`.
 
 use thiserror::Error;
 
@@ -14,29 +13,31 @@ use crate::{
     world::observed::{Claim, journal::RecordedMember},
 };
 
-/// What is wrong with a member's claim, in words that follow its name.
+/// Why a PVC may not hold its member's data. Displays as a phrase to put after the PVC's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum Doubt {
-    /// There is no claim.
+    /// The PVC does not exist.
     #[error("is gone")]
     Absent,
-    /// The claim will be gone once no pod uses it.
+    /// The PVC is being deleted, and will disappear once no pod uses it.
     #[error("is being deleted")]
     Terminating,
-    /// The claim is not the one in the journal, but says that it holds data of this cluster: it may have been
-    /// recreated around the same volume.
+    /// The PVC's UID differs from the journal, but it is annotated with the cluster ID. It may have been recreated
+    /// and bound to the same volume.
     #[error("was recreated")]
     Recreated,
-    /// The claim is not the one in the journal, and nothing says that it holds data of this cluster.
+    /// The PVC's UID differs from the journal, and it is not annotated with the cluster ID.
     #[error("was recreated and is not annotated with the cluster ID")]
     Another,
-    /// The journal has no record of the member, and nothing says that the claim holds data of this cluster.
+    /// The journal has no record of the member, and the PVC is not annotated with the cluster ID.
     #[error("is not in the journal and is not annotated with the cluster ID")]
     Unrecorded,
 }
 
-/// Why the claim may not hold the member's data. `None` if the claim is not being deleted and has the uid in the
-/// member's record, or, if there is no record, is annotated with the ID of `cluster`.
+/// Returns why the PVC may not hold the member's data, or `None` if it can be trusted.
+///
+/// A trusted PVC is not being deleted and has the recorded UID. If the member has no record, the PVC must be
+/// annotated with the ID `cluster` instead.
 pub fn doubt(claim: Option<&Claim>, recorded: Option<&RecordedMember>, cluster: Option<Id>) -> Option<Doubt> {
     let Some(claim) = claim else { return Some(Doubt::Absent) };
     if claim.terminating {

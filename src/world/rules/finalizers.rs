@@ -1,7 +1,7 @@
-//! Which pods and claims are not deleted until another program lets go of them?
+//! Finds third-party finalizers that block the deletion of a pod or PVC.
 //!
-//! A *hold* is such an object with its finalizers. For example, deleting a pod with the finalizer
-//! `example.com/audit` stops its member, but no new pod can start until that finalizer is removed.
+//! For example, deleting a pod with the finalizer `example.com/audit` stops its member, but no new pod can start
+//! until that finalizer is removed.
 
 use std::fmt;
 
@@ -12,33 +12,33 @@ use crate::{
     world::observed::{Claim, Pod},
 };
 
-/// A pod or a claim with finalizers of other programs.
+/// A pod or PVC, and the third-party finalizers that would block its deletion.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hold {
-    /// The object's kind, as kubectl takes it.
+    /// The resource type to pass to kubectl.
     kind: &'static str,
     name: String,
     pub finalizers: Vec<String>,
 }
 
 impl Hold {
-    /// The hold on a pod, whether or not it is being deleted; `None` if it has no finalizers of other programs.
+    /// Returns the pod's third-party finalizers, if any, whether or not it is being deleted.
     pub fn of_pod(pod: &Pod) -> Option<Self> {
         Hold { kind: "pod", name: pod.name.clone(), finalizers: pod.finalizers.clone() }.if_any()
     }
 
-    /// The hold on a claim, whether or not it is being deleted; `None` if it has no finalizers of other programs.
+    /// Returns the PVC's third-party finalizers, if any, whether or not it is being deleted.
     pub fn of_claim(claim: &Claim) -> Option<Self> {
         Hold { kind: "pvc", name: claim.name.clone(), finalizers: claim.finalizers.clone() }.if_any()
     }
 
-    /// The holds on a member's pod and claim, in that order, for whichever of the two is already being deleted.
+    /// Returns the finalizers that are blocking a deletion in progress, first for the pod and then for the PVC.
     pub fn on_deletion(pod: Option<&Pod>, claim: Option<&Claim>) -> impl Iterator<Item = Self> {
         let pod = pod.filter(|pod| pod.terminating).and_then(Hold::of_pod);
         pod.into_iter().chain(claim.filter(|claim| claim.terminating).and_then(Hold::of_claim))
     }
 
-    /// This hold with only the finalizers that `counts` accepts; `None` if none is left.
+    /// Keeps only the finalizers that match the predicate. Returns `None` if none are left.
     pub fn only(mut self, counts: impl Fn(&String) -> bool) -> Option<Self> {
         self.finalizers.retain(counts);
         self.if_any()
@@ -48,7 +48,7 @@ impl Hold {
         (!self.finalizers.is_empty()).then_some(self)
     }
 
-    /// The arguments with which kubectl removes these finalizers and no others.
+    /// Returns the kubectl arguments that remove exactly these finalizers.
     pub fn removal(&self, namespace: &str) -> Vec<String> {
         let patch = json!({ "metadata": { "$deleteFromPrimitiveList/finalizers": self.finalizers } });
         ["-n", namespace, "patch", self.kind, &self.name, "-p", &patch.to_string()].map(str::to_owned).into()

@@ -1,15 +1,15 @@
-//! Are the voters healthy enough for one of them to join, leave or restart?
+//! Checks whether the voters are healthy enough for a member to join, leave or restart.
 //!
-//! Members are only added or removed while every voter is healthy. The exception is that an unhealthy voter can be
-//! removed while enough others vote, whatever alarms are raised about particular members. A member that serves
-//! nothing can restart while the others do without it.
+//! Normally every voter must be healthy. There are two exceptions. An unhealthy voter can be removed if enough
+//! others are voting, even if individual members have alarms. And a member that is not serving can be restarted if
+//! the others form a quorum.
 //!
-//! An *ailment* is what is wrong with a member, and a *complaint* is the same in words. A member without one is
-//! *healthy*. The *target* is the voter that a step removes, restarts or defragments.
+//! An `Ailment` is a member's health problem, and a *complaint* is its description. The *target* is the voter that
+//! a step removes, restarts or defragments.
 //!
-//! For example, `orders-2` of three voters does not answer. Restarting or removing `orders-0` is refused, because
-//! only one working voter would be left. Removing `orders-2` is allowed: the other two are a quorum before and
-//! after.
+//! For example, of three voters, `orders-2` is unresponsive. Restarting or removing `orders-0` is blocked, because
+//! only one working voter would be left. Removing `orders-2` is allowed, because the other two form a quorum both
+//! before and after.
 
 use std::fmt;
 
@@ -18,7 +18,7 @@ use crate::{
     world::{observed::EtcdReading, step::Precondition},
 };
 
-/// What is wrong with a listed member whose pod has this name; `None` if it is healthy.
+/// Returns the member's health problem, or `None` if it is healthy. `name` is the name of its pod.
 pub(crate) fn ailment(reading: &EtcdReading, member: &Member, name: &str) -> Option<Ailment> {
     match reading.statuses.get(name) {
         _ if member.name.is_empty() => Some(Ailment::NeverStarted),
@@ -32,15 +32,15 @@ pub(crate) fn ailment(reading: &EtcdReading, member: &Member, name: &str) -> Opt
     }
 }
 
-/// What is wrong with a listed member, in words that follow its name; `None` if it is healthy.
+/// Describes the member's health problem as a phrase to put after its name. Returns `None` if it is healthy.
 pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<String> {
     ailment(reading, member, name).as_ref().map(Ailment::to_string)
 }
 
-/// The complaint about a member whose data differs from that of the others.
+/// The text that `complaint` returns for a member whose data differs from the other members' data.
 pub const CORRUPT: &str = Ailment::CORRUPT;
 
-/// A voter, and what is wrong with it.
+/// A voting member and its health.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Voter {
     /// The voter's name; `member 8e9e…` for an unknown member.
@@ -51,16 +51,16 @@ pub struct Voter {
     pub ordinal: Option<usize>,
     /// The voter's peer URL.
     pub peer_url: String,
-    /// What is wrong, in words that follow the name; `None` if the voter is healthy.
+    /// The voter's health problem, as a phrase to put after its name. `None` if it is healthy.
     pub complaint: Option<String>,
-    /// What the complaint puts into words.
+    /// The voter's health problem as a value. `None` if it is healthy.
     pub ailment: Option<Ailment>,
-    /// Whether the others already do without this voter, because it serves nothing or cannot keep up. A plan is
-    /// stricter than a run: to a plan, any member that answers still serves.
+    /// Whether the cluster is already running without this voter, because it is not serving or cannot keep up. The
+    /// planner is stricter than the executor, and treats every responding member as serving.
     pub is_done_without: bool,
 }
 
-/// Every voter, and the alarms that are raised.
+/// The health of every voter, and the active etcd alarms.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Health {
     /// The voters.
@@ -69,7 +69,7 @@ pub struct Health {
     pub alarms: Vec<Alarm>,
 }
 
-/// Too few healthy voters for a change.
+/// The error for a change that needs more healthy voters than the cluster has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TooFew {
     /// How many voters are healthy.
@@ -98,7 +98,7 @@ impl Voter {
         self.complaint.is_none()
     }
 
-    /// Whether the voter counts towards the quorum: it is healthy, or its only fault is corrupt data, with which it
+    /// Whether the voter counts towards the quorum. A voter whose only problem is corrupt data counts, because it
     /// still takes part in raft.
     pub(crate) fn votes(&self) -> bool {
         self.is_healthy() || self.ailment == Some(Ailment::Corrupt)
@@ -121,8 +121,8 @@ impl Health {
         self.voters.iter().filter_map(Voter::complains).collect()
     }
 
-    /// Why too few voters are healthy for this precondition. `None` if enough are, if the precondition is not about
-    /// health, or if it has no `target`. Alarms are judged separately, by `forbidding`.
+    /// Returns an error if too few voters are healthy to meet the precondition. Returns `None` if it is met, is not
+    /// about health, or needs a `target` and has none. `forbidding` checks the alarms separately.
     pub fn too_few(&self, precondition: &Precondition) -> Option<TooFew> {
         let (healthy, voters) = (self.healthy(), self.voters.len());
         let target = self.target(precondition);
@@ -144,9 +144,8 @@ impl Health {
         (healthy < needs).then_some(TooFew { healthy, voters, change, needs })
     }
 
-    /// Whether `target` is unhealthy and can be removed safely. The members that vote must be a quorum before the
-    /// removal, to commit it, and after it, to carry on. At least one voter must be healthy, so that the right data
-    /// is still there.
+    /// Whether `target` is unhealthy and safe to remove. The cluster needs a quorum both to commit the removal and
+    /// afterwards. At least one voter must be healthy, so that an uncorrupted copy of the data remains.
     fn can_do_without(&self, target: &Voter) -> bool {
         let (voters, voting) = (self.voters.len(), self.voters.iter().filter(|voter| voter.votes()).count());
         let staying = voting - usize::from(target.votes());
@@ -156,19 +155,19 @@ impl Health {
             && staying >= quorum(voters - 1)
     }
 
-    /// The alarms that forbid the change that a precondition protects.
+    /// Returns the alarms that violate the precondition.
     ///
-    /// NOSPACE forbids no defragmentation, no removal, which needs no room, and no restart that gives the full
-    /// database room. An alarm about a particular member does not forbid removing an unhealthy member, which has to
-    /// leave before any other repair.
+    /// NOSPACE does not block a defragmentation, a removal (which needs no space), or a restart that makes room for
+    /// a full database. An alarm on a specific member does not block removing an unhealthy member, because that
+    /// removal must come before any other repair.
     pub fn forbidding(&self, precondition: &Precondition) -> Vec<&Alarm> {
         let target = self.target(precondition);
         let forbids = |alarm: &&Alarm| match (precondition, target) {
             (Precondition::VotersHealthy, _) => true,
             (Precondition::MayRestart { full, .. }, Some(_)) => !(*full && alarm.is_of_space()),
             (Precondition::MayPause { .. }, _) => !alarm.is_of_space(),
-            // An alarm for member 0 means that etcd cannot tell whose data is right. The member that is down may be
-            // the one that knows, so it stays.
+            // An alarm for member ID 0 means that etcd cannot tell whose data is correct. The member that is down
+            // may have the correct data, so it must not be removed.
             (Precondition::Removable { .. }, Some(target)) => {
                 (target.is_healthy() || alarm.member_id == Id(0)) && !alarm.is_of_space()
             }
@@ -177,12 +176,13 @@ impl Health {
         self.alarms.iter().filter(forbids).collect()
     }
 
-    /// The voter that the precondition is about. `None` if that member is no voter, or the precondition is about no
-    /// single member.
+    /// Returns the voter that the precondition applies to, or `None` if it does not apply to one specific voter.
     ///
-    /// Also `None` for a restart that costs nothing, so that a broken member can be repaired: the others are a
-    /// quorum, and either already do without the voter, or it is unhealthy and the plan allows it to be
-    /// `unreachable`.
+    /// Also returns `None` for a harmless restart, so that a broken member can be repaired. A restart is harmless
+    /// if the other voters form a quorum and either of these holds:
+    ///
+    /// - The cluster is already running without the voter.
+    /// - The voter is unhealthy, and the precondition sets `unreachable`.
     pub fn target(&self, precondition: &Precondition) -> Option<&Voter> {
         match precondition {
             Precondition::Removable { peer_url } => {
@@ -207,7 +207,7 @@ impl Health {
 mod tests {
     use super::*;
 
-    /// This many voters, the last of which do not answer.
+    /// Builds a cluster in which the voters with the highest ordinals are unresponsive.
     fn health(voters: usize, silent: usize) -> Health {
         let voter = |ordinal: usize| Voter {
             name: format!("orders-{ordinal}"),

@@ -1,8 +1,8 @@
-//! Has an earlier run or a snapshot left something behind that no plan can see? A run clears such a leftover away
-//! as part of the step that it would hinder.
+//! Detects state left by an earlier run or a snapshot that the planner cannot see. The executor cleans it up during
+//! the step that it would otherwise block.
 //!
-//! For example, a restore is interrupted and then abandoned. Its pod may still hold the volume of `orders-0`, which
-//! that member needs in order to start.
+//! For example, a restore is interrupted and then abandoned. Its pod may still mount the volume that `orders-0`
+//! needs in order to start.
 
 use crate::{
     value::{member::Status, version::minor_of},
@@ -12,20 +12,20 @@ use crate::{
     },
 };
 
-/// Whether these steps give up an unfinished restore: the journal records one, and no step restores. The pod of
-/// that restore may still hold the first member's volume.
+/// Whether the journal records an unfinished restore that `steps` do not resume. The pod of that restore may still
+/// mount the first member's volume.
 pub fn abandons_restore(journal: &Journal, steps: &[Step]) -> bool {
     let restores = |action: &Action| matches!(action, Action::Restore { .. });
     let was_begun = journal.unfinished().is_some_and(|run| run.intended.restore.is_some());
     was_begun && !steps.iter().flat_map(|step| &step.actions).any(restores)
 }
 
-/// Whether this member would not report a downgrade, because it runs etcd 3.5. If that holds for all voters, a
-/// downgrade to 3.5 has nothing left to do, and is cancelled before a member is added.
+/// Whether the member runs etcd 3.5, which does not report a downgrade in progress. If all voters run 3.5, any
+/// downgrade to 3.5 is complete, and we cancel it before adding a member.
 ///
-/// Such a downgrade may have come with a snapshot, or have waited only for a member that has since been removed. In
-/// the second case etcd ends it a few seconds later, but a member added before then cannot start, which stalls the
-/// downgrade again.
+/// Such a downgrade may have been restored from a snapshot, or may have been waiting for a member that has since
+/// been removed. In the second case etcd finishes it a few seconds later, but a member added in the meantime cannot
+/// start, which stalls the downgrade again.
 pub fn hides_downgrade(status: &Status) -> bool {
     minor_of(&status.version) == "3.5"
 }

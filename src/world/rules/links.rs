@@ -1,7 +1,7 @@
-//! Which voters cannot reach each other?
+//! Finds voters that cannot reach each other.
 //!
-//! A member's status only shows its link to the leader. Two followers may have no link, and nothing tells until the
-//! leader stops:
+//! A member's status only shows whether it is connected to the leader. A broken connection between two followers
+//! goes unnoticed until the leader stops:
 //!
 //! ```text
 //!        1 (leader)
@@ -9,9 +9,9 @@
 //!      0 ✗ 2
 //! ```
 //!
-//! A *gap* is one voter's report that it cannot reach another. One member's word is [not
-//! enough](crate::value::vitals::Vitals::connected), so a gap is only a *cut* if a second piece of evidence
-//! confirms it. Above, the gap is a cut once both 0 and 2 report it.
+//! A `Gap` is a connection failure that one voter reports. A single report is [not
+//! reliable](crate::value::vitals::Vitals::connected), so we look for a second piece of evidence. A confirmed
+//! failure is called a *cut*. In the diagram, the failure is confirmed once both 0 and 2 report it.
 
 use std::fmt;
 
@@ -20,22 +20,22 @@ use crate::{
     world::observed::EtcdReading,
 };
 
-/// Two voters, of which at least the first says that it cannot reach the other.
+/// A reported connection failure between two voters.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gap {
-    /// The names of the two voters.
+    /// The names of the two voters. The first one reported the failure.
     pub ends: [String; 2],
-    /// Whether the gap is proven: the second voter reports it too, one of the two lacks a leader because of it, or
-    /// the first has never dialled a peer with success.
+    /// Whether the failure is confirmed: both voters report it, it has left one of them without a leader, or the
+    /// first voter has never managed to dial any peer.
     pub is_cut: bool,
     /// Whether only the second voter can open a connection.
     pub is_one_way: bool,
-    /// The error that one of the two has logged about the other.
+    /// The connection error that either voter logged about the other.
     pub error: Option<String>,
 }
 
 impl Gap {
-    /// Whether this member is at one end.
+    /// Whether the named member is one of the two voters.
     pub fn touches(&self, name: &str) -> bool {
         self.ends.iter().any(|end| end == name)
     }
@@ -55,8 +55,8 @@ impl fmt::Display for Gap {
     }
 }
 
-/// Every gap between voters that answer. A report about a follower and its leader does not count, because following
-/// shows that they reach each other, unless one of them cannot dial at all.
+/// Returns the connection failures reported between responding voters. A follower is evidently connected to its
+/// leader, so reports about such a pair are ignored, unless one of the two cannot dial any peer.
 pub fn gaps(reading: &EtcdReading) -> Vec<Gap> {
     let voters: Vec<(&String, &Status)> = answering(reading).collect();
     let pairs = voters
@@ -66,12 +66,12 @@ pub fn gaps(reading: &EtcdReading) -> Vec<Gap> {
     pairs.filter_map(|pair| gap(reading, pair)).collect()
 }
 
-/// The gaps that are proven.
+/// Returns the confirmed connection failures between voters.
 pub fn cuts(reading: &EtcdReading) -> Vec<Gap> {
     gaps(reading).into_iter().filter(|gap| gap.is_cut).collect()
 }
 
-/// The members whose logs could prove a gap, or give its cause.
+/// Returns the members whose logs could confirm or explain a reported connection failure.
 pub fn witnesses(reading: &EtcdReading) -> Vec<String> {
     let mut names: Vec<String> = gaps(reading)
         .into_iter()
@@ -82,15 +82,15 @@ pub fn witnesses(reading: &EtcdReading) -> Vec<String> {
     names
 }
 
-/// Whether a voter takes part in the cluster by what the others say, even if it does not answer this tool: there is
-/// a quorum, and the voter leads it or is heard by a voter that answers.
+/// Whether the other members show that a voter is active, even if this tool cannot reach it. The cluster must have
+/// a quorum, and the voter must be the leader or be heard by a responding voter.
 pub fn is_heard(reading: &EtcdReading, id: Id) -> bool {
     let hears =
         |name: &String| matches!(reading.vitals.get(name), Some(Ok(vitals)) if vitals.heard.contains(&id));
     reading.linearizable && (reading.leader() == Some(id) || answering(reading).any(|(name, _)| hears(name)))
 }
 
-/// The voters that answer, by name.
+/// Returns the name and status of each responding voter.
 pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Status)> {
     let answers = reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     answers.filter(|(_, status)| {
@@ -102,13 +102,13 @@ pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Statu
     })
 }
 
-/// The gap between two voters; `None` if neither reports one, or if one follows the other and both can dial. The
-/// ends are ordered so that the first is a voter that reports the gap.
+/// Returns the connection failure between two voters, with a voter that reports it listed first. Returns `None` if
+/// neither reports a failure, or if they are leader and follower and both can dial.
 fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
     let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
-    // A mute member cannot dial, and only has a leader because the others dial it. Two such members would not find
-    // each other.
+    // A member that cannot dial still has a leader, because the others dial it. Two such members could not connect
+    // to each other.
     let is_mute = |(name, status): (&String, &Status)| {
         status.leader != Id(0) && vitals(name).is_some_and(|vitals| vitals.dials_nobody)
     };
@@ -121,7 +121,7 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
         vitals(from.0).is_some_and(|vitals| vitals.lacks(to.1.member_id))
     };
     let [first, second] = if lacks(first, second) { [first, second] } else { [second, first] };
-    // A voter without a leader confirms the gap if the peer is the leader, or has no leader either.
+    // Having no leader confirms the failure if the peer is the leader, or has no leader either.
     let misses =
         |lost: &Status, peer: &Status| lost.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer));
     let error = |from: (&String, &Status), to: (&String, &Status)| {
@@ -138,8 +138,8 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
     })
 }
 
-/// How many of the `healthy` voters can fail, whichever they are, so that one of the rest still reaches a quorum
-/// and can lead. `voters` is the number of all voters.
+/// Returns how many of the `healthy` voters can fail, in the worst case, while some remaining voter can still reach
+/// a quorum and become leader. `voters` includes the unhealthy voters.
 pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
     let reaches = |voter: &str, peer: &str| {
         voter == peer || !cuts.iter().any(|cut| cut.touches(voter) && cut.touches(peer))
@@ -151,7 +151,8 @@ pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
     if cuts.is_empty() {
         return spare;
     }
-    // With cuts it matters which voters fail, so every set is tried. Bit `n` of `failed` stands for `healthy[n]`.
+    // With broken connections it matters which voters fail, so try every subset. Bit `n` of `failed` represents
+    // `healthy[n]`.
     let without = |failed: u32| -> Vec<&str> {
         (0..).zip(healthy).filter(|(at, _)| failed >> at & 1 == 0).map(|(_, name)| *name).collect()
     };

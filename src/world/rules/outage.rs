@@ -1,24 +1,24 @@
-//! Does a run that has ended early leave the cluster down? If so, the run has to tell the user.
+//! Works out whether an interrupted run has left the cluster unavailable, so that we can tell the user.
 //!
-//! For example, a restore has the steps "snapshot", "stop the members", "start" and "record". If the run ends
-//! during the snapshot, there is no outage. If it ends while the members are being stopped, an outage is possible.
-//! From then until "start" is done, the outage is certain.
+//! For example, a restore has the steps "snapshot", "stop the members", "start" and "record". An interruption
+//! during the snapshot causes no outage. While the members are being stopped, an outage is possible. From then
+//! until "start" finishes, it is certain.
 
 use crate::world::step::{Action, Cost, Step, Wait};
 
-/// What the steps of the plan say about an outage.
+/// How sure we are, from the plan's steps alone, that the cluster is unavailable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outage {
     /// A restore has stopped the members, and none has started again.
     Certain,
-    /// The steps do not say, so the members have to be asked.
+    /// The cluster may be unavailable. Query the members to find out.
     Possible,
 }
 
-/// Judges by where the run has ended. `None` means that the run has caused no outage, or one that was wanted.
+/// Infers an outage from the point at which a run stopped. Returns `None` if there is none, or if it is intended.
 ///
-/// The first `done` steps are done. `acted` is how many actions of the next step are done, and `None` if its
-/// actions have not begun. `replaces` says whether the plan restores other data into a cluster that existed.
+/// The first `done` steps have finished. `acted` counts the finished actions of the next step, and is `None` if
+/// none has started. `replaces` is true if the plan restores data over an existing cluster.
 pub fn outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool) -> Option<Outage> {
     let stops = |step: &Step| step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. }));
     let starts = |step: &Step| {
@@ -28,7 +28,7 @@ pub fn outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool)
     };
     let is_to_start = steps.iter().position(starts).is_some_and(|start| done <= start);
     match steps.iter().position(stops) {
-        // Any other plan that stops all members, such as a hibernation, wants them stopped.
+        // Outside a restore, stopping all members is the goal of the plan, as in a hibernation.
         Some(_) if !replaces => None,
         Some(stop) if done < stop || done == stop && acted.is_none() => None,
         Some(stop) if done == stop && acted == Some(0) => Some(Outage::Possible),

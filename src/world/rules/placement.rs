@@ -1,8 +1,8 @@
-//! Which nodes does a selector choose, and what follows from that for the volume of a claim?
+//! Evaluates Kubernetes selectors, and works out which nodes can use a PVC's volume.
 //!
-//! For example, the volume of `data-orders-2` is a local disk that selects only `node-c`. While `node-c` exists,
-//! even if it is not Ready, the data may come back. Once `node-c` is deleted and no other node matches,
-//! `without_its_node` returns the volume, and a guard may take that as proof that the data is lost.
+//! For example, the volume of `data-orders-2` is a local disk pinned to `node-c`. As long as `node-c` exists, even
+//! if it is NotReady, the data may come back. Once `node-c` is deleted and no other node matches, the guard may
+//! treat the data as lost.
 
 use serde_json::Value;
 
@@ -11,33 +11,32 @@ use crate::{
     world::observed::{Claim, Live, Lookup, Node, Volume},
 };
 
-/// The volume that is bound to a claim. A released volume does not count, although it still names its former claim.
+/// Returns the volume bound to a PVC. Skips Released volumes, which still refer to their former PVC.
 pub fn bound<'a>(volumes: &'a [Volume], claim: &ObjectKey) -> Option<&'a Volume> {
     let claim = format!("{}/{}", claim.namespace.as_ref()?, claim.name);
     volumes.iter().find(|volume| !volume.released && volume.claim.as_ref() == Some(&claim))
 }
 
-/// The volume of a claim, if it is tied to one node and that node does not exist. `None` whenever that is
-/// uncertain, as when nodes or volumes could not be read, because the answer can lead to deleting the claim.
+/// Returns the PVC's volume if it is pinned to a node that no longer exists. The result can lead to deleting the
+/// PVC, so it is `None` whenever we are unsure, for example if nodes or volumes could not be read.
 pub fn without_its_node<'a>(live: &'a Live, claim: &ObjectKey) -> Option<&'a Volume> {
     let (nodes, volume) = (live.nodes.found()?, bound(live.volumes.found()?, claim)?);
     let name = volume.only_node()?;
-    // A node that has just registered lacks the labels of its storage driver, so its name counts too. A node whose
-    // labels are unknown may be the volume's as well.
+    // A newly registered node lacks its storage driver's labels, so also match by name. A node whose labels are
+    // unknown counts as a possible match.
     let may_be_its_node =
         |node: &Node| node.name == name || node.traits.is_none() || selects_node(&volume.nodes, node);
     (!nodes.iter().any(may_be_its_node)).then_some(volume)
 }
 
-/// Whether the claim's storage class lets its volume grow. `true` if the classes could not be listed: the API
-/// server then refuses a larger claim itself, if it has to.
+/// Whether the PVC's StorageClass allows volume expansion. Returns `true` if StorageClasses could not be listed,
+/// since the API server will reject an unsupported expansion anyway.
 pub fn may_grow(live: &Live, claim: &Claim) -> bool {
     let Lookup::Found(classes) = &live.storage_classes else { return true };
     classes.iter().any(|class| claim.class.as_ref() == Some(&class.name) && class.expandable)
 }
 
-/// Whether a node selector chooses this node. A selector matches if one of its terms does, and an absent selector
-/// always matches.
+/// Whether any term of the node selector matches `node`. An absent selector matches every node.
 pub fn selects_node(selector: &Value, node: &Node) -> bool {
     let holds = |term: &Value| {
         let (labels, fields) = (&term["matchExpressions"], &term["matchFields"]);
@@ -50,7 +49,7 @@ pub fn selects_node(selector: &Value, node: &Node) -> bool {
     selector.is_null() || items(&selector["nodeSelectorTerms"]).any(holds)
 }
 
-/// Whether a label selector chooses an object with these labels. An absent selector chooses nothing.
+/// Whether a label selector matches these labels. An absent selector matches nothing.
 pub(crate) fn selects_labels(selector: &Value, labels: &Value) -> bool {
     let has = |key: &str| labels[key].as_str();
     let mut exact = selector["matchLabels"].as_object().into_iter().flatten();
@@ -59,15 +58,15 @@ pub(crate) fn selects_labels(selector: &Value, labels: &Value) -> bool {
         && items(&selector["matchExpressions"]).all(|expression| agrees(expression, has))
 }
 
-/// The names of the labels that a selector looks at.
+/// Returns the label keys that a selector uses.
 pub(crate) fn selector_keys(selector: &Value) -> impl Iterator<Item = &str> {
     let exact =
         selector["matchLabels"].as_object().into_iter().flat_map(|all| all.keys().map(String::as_str));
     exact.chain(items(&selector["matchExpressions"]).filter_map(|one| one["key"].as_str()))
 }
 
-/// Whether one expression of a selector holds. `has` returns the object's value for a key. An expression with an
-/// unknown operator does not hold.
+/// Evaluates one selector expression, using the callback to look up the object's value for a key. An unknown
+/// operator never matches.
 pub fn agrees<'a>(expression: &Value, has: impl Fn(&str) -> Option<&'a str>) -> bool {
     let actual = has(expression["key"].as_str().unwrap_or_default());
     let is_listed = || items(&expression["values"]).any(|value| value.as_str() == actual);
@@ -84,7 +83,7 @@ pub fn agrees<'a>(expression: &Value, has: impl Fn(&str) -> Option<&'a str>) -> 
     }
 }
 
-/// The value of a node's label. Of a node from a recording, only the host name and the zone are known.
+/// Returns the value of a node's label. Nodes loaded from a recording only have a host name and a zone.
 pub fn label<'a>(node: &'a Node, key: &str) -> Option<&'a str> {
     let labels = node.traits.as_ref().map(|traits| &traits.labels);
     match (labels.and_then(|labels| labels.get(key)), key) {

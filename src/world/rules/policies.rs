@@ -1,25 +1,25 @@
-//! Do NetworkPolicies keep a client from the members?
+//! Checks whether NetworkPolicies block a client from reaching the members.
 //!
-//! A pod that no policy selects is open. Once one does, the pod accepts only what some policy that selects it
-//! admits. Where labels or addresses are not known, a rule *may* admit the client, and nothing is claimed.
+//! A pod that no policy selects accepts all traffic. Otherwise it accepts only what one of its policies allows. If
+//! a rule depends on labels or addresses that we don't know, we assume that it allows the client.
 //! <https://kubernetes.io/docs/concepts/services-networking/network-policies/>
 //!
-//! For example, the only policy selects every pod and admits `podSelector: {}`. That means pods of the policy's own
-//! namespace, so every pod in `shop` is kept out.
+//! For example, the only policy selects every pod and allows ingress from `podSelector: {}`. That only matches pods
+//! in the policy's own namespace, so all clients in another namespace, such as `shop`, are blocked.
 
 use serde_json::{Value, json};
 
 use super::placement::{selector_keys, selects_labels};
 use crate::value::object::items;
 
-/// The label that every namespace has.
+/// The label in which Kubernetes stores each namespace's name.
 pub const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
 
-/// Someone who connects to the members.
+/// A pod that connects to the members.
 #[derive(Clone, Copy)]
 pub struct Client<'a> {
     pub namespace: &'a str,
-    /// The labels of that namespace; `None` if they were not read.
+    /// The labels of the client's namespace, if they were read.
     pub namespace_labels: Option<&'a Value>,
     /// The labels of the client's pod; `None` stands for any pod in the namespace.
     pub labels: Option<&'a Value>,
@@ -35,7 +35,7 @@ pub fn isolates(policy: &Value, direction: &str, labels: &Value) -> bool {
     restricts(policy, direction) && selects_labels(&policy["spec"]["podSelector"], labels)
 }
 
-/// Whether these policies, all of which select the members, certainly keep the client from the client port.
+/// Whether `policies` definitely block the client from the client port. Pass only policies that select the members.
 pub fn keep_out(policies: &[&Value], port: u16, client: Client<'_>) -> bool {
     let may_admit = |policy: &&Value| {
         items(&policy["spec"]["ingress"]).any(|rule| {
@@ -47,7 +47,7 @@ pub fn keep_out(policies: &[&Value], port: u16, client: Client<'_>) -> bool {
     !policies.is_empty() && !policies.iter().any(may_admit)
 }
 
-/// In a rule, an empty list matches everything.
+/// Whether any item matches or the list is empty. In a NetworkPolicy rule, an empty list matches everything.
 fn any_or_empty(list: &Value, holds: impl Fn(&Value) -> bool) -> bool {
     items(list).next().is_none() || items(list).any(holds)
 }
@@ -61,8 +61,8 @@ fn covers(allowed: &Value, port: u16) -> bool {
         }
 }
 
-/// Whether one entry of `from` may stand for the client. `is_local` says whether the client is in the policy's
-/// namespace.
+/// Whether an entry in a rule's `from` list could match the client. `is_local` is true if the client is in the
+/// policy's namespace.
 fn may_be(peer: &Value, is_local: bool, client: Client<'_>) -> bool {
     let (namespaces, pods) = (&peer["namespaceSelector"], &peer["podSelector"]);
     let is_in_namespace = match namespaces {
@@ -73,7 +73,8 @@ fn may_be(peer: &Value, is_local: bool, client: Client<'_>) -> bool {
     peer["ipBlock"].is_object() || is_in_namespace && is_pod
 }
 
-/// Whether a selector chooses the namespace with this name, or may: without its `labels`, only the name is known.
+/// Whether a selector could match the namespace `name`. If its `labels` are unknown, a selector that uses any label
+/// other than the name counts as a match.
 pub fn may_select_namespace(selector: &Value, name: &str, labels: Option<&Value>) -> bool {
     match labels {
         Some(labels) => selects_labels(selector, labels),

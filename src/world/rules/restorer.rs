@@ -1,5 +1,5 @@
-//! How far has a pod got that saves, proves or restores a snapshot? The answer comes from the states of its
-//! containers, which are known by their names. Each pod has only some of them:
+//! Tracks the progress of a pod that saves, verifies or restores a snapshot, based on its container statuses. Each
+//! pod has some of these containers:
 //!
 //! ```text
 //! receive   takes a snapshot that this tool sends
@@ -12,9 +12,9 @@
 //! store     writes the snapshot to the backups
 //! ```
 //!
-//! A failure of the snapshot must be told apart from a failure of the pod, or a good snapshot would pass for
-//! damaged. For example, if `fetch` exits with the code `DAMAGED`, the progress is `Failed`. With code 1 it is
-//! `NeedsHelp`, and if the node has evicted the pod, it is `Evicted`.
+//! We must distinguish a bad snapshot from a failed pod, or a good snapshot would be reported as damaged. For
+//! example, if `fetch` exits with the code `DAMAGED`, the progress is `Failed`. With code 1 it is `NeedsHelp`, and
+//! if the node evicted the pod, it is `Evicted`.
 
 use serde_json::Value;
 
@@ -31,13 +31,13 @@ pub(crate) use next::{Next, Task};
 
 pub use crate::value::transfer::DAMAGED;
 
-/// The reason that is given if this tool, in a container, does not know its arguments.
+/// The error to report when the version of this tool in the pod does not recognise its arguments.
 pub(crate) const OLDER_IMAGE: &str = "`backup.image` is of an earlier release";
 
-/// How far a pod has got with a snapshot.
+/// The progress of a pod that saves, verifies or restores a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// The pod cannot take the snapshot yet. The text is empty, or a space and the reason in parentheses.
+    /// The pod has not started work yet. The text is either empty or has the form `" (reason)"`.
     Waits(String),
     /// The pod is ready for the snapshot to be sent, or is receiving it.
     Receives,
@@ -49,12 +49,12 @@ pub enum Progress {
     Holds,
     /// The pod has the whole snapshot, and restores it or serves the restored copy.
     Restores,
-    /// All is done.
+    /// The pod finished successfully.
     Done,
     /// The pod has failed, for this reason.
     Failed(String),
-    /// The pod was taken away or had no room, which says nothing about the snapshot. The words follow the pod's
-    /// name.
+    /// The pod was evicted, deleted, out of disk or unable to receive, so the snapshot may be fine. The text is a
+    /// phrase to put after the pod's name.
     Evicted(String),
 }
 
@@ -62,14 +62,13 @@ pub enum Progress {
 /// containers fail.
 pub fn progress(pod: &Object) -> Progress {
     let status = &pod.body["status"];
-    // Containers are looked up by name, because an injected sidecar says nothing about the snapshot, and may never
-    // end.
+    // Look containers up by name to ignore injected sidecars, which may never exit.
     let named = |name: &str| containers(pod).find(|container| container["name"] == name);
     let last = items(&status["containerStatuses"])
         .find(|container| ["restore", "serve", "store"].iter().any(|name| container["name"] == *name));
     let has_ended_well = last.is_some_and(|container| exit_code(container) == Some(0));
-    // An eviction after the work has ended well does not matter. But etcd also exits with 0 if it is asked to stop,
-    // so that exit code proves nothing for `serve`.
+    // Ignore an eviction if the work has already succeeded. `serve` is the exception, because etcd also exits with
+    // 0 when an eviction stops it.
     if let Some(how) = eviction(pod)
         && (!has_ended_well || last == named("serve"))
     {
@@ -124,9 +123,10 @@ pub fn progress(pod: &Object) -> Progress {
     }
 }
 
-/// Whether the pod that an earlier run has `left` can continue in place of the `wanted` pod. It must not be on its way
-/// out, must have the same value for `label`, which names the snapshot, must restore in the same way, and must need
-/// nothing to be sent.
+/// Whether a pod `left` by an earlier run can be reused instead of creating `wanted`.
+///
+/// Both pods must have the same restore arguments and the same value for `label`, which identifies the snapshot.
+/// The existing pod must be working or finished, and must not be terminating or waiting for an upload.
 pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
     let arguments = |pod: &Object| {
         items(&pod.body["spec"]["containers"])
@@ -139,20 +139,20 @@ pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
         && matches!(progress(left), Progress::Moves | Progress::Restores | Progress::Holds | Progress::Done)
 }
 
-/// Whether a pod that reads a volume and has [`Progress::Failed`] for this reason proves that there is no
-/// usable database. Any other reason may be a fault of the pod, its node or the moment.
+/// Whether the reason in a [`Progress::Failed`] proves that the volume being read has no usable database. Other
+/// errors may be transient, or caused by the pod or its node.
 fn proves_no_database(why: &str) -> bool {
     let known = ["snap/db: no such file or directory", "checksum error", "file size too small"];
     let is_known = known.iter().any(|message| why.contains(message)) && crash_log::refusal(why).is_none();
     crash_log::loss(why).is_some() || is_known
 }
 
-/// What the container `store` has reported when it ended; `None` if it has reported nothing yet.
+/// Returns the termination message of the `store` container, if it has one yet.
 pub fn result(pod: &Object) -> Option<&str> {
     last_words(containers(pod).find(|container| container["name"] == "store")?)
 }
 
-/// What the container `fetch` has reported when it ended; `None` if it has reported nothing yet.
+/// Returns the termination message of the `fetch` container, if it has one yet.
 pub(crate) fn fetched(pod: &Object) -> Option<&str> {
     last_words(containers(pod).find(|container| container["name"] == "fetch")?)
 }
@@ -176,12 +176,12 @@ fn exit_code(container: &Value) -> Option<i64> {
     container["state"]["terminated"]["exitCode"].as_i64()
 }
 
-/// The termination message of a container; `None` if it has not ended, or the message is blank.
+/// Returns a container's termination message, or `None` if it has not exited or the message is blank.
 fn last_words(container: &Value) -> Option<&str> {
     container["state"]["terminated"]["message"].as_str().filter(|message| !message.trim().is_empty())
 }
 
-/// A JSON string without surrounding space and final full stops, to be quoted in a sentence.
+/// Trims whitespace and trailing full stops from a JSON string, so that it can be quoted in a sentence.
 fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default().trim().trim_end_matches('.')
 }
@@ -191,8 +191,8 @@ fn condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value>
         .find(|condition| condition["type"] == kind && condition["status"] == status)
 }
 
-/// How the pod was taken away, in words that follow its name; `None` if it was not. Only the kubelet gives a reason
-/// for a whole pod, and does so if the pod was evicted, was rejected, or ran out of time.
+/// If the pod was evicted or deleted, describes that as a phrase to put after its name. Only the kubelet sets
+/// `status.reason`, and it does so when a pod is evicted, is rejected or exceeds its deadline.
 fn eviction(pod: &Object) -> Option<String> {
     let status = &pod.body["status"];
     match (text(&status["reason"]), condition(pod, "DisruptionTarget", "True")) {
@@ -203,9 +203,8 @@ fn eviction(pod: &Object) -> Option<String> {
     }
 }
 
-/// The progress if the container `fetch` or `save` cannot get the snapshot; `None` if nothing is wrong with it.
-/// Only the exit code `DAMAGED` counts as `Failed`. After another failure, the snapshot may still be had in another
-/// way.
+/// Returns the pod's progress if its `fetch` or `save` container has failed. Only the exit code `DAMAGED` counts as
+/// `Failed`, because after any other failure we may still get the snapshot by another route.
 fn cannot_get(container: &Value) -> Option<Progress> {
     let failed = || match (exit_code(container).filter(|code| *code != 0)?, failure(container)) {
         (code, Progress::Failed(why)) if code != i64::from(DAMAGED) => Some(Progress::NeedsHelp(why)),
@@ -214,9 +213,9 @@ fn cannot_get(container: &Value) -> Option<Progress> {
     cannot_run(container).map(Progress::NeedsHelp).or_else(failed)
 }
 
-/// Why a container that runs this tool does not even begin its work; `None` if nothing shows that.
+/// Returns why this tool could not launch in a container: the container cannot start, or its image is too old.
 fn cannot_run(container: &Value) -> Option<String> {
-    // An older image complains about an argument that it does not know.
+    // An older image prints its usage when it gets an argument that it does not know.
     let is_older = last_words(container).is_some_and(|message| message.contains("Usage:"));
     cannot_start(container).or_else(|| is_older.then(|| OLDER_IMAGE.to_owned()))
 }
@@ -231,8 +230,8 @@ fn cannot_start(container: &Value) -> Option<String> {
     }
 }
 
-/// The progress for a container that has failed: `Failed` with the reason, or `Evicted` if the disk was full, which
-/// says nothing about the snapshot.
+/// Classifies a failed container. A full disk is reported as `Evicted`, because the snapshot may be fine.
+/// Everything else is `Failed`.
 fn failure(container: &Value) -> Progress {
     if container["state"]["terminated"]["reason"] == "OOMKilled" {
         return Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned());
@@ -250,13 +249,13 @@ fn failure(container: &Value) -> Progress {
     Progress::Failed(why)
 }
 
-/// The progress of a pod that has not begun to work: `Waits`, or `NeedsHelp` if the claim with the backups keeps it
-/// from being scheduled, because waiting would not change that.
+/// Returns the progress of a pod that has not started work. This is normally `Waits`, but is `NeedsHelp` if the
+/// backup PVC makes the pod unschedulable, because waiting would not fix that.
 fn waits(pod: &Object) -> Progress {
-    // After its first sentence, the scheduler lists what else it has tried.
+    // Keep only the first sentence of the scheduler's message. The rest lists what else it tried.
     let first = |condition: &Value| text(&condition["message"]).split(". ").next().map(str::to_owned);
     let unscheduled = condition(pod, "PodScheduled", "False").and_then(first);
-    // The claim with the backups may be missing, or be on another node than the volume to restore to.
+    // The backup PVC may be missing, or on a different node from the volume that we restore to.
     let has = |list: &str, name: &str| items(&pod.body["spec"][list]).any(|item| item["name"] == name);
     let is_of_claim = |why: &&String| {
         why.contains("not found")
@@ -271,8 +270,8 @@ fn waits(pod: &Object) -> Progress {
     Progress::Waits(why.map(|why| format!(" ({why})")).unwrap_or_default())
 }
 
-/// The most telling line of a container's output. If the operating system has refused something, its words are kept
-/// too, because without them the line could pass for a damaged database.
+/// Returns the most informative line of a container's output. Any operating system error is appended, because
+/// without it the line could be mistaken for a sign of a damaged database.
 fn cause(text: &str) -> String {
     let said = crash_log::said(text);
     match crash_log::refusal(text).filter(|refusal| !said.contains(refusal)) {

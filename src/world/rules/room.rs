@@ -1,16 +1,16 @@
-//! Does a member's volume have room for another copy of its database? etcd exits if the volume fills up.
+//! Checks that a member's volume has space for a second copy of its database. etcd exits if the volume fills up.
 //!
 //! For example, defragmenting a database with 900 MiB in use writes a new file of up to 900 MiB before it deletes
 //! the old one. With 500 MiB free, that is refused.
 
 use crate::value::{member::Status, quantity::Quantity};
 
-/// The bytes that a new folder takes besides its database: etcd allocates a file of 64 MB for its write-ahead log,
-/// and the next such file in advance.
+/// The bytes that a new data directory needs for etcd's write-ahead log: one active 64 MB file, and a second that
+/// is preallocated.
 pub(crate) const NEW_LOG: u64 = 128_000_000;
 
-/// Why a member cannot be defragmented, in words that follow its name, and what helps. `free` is the room on its
-/// volume in bytes. `None` if that room is enough.
+/// Returns `(problem, advice)` if `free` bytes are not enough to defragment the member. The problem is a phrase to
+/// put after the member's name.
 pub fn against_defragmenting(status: &Status, free: u64) -> Option<(String, String)> {
     let needs = status.db_size_in_use.unsigned_abs();
     let [free, needs] = [Some(free).filter(|free| *free < needs)?, needs].map(Quantity::in_mebibytes);

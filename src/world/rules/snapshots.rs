@@ -1,8 +1,6 @@
-//! Which member is a snapshot taken from, and which member's data does a recovery continue with? The answer is the
-//! same whoever takes the snapshot: a run, `backup`, or the CronJob.
+//! Chooses the member to take a snapshot from, and the member whose data a recovery uses.
 //!
-//! A *sender* is a voter that may be asked for a snapshot. A *survivor* is a member that still has data after the
-//! quorum was lost.
+//! Runs, `backup` and the CronJob all share this logic.
 //!
 //! For example, `orders-0` leads, `orders-1` follows it, and `orders-2` has no leader. `orders-1` is asked first,
 //! and `orders-0` if that fails. `orders-2` is not asked, because its data may be out of date.
@@ -13,17 +11,16 @@ use crate::value::member::{Alarm, Id, Status};
 pub(crate) struct Candidate {
     pub ordinal: usize,
     pub name: String,
-    /// The voter's status, or a complaint that begins with its name. `backup` has read the whole cluster, so it
-    /// also complains about a member that lags, reports errors or follows another leader.
+    /// The voter's status, or an error message that starts with its name. `backup` queries the whole cluster, so it
+    /// also passes an error for a member that lags, reports errors or follows a different leader.
     pub status: Result<Status, String>,
 }
 
-/// The ordinals of the voters that may send a snapshot, in the order in which they are asked. Returns at least one
-/// ordinal, or else what is wrong with each voter. A voter may send if it has a leader, belongs to the cluster, and
-/// has no CORRUPT alarm.
+/// Returns the ordinals of the voters to request a snapshot from, in order of preference. A voter qualifies if it
+/// has a leader, belongs to the cluster and has no CORRUPT alarm. If none qualifies, the error lists the reasons.
 ///
-/// `cluster` is `None` in a pod, which does not know the cluster's ID. All voters with a leader must then agree on
-/// the ID, or the snapshot could be of the wrong cluster.
+/// `cluster` is `None` when running in a pod, where the cluster ID is unknown. All voters with a leader must then
+/// report the same ID, or the snapshot could come from the wrong cluster.
 pub(crate) fn senders(
     voters: &[Candidate],
     cluster: Option<Id>,
@@ -46,7 +43,7 @@ pub(crate) fn senders(
             .map(|(_, name, status)| format!("{name} belongs to cluster {}", status.cluster_id))
             .collect());
     }
-    // The leader is asked last, because it has the most to do.
+    // Try the leader last, because it is the busiest member.
     serving.sort_by_key(|(.., status)| status.leader == status.member_id);
     let is_corrupt = |id: Id| alarms.iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id);
     for (_, name, _) in serving.extract_if(.., |(.., status)| is_corrupt(status.member_id)) {
@@ -55,25 +52,24 @@ pub(crate) fn senders(
     if serving.is_empty() { Err(complaints) } else { Ok(serving.iter().map(|sender| sender.0).collect()) }
 }
 
-/// Picks what to continue with, from what survivors without a quorum have saved: the data of the survivor that has
-/// applied the most raft entries, and of the first if several tie. `None` if nothing was saved.
+/// Given the data saved from each surviving member after a loss of quorum, picks the data with the highest applied
+/// raft index. The first entry wins a tie.
 pub fn newest<T>(saved: Vec<(Status, T)>) -> Option<T> {
     let newest = saved.into_iter().rev().max_by_key(|(status, _)| status.raft_applied_index);
     newest.map(|(_, saved)| saved)
 }
 
-/// Why a recovery does not go on with the best data that members and volumes have.
+/// Why a recovery cannot use the data found on the members and their volumes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wanting {
     /// No member or volume has any data.
     Nothing,
-    /// The best data has this revision, and a snapshot has a higher one.
+    /// The newest data found is at this revision, but a snapshot is newer.
     Older(i64),
 }
 
-/// Judges whether a recovery may continue with the `best` revision that members and volumes have, given the
-/// revision of the cluster's newest `snapshot`. `None` means that it may: no snapshot has writes that would be
-/// lost.
+/// Returns why a recovery must not use the members' data, or `None` if it may. `best` is the highest revision found
+/// on any member or volume, and `snapshot` is the revision of the cluster's newest snapshot.
 pub fn wanting(best: Option<i64>, snapshot: Option<i64>) -> Option<Wanting> {
     match best {
         None => Some(Wanting::Nothing),

@@ -1,10 +1,11 @@
-//! May an etcd be fenced for a move, and does it stay stopped afterwards? A plan asks, and its run asks again.
+//! Checks the *source* of a move, which is the etcd cluster that `--move-in` copies. The source must be safe to
+//! copy, and must stay stopped afterwards. Both the planner and the executor run these checks.
 //!
-//! The *endpoints* are the URLs in `ETCDCTL_ENDPOINTS`. They must lead to each member of the source exactly once,
-//! so that every member's data can be compared with the copy.
+//! A move *fences* the source: it raises a CORRUPT alarm to block writes. The URLs in `ETCDCTL_ENDPOINTS` must
+//! reach each source member exactly once, so that every member's data can be compared with the copy.
 //!
-//! For example, the source has the members `a`, `b` and `c`, and the endpoints lead to `a` and `b`. The source is
-//! unfit, and the help gives the value of `ETCDCTL_ENDPOINTS` that names all three.
+//! For example, the source has the members `a`, `b` and `c`, but the endpoints only reach `a` and `b`. The move is
+//! blocked, and the advice gives a value for `ETCDCTL_ENDPOINTS` that lists all three.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +25,7 @@ const FENCED: &str = "if another stack has that move, finish or abandon it there
 const SPLIT: &str = "do not stop any of them, because each may have keys that the others lack. Save a snapshot of each \
                      with `etcdctl snapshot save`, and move each into a stack of its own, with only its endpoint";
 
-/// Why a source is unfit, and what to do.
+/// Why a source cluster cannot be moved, and how to fix that.
 pub struct Unfit {
     pub reason: String,
     pub help: String,
@@ -34,12 +35,12 @@ fn because(reason: impl Into<String>, help: impl Into<String>) -> Unfit {
     Unfit { reason: reason.into(), help: help.into() }
 }
 
-/// The first reason why the source must not be fenced and copied; `None` if there is none.
+/// Returns the first problem that makes it unsafe to block writes on the source cluster and copy it.
 ///
-/// `fence` is the fence of a move that has begun, and `None` before that. The source must then still be the fence's
-/// cluster, and that one alarm is not held against it.
+/// Once a move has started, `fence` identifies the alarm that it raises to block writes. That alarm is then
+/// ignored, and the source must still have the same cluster ID.
 pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
-    // A learner answers hardly any request, so it also looks like a broken endpoint.
+    // Check for learners first. They reject most requests, and would otherwise be reported as broken endpoints.
     if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
         return Some(because(
             format!(
@@ -94,8 +95,8 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     })
 }
 
-/// Why the endpoints do not lead to each member of this cluster exactly once; `None` if they may. An endpoint that
-/// does not answer may be any of the members.
+/// Returns a problem if the endpoints do not reach each member of `cluster` exactly once. An unresponsive endpoint
+/// could be any member, so it is assumed to be correct.
 pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
     let answers = |id: &Id| source.statuses().any(|status| status.member_id == *id);
     let silent = source.endpoints.len() - source.statuses().count();
@@ -125,8 +126,8 @@ pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
     }
 }
 
-/// The help for endpoints that miss a member. If possible, it gives `ETCDCTL_ENDPOINTS` with the URL that each
-/// member advertises. It does not reuse the endpoints that have answered, because those might be Services.
+/// Returns the advice for an endpoint list that omits a member. Where possible, suggests an `ETCDCTL_ENDPOINTS`
+/// made of the members' advertised URLs. The user's endpoints are not reused, because they might be Services.
 fn every_endpoint(source: &SourceReading) -> String {
     if let Some((id, _)) = source.members.iter().find(|(id, _)| !source.client_urls.contains_key(id)) {
         return format!("member {id} has never started: start it, or run `etcdctl member remove {id}`");
@@ -139,12 +140,11 @@ fn every_endpoint(source: &SourceReading) -> String {
     format!("{NO_SERVICE}: `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(urls).join(",")))
 }
 
-/// Whether the etcd that answers at an endpoint after the move is a member of the source, whose ID is `cluster`.
-/// `Some(false)` means another cluster, such as the stack, to which the address may now lead. `None` means that
-/// the answer does not tell.
+/// Whether the etcd that responds at an endpoint after a move still belongs to the source `cluster`. The address
+/// may now route to another cluster, such as the stack. Returns `None` if the response is inconclusive.
 ///
-/// `read` is what the source said before it stopped, if this run has asked. Its member list decides if the answer
-/// has no cluster ID.
+/// If the response has no cluster ID, we look for its member ID in `read`, which is the status that this run read
+/// from the source before it stopped.
 pub(crate) fn is_old_member(answerer: &Answerer, cluster: Id, read: Option<&SourceReading>) -> Option<bool> {
     if let Some(id) = answerer.cluster_id {
         return Some(id == cluster);

@@ -1,23 +1,23 @@
-//! What has to happen before a pod of another tool can be stopped?
+//! Works out how to safely stop a pod that another tool created.
 //!
-//! Such a pod may have a `preStop` hook that removes its member from the cluster, so that a mere restart would cost
-//! a member. The hook is *armed* until a script *disarms* it, by taking away something that the hook needs.
+//! Such a pod may have a `preStop` hook that removes its member from the cluster, even on an ordinary restart. We
+//! *disarm* the hook first, by running a script that breaks something that the hook depends on.
 //!
 //! For example, a hook that runs `etcdctl member remove` is disarmed by wrapping `etcdctl` in that container with a
 //! script that refuses `member` commands.
 
 use crate::world::observed::{Pod, StopHook};
 
-/// What a pod's `preStop` hook needs, so that its member stays in the cluster.
+/// How to keep a pod's `preStop` hook from removing its member from the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Armed<'a> {
     /// Running this script in this container makes the hook fail.
     Disarm { container: &'a str, script: &'static str },
-    /// Nothing is known that makes this command fail, so the pod must not be stopped.
+    /// We don't know how to disable this hook command, so the pod must not be stopped.
     Unknown { command: &'a str },
 }
 
-/// What the pod's `preStop` hook needs. `None` if the pod has no hook that does more than wait.
+/// Returns how to disable the pod's `preStop` hook, or `None` if it has no hook or the hook only waits.
 pub fn armed(pod: &Pod) -> Option<Armed<'_>> {
     let StopHook { container, command, needs } = pod.stop_hook.as_ref()?;
     Some(match needs {
@@ -26,8 +26,8 @@ pub fn armed(pod: &Pod) -> Option<Armed<'_>> {
     })
 }
 
-/// What the pod's hook needs if the pod is stopped right now. Also `None` if the pod is not running or is already
-/// being deleted, because only a running container has a hook left to run.
+/// Like `armed`, but returns `None` if the pod is not running or is already terminating, because stopping such a
+/// pod does not trigger its `preStop` hook.
 pub fn armed_now(pod: &Pod) -> Option<Armed<'_>> {
     if !pod.terminating && pod.phase == "Running" && pod.trouble.is_none() { armed(pod) } else { None }
 }

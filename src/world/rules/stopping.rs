@@ -1,12 +1,12 @@
-//! The question before every step that stops or removes a member: can it come back, and can the
-//! others carry on without it?
+//! Checks that a member is safe to stop or remove: it must be able to start again, and the rest of the cluster must
+//! keep working without it.
 //!
-//! A plan asks it for all its steps, and a run again before each one. `health` asks whether the others
-//! are well now; this asks what would go wrong next. A member that is down has nothing to lose, so
-//! nothing here holds up its repair.
+//! The planner checks every step, and the executor checks again before each one. `health` checks the other members'
+//! current state, whereas this module predicts what would go wrong after the stop. Stopping a member that is
+//! already down costs nothing, so these checks never block its repair.
 //!
-//! For example, a step is to restart `orders-1`, the leader of three healthy voters. If `orders-0` and `orders-2`
-//! cannot reach each other, they could not elect a new leader, so that cut is an *obstacle*.
+//! For example, a step restarts `orders-1`, the leader of three healthy voters. If `orders-0` and `orders-2` cannot
+//! reach each other, they could not elect a new leader. That broken connection is an `Obstacle`.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -24,53 +24,51 @@ use crate::{
     world::observed::{Claim, EtcdReading, Pod, Proposal, SecretFacts},
 };
 
-/// What a step begins to do to a member, and the steps after it finish.
+/// Describes how a step stops a member, including what later steps do to that member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stop {
     pub ordinal: usize,
     pub name: String,
     pub deletes_pod: bool,
     pub deletes_claim: bool,
-    /// Whether the member is to start again.
+    /// Whether the member is expected to start again.
     pub returns: bool,
-    /// Whether the others are to serve meanwhile.
+    /// Whether the other members must keep serving clients while this member is down.
     pub others_serve: bool,
 }
 
-/// What is known when the question is asked.
+/// The cluster state needed to decide whether a member is safe to stop.
 pub struct Evidence<'a> {
     pub reading: Option<&'a EtcdReading>,
-    /// The member's pod and claim.
     pub pod: Option<&'a Pod>,
     pub claim: Option<&'a Claim>,
-    /// The answer to a dry-run of the next pod.
+    /// The result of dry-running the replacement pod.
     pub admission: Option<&'a Proposal>,
-    /// The Secrets that the next pod mounts, except those of which nothing is known. A Secret that does not exist
-    /// has `None`.
+    /// The Secrets that the replacement pod mounts. A missing Secret has `None`, and an unreadable one is left out.
     pub mounted: Vec<(ObjectKey, Option<&'a SecretFacts>)>,
-    /// Why this tool could not connect to the next pod.
+    /// A certificate trust mismatch that would keep this tool from connecting to the replacement pod.
     pub misfit: Option<Misfit>,
-    /// The finalizers that their programs remove by themselves.
+    /// Finalizers to ignore, because their controllers remove them automatically.
     pub trusted_finalizers: &'a BTreeSet<String>,
     pub now: Timestamp,
 }
 
-/// Why the answer is no.
+/// A reason why a member is not safe to stop.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
-    /// Two of the members that stay cannot reach each other.
+    /// Two of the remaining members cannot reach each other.
     Cut(Gap),
-    /// The API server's words about the next pod.
+    /// The API server would reject the replacement pod with this message.
     Refused(String),
-    /// Another program's finalizer would keep the pod or the claim from being deleted.
+    /// A third-party finalizer would block the deletion of the pod or PVC.
     Held(Hold),
-    /// A Secret that the next pod mounts cannot be used.
+    /// A Secret that the replacement pod mounts is missing or invalid.
     Flawed(ObjectKey, Flaw),
-    /// This tool and the next pod would refuse each other's certificates.
+    /// TLS between this tool and the replacement pod would fail because of an untrusted certificate.
     Misfit(Misfit),
 }
 
-/// Everything that stands against a stop, whether or not the member [serves](Evidence::serves).
+/// Returns every obstacle to stopping a member, whether or not it currently [serves](Evidence::serves) clients.
 pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     let mut obstacles = Vec::new();
     if stop.others_serve
@@ -99,8 +97,8 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
 }
 
 impl Stop {
-    /// Whether anything depends on the outcome of the stop. Nothing does if the whole cluster stops for good, or
-    /// sleeps.
+    /// Whether an obstacle should block this stop. It should not if the whole cluster is shutting down permanently
+    /// or hibernating.
     pub fn is_binding(&self) -> bool {
         self.returns || self.others_serve
     }
@@ -112,8 +110,8 @@ impl Stop {
 }
 
 impl Evidence<'_> {
-    /// Whether the member serves clients, so that a step that cannot end would cost something. If it
-    /// cannot be asked, its pod tells.
+    /// Whether the member is currently serving clients. Falls back to the pod's readiness if etcd cannot be
+    /// queried.
     pub fn serves(&self) -> bool {
         let Some(pod) = self.pod.filter(|pod| !pod.terminating) else { return false };
         let Some(reading) = self.reading else { return pod.ready };
@@ -131,7 +129,7 @@ impl Evidence<'_> {
 }
 
 impl Obstacle {
-    /// What would come of the stop, as a sentence about this member.
+    /// Describes what would go wrong if the member `name` were stopped.
     pub fn consequence(&self, name: &str) -> String {
         match self {
             Obstacle::Cut(_) => format!("the other members may not carry on without {name}"),

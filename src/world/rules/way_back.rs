@@ -1,24 +1,25 @@
-//! Which copy of a stack's data has the most? Everything that names or advises a point to restore asks this one
-//! judge, so that no two pieces of advice disagree.
+//! Decides which backup of a stack is the most complete. Every command that recommends a backup uses `Judge`, so
+//! that their advice is consistent.
 //!
-//! A copy is *chosen* if it contains all other copies, except for those that a person has given up, and if every
-//! place with backups could be read. Otherwise the judge only offers choices, and a person has to pick.
+//! A backup is chosen automatically if it contains all other backups that the user has not abandoned, and every
+//! backup location could be read. Otherwise the user has to pick from a list of candidates.
 //!
 //! Terms:
 //!
-//! - A *head* is a copy that no other copy contains. `lineage` says which copy contains which.
-//! - A *point* is a snapshot and a later revision that the change log leads to, written `SNAPSHOT@REVISION`.
-//! - A `Choice` is the record, kept beside the backups, that a person has picked the data to continue with. Its
-//!   field `left` names the copies that were *given up*, or *abandoned*, by that. They stay, but are not advised.
-//! - `Judge::choices` is something else: the heads that are on offer now.
+//! - A *copy* is a snapshot or a *timeline*, which is an unbroken run of revisions in the change log.
+//! - A *head* is a copy that no other copy contains. `lineage` works out which copy contains which.
+//! - A *restore point* is a snapshot plus the change log up to a later revision, written `SNAPSHOT@REVISION`.
+//! - A `Choice` is stored beside the backups, and records which data the user decided to continue with. Its `left`
+//!   field lists the copies that this decision *abandoned*. They are kept, but no longer recommended.
+//! - The *candidates*, in `Judge::choices`, are the backups that we currently offer to restore.
 //! - A `KnownSnapshot` is any backup that can be restored, including the end of a change log.
 //!
 //! For example, cluster A has snapshots at revisions 100 and 200:
 //!
 //! 1. The snapshot at 200 contains the one at 100, so it is chosen.
-//! 2. A person restores the snapshot at 100 to undo a mistake. That starts cluster B at revision 1,000,000,100, and
-//!    records a `Choice` that gives up the snapshots of A.
-//! 3. While B has no backup, the snapshot at 100 is chosen. Advising 200 would bring the mistake back.
+//! 2. The user restores the snapshot at 100 to undo a mistake. That starts cluster B at revision 1,000,000,100, and
+//!    records a `Choice` that abandons A's snapshots.
+//! 3. While B has no backup, the snapshot at 100 is chosen. Recommending 200 would bring the mistake back.
 //! 4. Once B has a backup, that backup is chosen.
 //!
 //! If B had instead started empty, with no `Choice`, and had a snapshot at revision 300, that snapshot would not
@@ -43,48 +44,48 @@ pub use lineage::{Lineage, name_of};
 /// A restore raises the revision by a multiple of this number, so that no revision is used twice.
 pub const JUMP: i64 = 1_000_000_000;
 
-/// The warning that follows the description of a snapshot of a move's source.
+/// The warning appended to the description of a snapshot that `--move-in` took from its source cluster.
 const COPY_OF_MOVE: &str =
     ". That is the copy of a move: if its source has served since, it has more, and `--move-in` starts over";
 
-/// The verdict on a stack's backups: which are given up, which are on offer, and whether one of them is chosen.
+/// An assessment of a stack's backups: which are abandoned, which are candidates for a restore, and whether one can
+/// be chosen automatically.
 pub struct Judge<'a> {
-    /// All copies, and which contains which.
+    /// All snapshots and timelines, and the history that they share.
     pub lineage: Lineage<'a>,
-    /// For each copy, by its index in `lineage`, whether a person has given up all of its writes. The copies that a
-    /// drill has left behind count as given up too.
+    /// For each copy in `lineage`, whether the user has abandoned all of its writes. Copies left by a restore
+    /// rehearsal also count as abandoned.
     pub abandoned: Vec<bool>,
-    /// The backups on offer: each has writes that no other has. The most recently saved comes first, except that
-    /// `source` comes last.
+    /// The candidates for a restore, each of which has writes that the others lack. They are sorted newest first,
+    /// except that `source` comes last.
     pub choices: Vec<KnownSnapshot>,
-    /// Why a person has to choose even if only one backup is on offer: a place could not be read, or no backup has
-    /// the data that was last chosen.
+    /// Why the user must choose even if there is only one candidate: a backup location could not be read, or no
+    /// backup has the data that the user last chose.
     doubt: Option<String>,
-    /// The snapshot or point that the last restore began with, as long as no backup of the restored cluster has
-    /// reached the revision of that restore. `None` otherwise, or if that snapshot is gone.
+    /// The backup that was last restored. `None` if it has been deleted, or once the restored cluster has a backup
+    /// of its own that includes the restored revision.
     pub source: Option<KnownSnapshot>,
-    /// The cluster of the last `Choice`, as long as no backup of it has reached the revision of that choice.
+    /// The cluster ID in the last `Choice`. `None` once a backup of that cluster includes the chosen revision.
     restored: Option<Id>,
 }
 
 impl<'a> Judge<'a> {
-    /// Judges by the backups alone, for callers that do not have the stack's journal.
+    /// Assesses the backups without using the stack's journal.
     pub fn of(backups: &'a Snapshots) -> Self {
         Judge::knowing(backups, None, None)
     }
 
-    /// Judges by the backups and by what the stack has recorded.
+    /// Assesses the backups, using two facts from the stack's journal.
     ///
-    /// `cluster` is the stack's recorded cluster ID. `rescued` is the time since which an unfinished restore has
-    /// been saving the members' data, and `None` if there is no such restore.
+    /// `cluster` is the recorded cluster ID. `rescued` is the time at which an unfinished restore, if there is one,
+    /// started saving the members' data.
     pub fn knowing(backups: &'a Snapshots, cluster: Option<Id>, rescued: Option<Timestamp>) -> Self {
         let lineage = Lineage::of(backups, rescued);
         let copies = &lineage.copies;
-        // Only the last choice counts.
+        // Only the user's most recent choice matters.
         let mut choice = backups.ancestry.choice.clone().or_else(|| unrecorded_restore(&lineage));
         let drill = choice.clone().filter(|choice| drill::was_drill(&lineage, choice));
-        // If the stack runs a cluster that the choice has given up, the stack has returned to that cluster or never
-        // left it. The choice is then ignored.
+        // Ignore the choice if the stack still runs, or has returned to, a cluster that the choice abandoned.
         choice.take_if(|choice| {
             let is_left = copies
                 .iter()
@@ -102,8 +103,8 @@ impl<'a> Judge<'a> {
             restored: None,
         };
         judge.choices = judge.heads(|index, _| !judge.abandoned[index]);
-        // A drill is only disregarded if the data that it restored is still on offer without it. Otherwise its
-        // choice is treated like that of any restore.
+        // Only ignore a restore rehearsal if another candidate has the data that it restored. Otherwise treat it as
+        // a real restore.
         let drill = drill.filter(|drill| drill::began_with_offered_data(&judge, drill));
         if let Some(drill) = &drill {
             drill::leftovers(&judge, drill, cluster)
@@ -116,12 +117,11 @@ impl<'a> Judge<'a> {
         judge
     }
 
-    /// Handles the time after a person's choice in which no backup of the chosen cluster has reached the chosen
-    /// revision. Does nothing once a backup has.
+    /// Adds the last restored backup to the candidates, until the restored cluster has a backup of its own that
+    /// includes the chosen revision. This avoids recommending backups that the user rejected.
     ///
-    /// Offers the restored snapshot or point again, so that the backups which the person has rejected are not
-    /// advised in its place. If that snapshot is gone, or the choice names none, offers all heads, even those that
-    /// were given up, and leaves the decision to a person.
+    /// If the restored backup is gone or was not recorded, offers the latest backup of every history, including
+    /// abandoned ones, and makes the user choose.
     fn offer_source_of(&mut self, choice: &Choice) {
         let backed_up = self
             .choices
@@ -143,8 +143,8 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// Among the restorable copies that `counts` accepts, returns those that no other contains, the most recently
-    /// saved first. `counts` gets the index of a copy and its backup.
+    /// Among the restorable backups that match the predicate, returns those that no other contains, newest first.
+    /// The predicate receives each backup with its index in `lineage`.
     pub fn heads(&self, counts: impl Fn(usize, &KnownSnapshot) -> bool) -> Vec<KnownSnapshot> {
         let heads = self.lineage.heads(|index, copy| copy.known.is_some_and(|known| counts(index, known)));
         let mut heads: Vec<_> =
@@ -153,13 +153,13 @@ impl<'a> Judge<'a> {
         heads
     }
 
-    /// The backup that has every write that was not given up, and so can be used without asking. `None` if there is
-    /// no backup, or if a person has to choose.
+    /// Returns the backup that can be restored without asking, because it has every write that was not abandoned.
+    /// Returns `None` if there is no backup or the user must choose.
     pub fn chosen(&self) -> Option<&KnownSnapshot> {
         self.choices.first().filter(|_| self.question().is_none())
     }
 
-    /// Why a person has to choose, in words that follow "because". `None` if nothing needs asking.
+    /// If the user must choose a backup, returns the reason as a clause to put after "because".
     pub fn question(&self) -> Option<String> {
         let several = (self.choices.len() > 1).then(|| "no backup has every write".to_owned());
         several
@@ -168,8 +168,8 @@ impl<'a> Judge<'a> {
             .reduce(|reasons, reason| format!("{reasons}, and {reason}"))
     }
 
-    /// The choices that have this cluster ID and are not given up. There can be several, because histories can
-    /// branch under one ID, and members with that ID may be on any of the branches.
+    /// Returns the candidates with this cluster ID that are not abandoned. There can be several, because a
+    /// cluster's history can branch without its ID changing.
     pub fn of_cluster(&self, cluster: Id) -> Vec<&KnownSnapshot> {
         self.choices
             .iter()
@@ -177,12 +177,12 @@ impl<'a> Judge<'a> {
             .collect()
     }
 
-    /// The choices that may have writes which the members lack, if the members belong to this cluster and are at
-    /// this revision. Continuing with the members' data would leave those writes out.
+    /// Returns the candidates that may have writes which are missing from members of `cluster` at `revision`.
+    /// Continuing with the members' data would lose those writes.
     pub fn beyond(&self, cluster: Id, revision: i64) -> Vec<&KnownSnapshot> {
         let of_cluster = self.of_cluster(cluster);
-        // The members only surely contain their cluster's backup if the cluster has a single history. With several,
-        // a revision does not say which history the members are on.
+        // Comparing revisions only works if the cluster has a single history. With several, we cannot tell which
+        // history the members are on.
         let contained =
             of_cluster.first().copied().filter(|backup| of_cluster.len() == 1 && backup.revision <= revision);
         // A restored cluster contains the snapshot that it was restored from.
@@ -192,9 +192,8 @@ impl<'a> Judge<'a> {
             .collect()
     }
 
-    /// The choices with writes that a restore of the snapshot or point at `path` may lose. A choice is listed
-    /// unless the lineage shows that `path` contains it, so an unknown `path` leaves out every choice that has
-    /// writes.
+    /// Returns the candidates whose writes may be lost by restoring `path`. A candidate is included unless `path`
+    /// is known to contain it, so an unknown `path` returns every candidate that has writes.
     pub fn left_out_by(&self, path: &str) -> Vec<&KnownSnapshot> {
         let located = self.locate(path);
         let contains = |backup: &KnownSnapshot| {
@@ -207,20 +206,20 @@ impl<'a> Judge<'a> {
         self.with_writes().filter(|backup| contains(backup) != Some(true)).collect()
     }
 
-    /// The choices, without backups of a database that nothing was ever written to: those have nothing to lose.
+    /// Returns the candidates, skipping backups of a database that was never written to.
     fn with_writes(&self) -> impl Iterator<Item = &KnownSnapshot> {
         self.choices.iter().filter(|backup| backup.revision > EMPTY_REVISION)
     }
 
-    /// Whether a person has given up this backup. The `source` of the last restore never counts as given up,
-    /// although its `Choice` lists it with the other copies of the former cluster.
+    /// Whether the user has abandoned this backup. The last restored backup (`source`) never counts as abandoned,
+    /// even though the `Choice` lists it among the old cluster's backups.
     pub fn is_given_up(&self, choice: &KnownSnapshot) -> bool {
         self.source.as_ref() != Some(choice)
             && self.locate(&choice.path).is_some_and(|(index, _)| self.abandoned[index])
     }
 
-    /// Describes a backup on offer for a person: what it is, and which writes a restore of it leaves out. Names its
-    /// cluster only if the person has to choose.
+    /// Describes a candidate for the user, including the writes that restoring it would lose. The cluster ID is
+    /// only shown if the user must choose.
     pub fn describe(&self, backup: &KnownSnapshot) -> String {
         let what = if self.source.as_ref() == Some(backup) {
             "what was last restored"
@@ -234,8 +233,8 @@ impl<'a> Judge<'a> {
         format!("{what}{whose}: {backup}{}{caution}", lacks.unwrap_or_default())
     }
 
-    /// One sentence for each timeline whose writes are in the change log but cannot be restored, because there is
-    /// no snapshot to replay them on. Timelines that are given up, or that another copy contains, are not reported.
+    /// Returns a warning for each timeline that cannot be restored because there is no snapshot to replay it on.
+    /// Skips timelines that are abandoned or contained in another backup.
     pub fn gaps(&self) -> Vec<String> {
         let heads = self
             .lineage
@@ -256,11 +255,11 @@ impl<'a> Judge<'a> {
         .collect()
     }
 
-    /// Finds the snapshot or point at `path`. Returns the index of the copy that has its data, and the snapshot or
-    /// point as a backup. `None` if no known copy has it.
+    /// Finds the snapshot or restore point at `path`, and returns it with the index of the copy that holds its
+    /// data.
     ///
-    /// Only the file's name is compared, so a file that was fetched from the bucket, or built from a point, is
-    /// found too.
+    /// Only file names are compared, so this also recognises a file that was downloaded from the bucket or built
+    /// from a restore point.
     pub fn locate(&self, path: &str) -> Option<(usize, KnownSnapshot)> {
         let (copies, name) = (&self.lineage.copies, name_of(path));
         let restorable =
@@ -271,11 +270,11 @@ impl<'a> Judge<'a> {
         {
             return Some((index, known.clone()));
         }
-        // No backup has this name, so it can only be a point: `SNAPSHOT@REVISION`.
+        // No backup has this name, so try to parse it as `SNAPSHOT@REVISION`.
         let (base, revision) = name.rsplit_once('@')?;
         let (base, revision) = (self.lineage.named(name_of(base))?, revision.parse().ok()?);
-        // A copy leads to the point if it reaches the revision. A timeline must also still have every revision
-        // after the snapshot.
+        // The copy must reach the requested revision. A timeline must also still have every revision since the
+        // snapshot.
         let leads_there = |index: usize| {
             copies[index].end.revision >= revision
                 && copies[index].timeline.is_none_or(|log| log.first - 1 <= copies[base].end.revision)
@@ -285,14 +284,16 @@ impl<'a> Judge<'a> {
         Some((index, KnownSnapshot { path: format!("{}@{revision}", base.path), revision, ..base.clone() }))
     }
 
-    /// Completes a person's choice before it is recorded, by adding the copies that it gives up to `left`.
+    /// Fills in `choice.left` with the backups that the user's choice abandons. Call this before recording the
+    /// choice.
     ///
-    /// The copies of the chosen cluster that come closest to the chosen revision without passing it are kept, with
-    /// all that they contain. Every other copy is given up, up to the revision at which it ends now.
+    /// We keep the chosen cluster's backups that come closest to the chosen revision without exceeding it, and
+    /// everything that they contain. Every other backup is abandoned up to its current last revision.
     pub fn settle(&self, mut choice: Choice) -> Choice {
         let copies = &self.lineage.copies;
-        // Putting keys back keeps the cluster's ID, and the cluster's earlier snapshots have the values that were
-        // replaced. So if the choice has a source, only a timeline may end before the chosen revision.
+        // Restoring keys into a running cluster keeps its ID, so its earlier snapshots hold the overwritten values.
+        // After a restore, we therefore keep a backup that ends before the chosen revision only if it is a
+        // timeline.
         let candidates = copies.iter().enumerate().filter(|(_, copy)| {
             let may_lag = copy.timeline.is_some() || choice.source.is_none();
             copy.cluster_id == choice.cluster_id
@@ -301,33 +302,32 @@ impl<'a> Judge<'a> {
         let closest = candidates.clone().map(|(_, copy)| copy.end.revision).max();
         let kept = candidates.filter(|(_, copy)| Some(copy.end.revision) == closest);
         let kept: Vec<Vec<bool>> = kept.map(|(index, _)| self.lineage.within(index, i64::MAX)).collect();
-        // Every copy is named, not just the heads: the head that contains a copy may be pruned later, or exist only
-        // in the folder of one machine.
+        // List every abandoned backup, even if a later one contains it. The later one may be pruned, or may exist
+        // only on one machine.
         let left = copies.iter().enumerate().filter(|(index, _)| !kept.iter().any(|within| within[*index]));
         choice.left.extend(left.map(|(_, copy)| (copy.name.to_owned(), copy.end.revision)));
         choice
     }
 }
 
-/// Names the writes of these backups for a message: "writes of cluster … up to …". `None` if there are no backups.
+/// Formats these backups as "writes of cluster … up to …". Returns `None` if the list is empty.
 pub fn only_in(backups: &[&KnownSnapshot]) -> Option<String> {
     let each = backups.iter().map(|backup| format!("of cluster {} up to {backup}", backup.cluster_id));
     Some(format!("writes {}", each.reduce(|list, next| format!("{list}, and {next}"))?))
 }
 
-/// For each copy, by its index, whether this choice has given up all of its writes: the choice names the copy, or
-/// another that contains it. A name only counts while its copy ends at the recorded revision, because the person
-/// has decided nothing about later writes.
+/// Returns, for each copy, whether `choice` abandoned it, either by name or through a copy that contains it. A
+/// listed copy no longer counts once it has grown, because the user made no decision about the later writes.
 fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
     let named = lineage.heads(|_, copy| choice.left.get(copy.name) == Some(&copy.end.revision));
     let left: Vec<Vec<bool>> = named.into_iter().map(|index| lineage.within(index, i64::MAX)).collect();
     let is_abandoned = lineage.copies.iter().enumerate().map(|(index, copy)| {
-        // Until its first write, the timeline of a cluster that was rolled back is contained in what was given up.
-        // It is the chosen data all the same.
+        // After a rollback, the new timeline is contained in the abandoned one until its first write. It must not
+        // be abandoned, because it is the data that the user chose.
         let is_chosen = copy.timeline.is_some()
             && (copy.cluster_id, copy.end.revision) == (choice.cluster_id, choice.revision);
-        // A copy that ends well after the choice is of a cluster that kept running. A drill elsewhere gives up
-        // nothing of such a cluster.
+        // A backup from well after the choice shows that its cluster kept running. A restore rehearsal elsewhere
+        // must not abandon such a backup.
         let lives_on = copy.end.time.duration_since(choice.at) > lineage::QUIET;
         !is_chosen
             && !lives_on
@@ -337,12 +337,12 @@ fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
     is_abandoned.collect()
 }
 
-/// Infers the `Choice` of a restore that recorded none, as restores by earlier releases did not. `None` if no
-/// cluster looks restored.
+/// Infers the `Choice` for a restore by an earlier release, which did not record one. Returns `None` if no cluster
+/// appears to have been restored.
 ///
-/// A restore makes a cluster begin above `JUMP`, so a cluster counts as restored if its oldest copy begins there,
-/// unless that copy is recorded as the cluster's first timeline. The latest such cluster is taken as chosen, and
-/// the copies that ended before its oldest copy as given up.
+/// A cluster counts as restored if its oldest backup starts above revision `JUMP`, unless that backup is recorded
+/// as the cluster's first timeline. We assume that the user chose the newest such cluster, and abandoned everything
+/// that ended before its oldest backup.
 fn unrecorded_restore(lineage: &Lineage<'_>) -> Option<Choice> {
     let mut firsts: Vec<_> = lineage.copies.iter().collect();
     firsts.sort_by_key(|copy| (copy.cluster_id, copy.start.time));

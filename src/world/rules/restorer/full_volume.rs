@@ -1,4 +1,4 @@
-//! Has a restore filled a member's volume, as opposed to its own pod's disk? The two need different advice.
+//! Detects a restore that filled a member's volume. This needs different advice from filling the pod's own disk.
 
 use serde_json::Value;
 
@@ -12,8 +12,8 @@ use crate::{
     world::rules::room::NEW_LOG,
 };
 
-/// What has happened and what helps, in words that follow the pod's name. `ended` is the status of the container
-/// that has failed. `None` unless that container reports a full disk and restores onto a claim.
+/// If a container failed because the PVC that it restores to is full, returns an explanation and advice, as text to
+/// put after the pod's name. The second argument is the container's status.
 pub(super) fn of(pod: &Object, ended: &Value) -> Option<String> {
     last_words(ended).filter(|words| crash_log::hindrance(words) == Some(Hindrance::DiskFull))?;
     let named =

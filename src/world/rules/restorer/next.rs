@@ -1,34 +1,33 @@
-//! What is to be done next about a pod that works on a snapshot? The answer is the same whoever follows the pod: a
-//! run, `backup` or `drill`.
+//! Decides what to do next with a pod that works on a snapshot. Runs, `backup` and `drill` all share this logic.
 //!
-//! It depends on the pod's progress and on its task. For example, a pod that is `Done` has succeeded if it was to
-//! store a snapshot. If it was to serve a copy, it has failed, because its etcd should still be running.
+//! The decision depends on the pod's progress and its task. For example, `Done` means success for a pod that stores
+//! a snapshot. For a pod that serves restored data it means failure, because etcd should still be running.
 
 use super::{Progress, proves_no_database};
 
-/// What a pod is there for.
+/// The job that a snapshot pod performs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Task {
-    /// To get a snapshot from a member and store it in the bucket, perhaps after proving it.
+    /// Take a snapshot from a member and store it in the bucket. If `is_proven`, test-restore it first.
     Save { is_proven: bool },
-    /// To store a snapshot from this machine in the bucket.
+    /// Upload a snapshot from this machine to the bucket.
     Store,
-    /// To send the bucket a few requests.
+    /// Send a few requests to the bucket.
     Ask,
-    /// To serve a restored copy of a snapshot.
+    /// Restore a snapshot and run etcd on the result.
     Prove,
-    /// To serve a copy of the database on a volume.
+    /// Copy the database from a member's volume and run etcd on the copy.
     ReadVolume,
-    /// To verify a snapshot, and keep it until the members have stopped.
+    /// Verify a snapshot, and keep it until the members have stopped.
     Hold,
-    /// To restore a snapshot on the first member's volume.
+    /// Restore a snapshot onto the first member's volume.
     Restore,
 }
 
-/// The next thing to do.
+/// What the caller should do next with a snapshot pod.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// Wait for the pod to start. A known reason is in parentheses, after a space.
+    /// Wait for the pod to start. The text is either empty or has the form `" (reason)"`.
     AwaitStart(String),
     /// Ask the pod how far its transfer has got.
     Watch,
@@ -38,11 +37,12 @@ pub enum Next {
     MarkStopped,
     /// Let the pod work.
     Wait,
-    /// Take the result. If the pod serves a copy, its etcd may not answer yet.
+    /// Collect the result. If the pod runs etcd, that etcd may not be responding yet.
     Finish,
-    /// Do without the pod, for this reason.
+    /// Continue without the pod, which cannot perform the task for this reason.
     DoWithout(String),
-    /// Give up: the pod was taken away, which says nothing about the snapshot. The message follows the pod's name.
+    /// Give up because the pod was evicted. The snapshot may be fine. The text is a phrase to put after the pod's
+    /// name.
     Evicted(String),
     /// Give up: the task failed for this reason.
     Failed(String),
@@ -59,12 +59,12 @@ impl Task {
             (Progress::Moves, Task::Ask) => Next::Wait,
             (Progress::Moves, _) => Next::Watch,
             (Progress::Receives, _) if is_unsent => Next::Send,
-            // A volume must not count as having no data just because the pod could not read it.
+            // A failure to read the volume does not prove that it has no data.
             (Progress::Failed(reason), Task::ReadVolume) if !proves_no_database(&reason) => {
                 Next::DoWithout(reason)
             }
             (Progress::Failed(reason), _) => Next::Failed(reason),
-            // A pod that serves a copy never ends by itself.
+            // These pods run etcd, which should never exit by itself.
             (Progress::Done, Task::Prove) => Next::Failed("etcd exited in the drill pod".to_owned()),
             (Progress::Done, Task::ReadVolume) => Next::DoWithout(format!("etcd exited in {name}")),
             (Progress::Done, _) | (Progress::Holds, Task::Hold) | (_, Task::Prove | Task::ReadVolume) => {
@@ -75,7 +75,7 @@ impl Task {
         }
     }
 
-    /// What is waited for while the pod with this name works, in words that follow "waiting for".
+    /// Describes the work of the pod `name`, as a phrase to put after "waiting for".
     pub fn awaited(self, name: &str) -> String {
         let work = match self {
             Task::Save { is_proven: true } | Task::Prove => "restore a copy and read all of it",

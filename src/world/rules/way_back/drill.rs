@@ -1,16 +1,14 @@
-//! Was the last recorded choice only a drill, and which copies has that drill left behind?
+//! Detects whether the last recorded restore was only a rehearsal, and finds the backups that it left behind.
 //!
-//! Here, a *drill* is not the trial restore in a pod. It is a real restore elsewhere that has used the same bucket,
-//! while the cluster that it seemed to replace kept running. That cluster is a *survivor*.
+//! A *rehearsal* is a real restore into another cluster that uses the same bucket, while the original cluster keeps
+//! running. It records a `Choice` like any restore. That record must not force the user, months later, to choose
+//! between production and a test cluster that has no writes of its own.
 //!
-//! Such a drill records a choice like any restore. Months later, that choice must not make anyone choose between
-//! production and a copy that has nothing of its own.
-//!
-//! For example, on Monday someone restores production's snapshot at revision 500 in a test cluster, which saves a
+//! For example, on Monday someone restores production's snapshot at revision 500 into a test cluster, which saves a
 //! snapshot at revision 1,000,000,500 and is then deleted. Production saves another snapshot on Tuesday, so it has
-//! outlived the test cluster. The test cluster's snapshot is exactly one jump ahead of 500, so it has no writes of
-//! its own and is not offered. At 1,000,000,503 it would have three writes, and would be offered too, unless the
-//! stack that asks has recorded production as its cluster.
+//! outlived the test cluster. The test cluster's snapshot is exactly one `JUMP` ahead of 500, so it has no writes
+//! of its own and is not offered. At 1,000,000,503 it would have three writes and would be offered too, unless the
+//! stack's journal records production's cluster ID.
 
 use super::{JUMP, Judge, Lineage, lineage::QUIET};
 use crate::{
@@ -18,8 +16,8 @@ use crate::{
     world::observed::{EMPTY_REVISION, ancestry::Choice},
 };
 
-/// The clusters that this choice has given up, but that have a copy from well after the choice, and so kept
-/// running. A cluster may be returned more than once.
+/// Returns the clusters that `choice` abandoned but that kept running, as shown by a backup from well after the
+/// choice. May contain duplicates.
 fn survivors<'a>(lineage: &'a Lineage<'_>, choice: &'a Choice) -> impl Iterator<Item = Id> + 'a {
     let was_given_up = |id: &Id| {
         let mut of_cluster = lineage.copies.iter().filter(|copy| copy.cluster_id == *id);
@@ -29,19 +27,19 @@ fn survivors<'a>(lineage: &'a Lineage<'_>, choice: &'a Choice) -> impl Iterator<
     later.map(|copy| copy.cluster_id).filter(was_given_up)
 }
 
-/// Whether the restore that recorded this choice was a drill: a cluster that it gave up kept running, and has a
-/// later copy than any of the restored cluster.
+/// Whether the restore that recorded `choice` was a rehearsal: an abandoned cluster kept running, and was backed up
+/// more recently than the restored cluster.
 pub fn was_drill(lineage: &Lineage<'_>, choice: &Choice) -> bool {
     let last_of =
         |id: Id| lineage.copies.iter().filter(|copy| copy.cluster_id == id).map(|copy| copy.end.time).max();
     survivors(lineage, choice).any(|id| last_of(id) > last_of(choice.cluster_id))
 }
 
-/// Whether a choice of another cluster contains all that the drill has restored. Only then can the drill's copies
-/// be disregarded without losing the data that they began with.
+/// Whether a candidate from another cluster contains all the data that the rehearsal restored. Only then is it safe
+/// to ignore the rehearsal's backups.
 ///
-/// If the drill's snapshot has been pruned or is unknown, there is nothing to compare. Every head of the other
-/// clusters that has writes must then still be on offer.
+/// If the restored snapshot is pruned or unknown, we cannot compare it. We then require that the latest backup of
+/// every other non-empty history is still a candidate.
 pub fn began_with_offered_data(judge: &Judge<'_>, drill: &Choice) -> bool {
     let mut others = judge.choices.iter().filter(|backup| backup.cluster_id != drill.cluster_id);
     let Some((source, point)) = drill.source.as_ref().and_then(|path| judge.locate(path)) else {
@@ -56,15 +54,14 @@ pub fn began_with_offered_data(judge: &Judge<'_>, drill: &Choice) -> bool {
     })
 }
 
-/// The indices of the copies of the drill's cluster that nobody needs to be asked about: those without writes of
-/// their own.
+/// Returns the indices of the rehearsal's backups that can be ignored, because they have no writes of their own.
 ///
-/// `recorded` is the cluster that the stack has recorded. If that cluster is a survivor, all copies of the drill
-/// are returned: the drill was never this stack, so none of its writes came from this stack's clients.
+/// `recorded` is the cluster ID in the stack's journal. If that cluster kept running through the rehearsal, all of
+/// the rehearsal's backups are returned, because none of their writes came from this stack's clients.
 pub fn leftovers(judge: &Judge<'_>, drill: &Choice, recorded: Option<Id>) -> Vec<usize> {
     let is_elsewhere = survivors(&judge.lineage, drill).any(|id| Some(id) == recorded);
     let source = drill.source.as_ref().and_then(|path| Some(judge.locate(path)?.1));
-    // A restore adds whole jumps to the revision, and each write adds one.
+    // A restore adds a multiple of `JUMP` to the revision, and each write adds one.
     let has_no_writes =
         |revision: i64| source.as_ref().is_some_and(|point| (revision - point.revision) % JUMP == 0);
     let of_drill =

@@ -1,9 +1,10 @@
-//! Which copies of a stack's data contain which?
+//! Works out which backups of a stack contain which others. A *copy* is a snapshot or a *timeline*, which is an
+//! unbroken run of revisions in the change log.
 //!
-//! A revision does not identify data: a restored volume and an empty replacement count through the same numbers. So
-//! two copies are only compared along *links*, each of which says that both have the same history up to a revision.
-//! One copy *contains* another if links join the two up to the other's last revision. A *head* is a copy that no
-//! other contains. Links come from this evidence:
+//! Comparing revisions is not enough, because a restored volume and an empty replacement reuse the same numbers for
+//! different data. Instead we build a graph, in which a *link* means that two copies share their history up to some
+//! revision. Copy A *contains* copy B if links connect them up to B's last revision. A *head* is a copy that no
+//! other contains. Links are based on this evidence:
 //!
 //! ```text
 //! timeline, timeline   their segments agree; or the streamer has recorded a gap between them
@@ -12,8 +13,9 @@
 //! anything else        the copy before it in time has the same cluster ID, and no higher revision
 //! ```
 //!
-//! A *segment* is one stored piece of a timeline. A *branch* is a timeline that the streamer began because the
-//! cluster had other data than the earlier timelines with its ID, or might have been on several of them.
+//! The *streamer* is the process that writes the change log, and a *segment* is one stored piece of a timeline. The
+//! streamer starts a *branch* when the cluster's data matches none of its earlier timelines, or could match
+//! several.
 //!
 //! For example, timeline T1 runs from revision 1 to 500, and its streamer has saved a snapshot at 300, so T1
 //! contains that snapshot. Then the volumes are rolled back to revision 400, and the streamer begins the branch T2,
@@ -36,7 +38,7 @@ use crate::{
 /// minute.
 pub const QUIET: SignedDuration = SignedDuration::from_secs(90);
 
-/// The first or the last revision of a copy, and its time. Edges are ordered by their revisions first.
+/// The first or last revision of a backup, with its time. Sorts by revision, then by time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Edge {
     pub revision: i64,
@@ -45,27 +47,26 @@ pub struct Edge {
 
 /// A snapshot or a timeline.
 pub struct Copy<'a> {
-    /// The name by which choices and timelines refer to the copy.
+    /// The name that identifies this copy in `Choice` records and in timelines.
     pub name: &'a str,
     pub cluster_id: Id,
-    /// A snapshot starts and ends at the same edge.
+    /// For a snapshot, `start` equals `end`.
     pub start: Edge,
     pub end: Edge,
     /// `None` for a snapshot.
     pub timeline: Option<&'a KnownTimeline>,
-    /// The backup that restores the copy to its end. `None` for a timeline that cannot be restored.
+    /// The backup to restore to get this copy's last revision. `None` for a timeline that cannot be restored.
     pub known: Option<&'a KnownSnapshot>,
     /// For a snapshot, the indices of the timelines that continue it.
     pub continued_by: Vec<usize>,
-    /// For a snapshot whose timeline is uncertain, the indices of the candidates. One of them has the snapshot's
-    /// data, but nothing says which.
+    /// For a snapshot that could belong to several timelines, the indices of those timelines.
     one_of: Vec<usize>,
     /// The index of each linked copy, and the revision up to which both copies have the same history.
     links: Vec<(usize, i64)>,
 }
 
-/// All copies, with their links. A copy is identified by its index. The timelines come first, so each has the same
-/// index here as in `Ancestry::timelines`.
+/// The graph of all snapshots and timelines, each identified by its index in `copies`. The timelines come first, so
+/// they have the same indices as in `Ancestry::timelines`.
 pub struct Lineage<'a> {
     pub copies: Vec<Copy<'a>>,
 }
@@ -88,8 +89,8 @@ impl<'a> Copy<'a> {
         self.timeline?.origin.as_ref()
     }
 
-    /// Whether this timeline could be the snapshot's: it has the snapshot's cluster ID and revision, and was
-    /// running when the snapshot was saved.
+    /// Whether the snapshot could belong to this timeline. The timeline must have the same cluster ID, include the
+    /// snapshot's revision, and have been running when the snapshot was saved.
     fn covers(&self, snapshot: &Copy<'_>) -> bool {
         self.cluster_id == snapshot.cluster_id
             && (self.start.revision..=self.end.revision).contains(&snapshot.end.revision)
@@ -99,14 +100,14 @@ impl<'a> Copy<'a> {
 }
 
 impl<'a> Lineage<'a> {
-    /// Makes a copy of each timeline and snapshot, and links the copies, by the strongest evidence first.
+    /// Builds the graph of timelines and snapshots, adding the links with the strongest evidence first.
     ///
-    /// `rescued` is the time since which an unfinished restore has been saving the members' data. Snapshots since
-    /// then may be of members that lag behind, so a lower revision does not mean another history.
+    /// `rescued` is the time at which an unfinished restore started saving the members' data. Later snapshots may
+    /// come from lagging members, so their lower revisions do not indicate a different history.
     pub fn of(backups: &'a Snapshots, rescued: Option<Timestamp>) -> Self {
         let timelines = &backups.ancestry.timelines;
-        // `found` lists the end of each restorable timeline too. Such an entry belongs to the timeline's copy, and
-        // must not become a snapshot.
+        // `found` also has an entry for the end of each restorable timeline. Attach that entry to its timeline
+        // instead of treating it as a snapshot.
         let ends = |timeline: &KnownTimeline, backup: &KnownSnapshot| {
             timeline.typed.as_ref() == Some(&backup.path) && timeline.end.0 == backup.revision
         };
@@ -137,13 +138,13 @@ impl<'a> Lineage<'a> {
         lineage
     }
 
-    /// The index of the copy with this name; the last if several have it, as when a snapshot is in two places.
+    /// Returns the index of the last copy with this name. Names repeat if a snapshot is stored in two places.
     pub fn named(&self, name: &str) -> Option<usize> {
         self.copies.iter().rposition(|copy| copy.name == name)
     }
 
-    /// For each copy, whether all of its writes are among those that the copy at `index` has up to `revision`. Pass
-    /// `i64::MAX` for all that the copy at `index` has.
+    /// Returns, for each copy, whether it is contained in `copies[index]` as of `revision`. Pass `i64::MAX` to
+    /// compare against all of `copies[index]`.
     pub fn within(&self, index: usize, revision: i64) -> Vec<bool> {
         self.shared(index, revision)
             .into_iter()
@@ -152,30 +153,29 @@ impl<'a> Lineage<'a> {
             .collect()
     }
 
-    /// Whether a streamer has begun a branch under this cluster ID, so that the ID may stand for several histories.
+    /// Whether the cluster's change log has branched, in which case its ID may refer to several histories.
     pub fn has_branches(&self, cluster: Id) -> bool {
         self.copies.iter().any(|copy| copy.cluster_id == cluster && copy.origin() == Some(&Origin::Branch))
     }
 
-    /// Whether links show that the two copies have the same data at this revision. `false` means that the data
-    /// differs, that a copy ends earlier, or that nothing is known.
+    /// Whether two copies are known to have the same data at `revision`. `false` can mean that the data differs,
+    /// that one copy ends earlier, or that we cannot tell.
     pub fn agree(&self, first: usize, second: usize, revision: i64) -> bool {
         self.shared(first, revision)[second] >= revision
     }
 
-    /// Among the copies that `counts` accepts, returns the indices of those that no other contains, the highest
-    /// revision first. `counts` gets each copy with its index.
+    /// Among the copies that match the predicate, returns the indices of those that no other contains, highest
+    /// revision first. The predicate receives each copy with its index.
     pub fn heads(&self, counts: impl Fn(usize, &Copy<'_>) -> bool) -> Vec<usize> {
-        // A snapshot whose timeline is uncertain adds nothing if every candidate can be restored: one of them has
-        // its data.
+        // A snapshot that could belong to several timelines is redundant if all of them can be restored, because
+        // one of them has its data.
         let is_logged = |copy: &Copy<'_>| {
             !copy.one_of.is_empty() && copy.one_of.iter().all(|log| self.copies[*log].known.is_some())
         };
         let counted =
             self.copies.iter().enumerate().filter(|(index, copy)| !is_logged(copy) && counts(*index, copy));
         let (mut remaining, mut heads) = (counted.collect::<Vec<_>>(), Vec::new());
-        // Of copies with the same data, the first in this order becomes the head. So a copy that can be restored is
-        // preferred, then a timeline, then the later copy.
+        // Among copies with the same data, prefer a restorable one, then a timeline, then the newest.
         remaining.sort_by_key(|(index, copy)| {
             Reverse((copy.end.revision, copy.known.is_some(), copy.timeline.is_some(), copy.end.time, *index))
         });
@@ -187,11 +187,10 @@ impl<'a> Lineage<'a> {
         heads
     }
 
-    /// The indices of the timelines that a cluster with this ID may be on, the highest revision first. The streamer
-    /// picks the timeline to continue from these.
+    /// Returns the indices of the timelines that the streamer could continue for `cluster`, highest revision first.
     ///
-    /// They are the heads among the cluster's timelines, and each branch that no later head continues. A branch
-    /// counts even before its first write, when an older timeline still contains it.
+    /// These are the cluster's timelines that no other contains, plus any branch that no later one of them
+    /// continues. A branch needs this special case because an older timeline contains it until its first write.
     pub fn open_timelines(&self, cluster: Id) -> Vec<usize> {
         let heads = self.heads(|_, copy| copy.timeline.is_some() && copy.cluster_id == cluster);
         let is_open = |(index, copy): &(usize, &Copy<'_>)| {
@@ -210,10 +209,11 @@ impl<'a> Lineage<'a> {
         open
     }
 
-    /// For each copy, the revision up to which it is known to have the same history as the copy `from`, but no
-    /// higher than `most`. That is `EMPTY_REVISION` for a copy that no links lead to.
+    /// Returns, for each copy, the last revision that it is known to share with `copies[from]`, capped at the given
+    /// revision. Unconnected copies get `EMPTY_REVISION`.
     ///
-    /// A path of links proves no more than its lowest link or its shortest copy, and the best path counts.
+    /// Each path through the graph is limited by the lowest revision of any link or copy on it. We take the path
+    /// with the highest limit.
     fn shared(&self, from: usize, most: i64) -> Vec<i64> {
         let (mut shared, mut next) = (vec![EMPTY_REVISION; self.copies.len()], vec![(from, most)]);
         while let Some((index, up_to)) = next.pop() {
@@ -228,7 +228,7 @@ impl<'a> Lineage<'a> {
         shared
     }
 
-    /// Records that two copies have the same history up to this revision. `i64::MAX` means as far as both reach.
+    /// Records that two copies share their history up to revision `up_to`. `i64::MAX` means until either copy ends.
     fn link(&mut self, first: usize, second: usize, up_to: i64) {
         self.copies[first].links.push((second, up_to));
         self.copies[second].links.push((first, up_to));
@@ -243,12 +243,12 @@ impl<'a> Lineage<'a> {
 
     /// Links each snapshot to the timelines that it was taken from, and notes which timelines continue it.
     ///
-    /// If the snapshot fits timelines that may have different data and none has recorded it, the candidates only go
-    /// into `one_of`: a wrong link would make one history seem to contain another.
+    /// If a snapshot fits several diverging timelines and none has recorded it, they are stored as candidates but
+    /// not linked. A wrong link would make one history appear to contain another.
     fn link_snapshots(&mut self, timelines: &'a [KnownTimeline]) {
         let (logs, snapshots) = self.copies.split_at(timelines.len());
-        // A streamer of format 1 has not recorded its snapshot, but saved it as soon as it began. So the earliest
-        // snapshot that such a timeline covers is taken to be its own.
+        // In change log format 1, the streamer saved a snapshot on startup but did not record its name. Assume that
+        // it is the earliest snapshot that the timeline covers.
         let first = |log: &Copy<'_>| {
             let covered = snapshots.iter().filter(|snapshot| log.origin().is_none() && log.covers(snapshot));
             covered.min_by_key(|snapshot| snapshot.end.time).map(|snapshot| snapshot.name)
@@ -260,22 +260,22 @@ impl<'a> Lineage<'a> {
                 Vec::from_iter((0..timelines.len()).filter(|log| holds(*log)))
             };
             let covering = timelines_where(&|log| copies[log].covers(snapshot));
-            // A timeline seems to run for `QUIET` after its end. It is ruled out if a timeline of format 1 that
-            // began after that end covers the snapshot too.
+            // `covers` allows a grace period after a timeline's last segment. Rule the timeline out if a format 1
+            // timeline started after that segment and also covers the snapshot.
             let is_over = |log: usize| {
                 covering.iter().any(|next| {
                     copies[*next].origin().is_none() && copies[*next].start.time > copies[log].end.time
                 })
             };
-            // Twins have the same data at the snapshot's revision, so either may be the snapshot's timeline. A
-            // branch is only its own twin.
+            // Two timelines are interchangeable if they have the same data at the snapshot's revision and neither
+            // is a branch.
             let are_twins = |log: usize, other_log: usize| {
                 let is_branch =
                     [log, other_log].iter().any(|twin| copies[*twin].origin() == Some(&Origin::Branch));
                 log == other_log || !is_branch && self.agree(log, other_log, snapshot.end.revision)
             };
-            // The strongest evidence comes first, and the first list that is not empty counts: the streamer has
-            // recorded the snapshot; it is the first snapshot of a timeline of format 1; the timeline covers it.
+            // Use the first non-empty list. From strongest evidence to weakest: the streamer recorded the snapshot,
+            // it is the first snapshot of a format 1 timeline, or the timeline merely covers it.
             let by_evidence = [
                 timelines_where(&|log| timelines[log].saved.iter().any(|name| name == snapshot.name)),
                 timelines_where(&|log| firsts[log] == Some(snapshot.name) && !is_over(log)),
@@ -295,11 +295,12 @@ impl<'a> Lineage<'a> {
         }
     }
 
-    /// Goes through the copies by time, and links each to the previous copy of its cluster if nothing speaks
-    /// against one history. Without these links, every snapshot of a stack that has no change log would be a head.
+    /// Links each copy to the previous copy of its cluster in time, unless their histories may differ. Without
+    /// these links, the snapshots of a stack with no change log would all appear unrelated.
     ///
-    /// Snapshots that a timeline accounts for are skipped. A copy with a lower revision than its predecessor is not
-    /// linked, because the cluster may have been rolled back. Only the snapshots since `rescued` may lag.
+    /// Snapshots already matched to a timeline are skipped. A copy with a lower revision than the previous one is
+    /// not linked, because the cluster may have been rolled back. Snapshots saved since `rescued` are exempt,
+    /// because they may come from lagging members.
     fn link_in_order(&mut self, rescued: Option<Timestamp>) {
         let mut order: Vec<usize> = (0..self.copies.len()).collect();
         order.retain(|index| {
@@ -315,20 +316,20 @@ impl<'a> Lineage<'a> {
                 !grows && copy.timeline.is_none() && rescued.is_some_and(|since| since <= copy.end.time);
             let follows = match (copy.origin(), self.before_gap(index)) {
                 (Some(Origin::Branch), _) => false,
-                // A timeline after a gap is already linked to its parent. It also follows a snapshot that was saved
-                // in the gap, which is one that contains the parent.
+                // A timeline that starts after a gap is already linked to its parent. Also link it to a snapshot
+                // saved during the gap, which we recognise because it contains the parent.
                 (_, Some(parent)) => {
                     grows && before.timeline.is_none() && self.within(previous, i64::MAX)[parent]
                 }
-                // Once a cluster has branches, the order in time does not say which timeline continues which.
+                // Once a cluster has branches, timestamps cannot show which timeline continues which.
                 (Some(_), _) if before.timeline.is_some() && self.has_branches(copy.cluster_id) => false,
                 _ if copy.timeline.is_none() => copy.links.is_empty() && (grows || lags),
-                // Timelines that have a revision in common were compared by their segments, so the order in time
-                // only links timelines that have none.
+                // Overlapping timelines were already compared by their segments, so only link timelines here if
+                // they have no revision in common.
                 _ => grows && (before.timeline.is_none() || before.end.revision < copy.start.revision),
             };
-            // The next copy is compared with this copy, unless this is a snapshot that lags, or is unrelated to its
-            // predecessor and ends before it.
+            // This copy becomes the baseline for the next one, unless it is a lagging snapshot, or is unrelated to
+            // the current baseline and ends earlier.
             if !lags && (follows || copy.end.time >= before.end.time) {
                 *last = index;
             }

@@ -1,4 +1,4 @@
-//! Single links and verdicts, on the fewest copies that show them. `tests/log/histories.rs` has whole histories.
+//! Tests each rule for choosing a backup on a minimal example. `tests/log/histories.rs` tests complete histories.
 
 use super::*;
 use crate::world::observed::ancestry::{Ancestry, KnownTimeline};
@@ -12,7 +12,7 @@ fn snapshot(path: &str, revision: i64, minutes: i64) -> KnownSnapshot {
     KnownSnapshot { path: path.to_owned(), cluster_id: Id(1), revision, saved_at: at(minutes), bytes: 1 }
 }
 
-/// A timeline of cluster 1 that can be restored. Its start and its end are each a revision and a minute.
+/// Builds a restorable timeline of cluster 1. `start` and `end` are `(revision, minute)` pairs.
 fn timeline(name: &str, origin: Origin, start: (i64, i64), end: (i64, i64)) -> KnownTimeline {
     KnownTimeline {
         name: name.to_owned(),
