@@ -133,7 +133,7 @@ fn a_shared_file_is_inside_the_repository_and_behind_no_link() {
         ("_x.toml", "symbolic link"),
         ("out/_x.toml", "symbolic link"),
         (&beside, "outside the repository"),
-        ("../.kube/config", "starts with `_`"),
+        ("../.kube/config", "must start with `_`"),
     ] {
         fleet.write("stacks/a.toml", &format!("extends = [\"{path}\"]\n"));
         assert!(!fleet.says("check stacks/a.toml", 1, why).contains("TOPSECRET"));
@@ -171,7 +171,7 @@ fn each_stack_is_asked_in_its_own_context_and_one_that_is_gone_is_reported_once(
     let said = fleet.says("plan stacks -R", 1, "error: 2 stacks in context `us`: ");
     assert_eq!(said.lines().filter(|line| line.starts_with("error: ")).count(), 2, "{said}");
     assert_eq!(fleet.planned("--context eu"), ["eu/orders.toml"]);
-    fleet.says("status stacks -R --context eu", 1, "Skipped 2 stacks of other contexts than `eu`.");
+    fleet.says("status stacks -R --context eu", 1, "Skipped 2 stacks whose context is not `eu`.");
     fleet.says("plan stacks -R --context asia", 1, "none of these stacks is for context `asia`");
     fleet.says("plan stacks/us/orders.toml --context eu", 1, "is for context `us`, but you are using `eu`");
 }
@@ -183,7 +183,7 @@ fn no_stack_ends_up_in_a_cluster_that_it_is_not_meant_for() {
     for line in
         ["plan stacks -R", "apply stacks -R --auto-approve", "apply stacks -R --auto-approve --context eu"]
     {
-        fleet.says(line, 1, "for 2 contexts, but `stacks/free.toml` names none");
+        fleet.says(line, 1, "for 2 contexts, but `stacks/free.toml` names no context");
     }
     // With one context among them, each is asked in the current one, and only a mismatch fails for that.
     assert!(!fleet.says("plan stacks stacks/eu", 1, "2 stacks: 2 with errors").contains("you are using"));
@@ -385,7 +385,7 @@ fn a_shared_file_that_sets_nothing_is_an_error_of_the_stacks_that_extend_it() {
 fn stacks_without_a_context_are_named_with_the_one_that_they_get() {
     let fleet = Fleet::new();
     fleet.write("stacks/eu/_here.toml", "[stack]\nnamespace = \"other\"\n");
-    let words = "some stacks name a context (`us`), but `stacks/eu/orders.toml` names none, and will get";
+    let words = "some stacks name a context (`us`), but `stacks/eu/orders.toml` names no context, and will use";
     for line in ["plan stacks -R", "status stacks -R", "apply stacks -R --auto-approve"] {
         fleet.says(line, 1, &format!("{words} the current context, `eu`"));
     }

@@ -163,7 +163,7 @@ fn two_names_for_one_cluster_do_not_make_two_stacks() {
         fleet.stack(context, "orders", &format!("context = \"{context}\"\n"));
     }
     for line in ["plan stacks -R", "apply stacks -R --auto-approve"] {
-        says(&fleet.tool(line).expect(1), &["contexts `eu` and `us` lead to the same Kubernetes cluster"]);
+        says(&fleet.tool(line).expect(1), &["contexts `eu` and `us` point to the same Kubernetes cluster"]);
     }
     kubectl(&["get", "namespace", &fleet.place.namespace]).expect(1);
     let metrics = fleet.tool("status stacks -R --format prometheus").expect(0);

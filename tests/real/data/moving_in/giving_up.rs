@@ -114,7 +114,7 @@ fn soak_a_fence_that_has_lost_its_stack_is_named() {
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);
     company.signs_for(&place);
     says(&shown(place.tool("plan", &MOVE[..2])).expect(3), &["the fence of a move", "alarm disarm"]);
-    says(&shown(place.tool("plan", &["--abandon"])), &["nothing to give up", "lifts no fence"]);
+    says(&shown(place.tool("plan", &["--abandon"])), &["nothing to give up", "unblock writes"]);
 }
 
 #[test]
