@@ -79,10 +79,10 @@ impl<'a> Roster<'a> {
             let node = pod.and_then(|pod| pod.node.as_ref());
             let url = names.peer_url(ordinal);
             let mut listed = reading.into_iter().flat_map(|reading| &reading.membership.members);
-            let is_used = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_claim);
+            let uses_pvc = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_claim);
             let known = Known {
                 ordinal,
-                listed: listed.find(|member| is_only_at(member, &url)),
+                listed: listed.find(|member| has_only_address(member, &url)),
                 status: reading.and_then(|reading| reading.statuses.get(&name)),
                 pod,
                 refusal: match observed.proposals.get(&names.pod(ordinal)) {
@@ -97,7 +97,7 @@ impl<'a> Roster<'a> {
                     .into_iter()
                     .flatten()
                     .find(|candidate| Some(&candidate.name) == node),
-                claim: if is_used { live.claim(&names.claim(ordinal).name) } else { None },
+                claim: if uses_pvc { live.claim(&names.claim(ordinal).name) } else { None },
                 record: journal.and_then(|journal| journal.members.get(&name)),
                 name,
                 diagnosis: Diagnosis::default(),
@@ -214,7 +214,7 @@ pub(crate) fn claims_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'a>>
 
 /// Whether all of the member's peer URLs have the same address as `url`. A member has two URLs while peer TLS is
 /// being switched on or off.
-fn is_only_at(member: &Member, url: &str) -> bool {
+fn has_only_address(member: &Member, url: &str) -> bool {
     !member.peer_urls.is_empty() && member.peer_urls.iter().all(|peer_url| same_address(peer_url, url))
 }
 

@@ -25,13 +25,13 @@ impl Roster<'_> {
     pub(crate) fn outliers(
         &self,
         margin: u64,
-        figure: impl Fn(&Known<'_>) -> Option<u64>,
+        measure: impl Fn(&Known<'_>) -> Option<u64>,
     ) -> BTreeMap<&str, (u64, u64)> {
         let healthy = self.members().filter(|known| known.is_voter() && self.ailment(known).is_none());
-        let usual = healthy.filter_map(&figure).min();
-        let figures =
-            self.members().filter_map(|known| Some((known.name.as_str(), (figure(known)?, usual?))));
-        figures.filter(|(_, (own, usual))| *own > usual + margin.max(usual / 2)).collect()
+        let baseline = healthy.filter_map(&measure).min();
+        let measurements =
+            self.members().filter_map(|known| Some((known.name.as_str(), (measure(known)?, baseline?))));
+        measurements.filter(|(_, (value, baseline))| *value > baseline + margin.max(baseline / 2)).collect()
     }
 
     /// Returns the members whose database is over 50% and over 16 MiB larger than the smallest among healthy

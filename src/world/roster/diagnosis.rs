@@ -83,17 +83,17 @@ impl<'a> Diagnosis<'a> {
         let cut = reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name));
         // Search the whole log: the termination message may be too short to say why etcd could not read its data.
         let mut log = evidence.iter().flat_map(|evidence| evidence.log.iter().flatten());
-        let is_hindered = log.any(|line| crash_log::refusal(&line.text).is_some());
-        let loss = known.last_words().and_then(crash_log::loss).filter(|_| !is_hindered);
+        let has_os_error = log.any(|line| crash_log::refusal(&line.text).is_some());
+        let loss = known.last_words().and_then(crash_log::loss).filter(|_| !has_os_error);
         // If each member's data directory has a different name, another member's volume looks empty to etcd. So
         // missing data counts as a mixup whenever the volume could belong to someone else.
-        let is_unseen =
-            names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_another_volume();
+        let is_suspected_mixup =
+            names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_wrong_volume();
         let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for());
         Diagnosis {
             evidence,
             is_heard: reading.zip(known.id()).is_some_and(|(reading, id)| links::is_heard(reading, id)),
-            mixup: mixup.or(is_unseen.then_some(Mixup::Unseen)),
+            mixup: mixup.or(is_suspected_mixup.then_some(Mixup::Unseen)),
             cause,
             doubt: doubt(claim, record, cluster),
             are_claims_read: !matches!(live.claims, Lookup::Failed(_)),
@@ -136,7 +136,7 @@ enum SignOfLife {
     /// The member's pod is Ready.
     PodIsReady,
     /// The pod's node is unknown or not Ready, so the state of the pod may be out of date.
-    NodeIsSilent,
+    NodeNotReady,
     /// A Ready node reports that the pod is not Ready, or the pod is missing or unscheduled.
     Nothing,
 }
@@ -161,13 +161,13 @@ impl Known<'_> {
     /// Returns the volume mixup that caused the member to stop, if any. Either the user stopped the member by
     /// setting a pod image that names the mixup, or etcd exited because it found none of its own data.
     pub(crate) fn stopped_for(&self) -> Option<Mixup> {
-        let by_itself = self.mixup().filter(|mixup| **mixup == Mixup::Unseen).cloned();
-        by_itself.or_else(|| Mixup::stopped_by(self.pod?.image.as_deref()?))
+        let detected_by_etcd = self.mixup().filter(|mixup| **mixup == Mixup::Unseen).cloned();
+        detected_by_etcd.or_else(|| Mixup::stopped_by(self.pod?.image.as_deref()?))
     }
 
     /// Whether a recorded member is down and its volume could belong to someone else. A newly provisioned volume
     /// cannot, and is recognised by its name, which ends in the new PVC's UID.
-    fn may_have_another_volume(&self) -> bool {
+    fn may_have_wrong_volume(&self) -> bool {
         self.claim.zip(self.record).is_some_and(|(claim, record)| {
             let is_new = claim.uid != record.claim_uid
                 && claim.volume.as_ref().is_some_and(|name| name.ends_with(&claim.uid));
@@ -243,7 +243,7 @@ impl Known<'_> {
     /// Whether the member is down and can never start again: its PVC or volume is gone, its crash message reports a
     /// loss, or it has another cluster's data. It [may still hold data](Self::may_hold_data).
     pub(crate) fn cannot_start_again(&self) -> bool {
-        let lacks_its_claim = match self.diagnosis.doubt {
+        let is_pvc_lost = match self.diagnosis.doubt {
             Some(Doubt::Absent) => self.diagnosis.are_claims_read,
             Some(Doubt::Terminating | Doubt::Another) => true,
             // A recreated PVC may be bound to the original volume. Only the member's log can show that data is
@@ -251,10 +251,7 @@ impl Known<'_> {
             Some(Doubt::Recreated | Doubt::Unrecorded) | None => false,
         };
         self.answer().is_none()
-            && (lacks_its_claim
-                || self.diagnosis.loss.is_some()
-                || self.volume_is_gone()
-                || self.is_foreign())
+            && (is_pvc_lost || self.diagnosis.loss.is_some() || self.volume_is_gone() || self.is_foreign())
     }
 
     /// Whether the member cannot help to regain a quorum. That is the case if it cannot start again, its volume is
@@ -337,16 +334,16 @@ impl Known<'_> {
 /// Deciding whether the member is really down, and why.
 impl Known<'_> {
     fn sign_of_life(&self) -> SignOfLife {
-        let is_out_of_sight = self.silent_node().is_some() || self.is_stranded();
+        let has_lost_contact = self.silent_node().is_some() || self.is_stranded();
         if self.answer().is_some() {
             SignOfLife::Answers
-        } else if is_out_of_sight && self.diagnosis.is_heard && self.mixup().is_none() {
+        } else if has_lost_contact && self.diagnosis.is_heard && self.mixup().is_none() {
             SignOfLife::VotesUnseen
         } else if self.pod.is_some_and(|pod| pod.ready) {
             SignOfLife::PodIsReady
         } else if self.pod.is_some_and(|pod| pod.node.is_some()) && !self.node.is_some_and(|node| node.ready)
         {
-            SignOfLife::NodeIsSilent
+            SignOfLife::NodeNotReady
         } else {
             SignOfLife::Nothing
         }
@@ -365,7 +362,7 @@ impl Known<'_> {
     pub(crate) fn may_serve_unseen(&self) -> bool {
         let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
         let may_run_unseen = match self.sign_of_life() {
-            SignOfLife::VotesUnseen | SignOfLife::PodIsReady | SignOfLife::NodeIsSilent => true,
+            SignOfLife::VotesUnseen | SignOfLife::PodIsReady | SignOfLife::NodeNotReady => true,
             SignOfLife::Answers | SignOfLife::Nothing => false,
         };
         self.seems_to_serve() || may_run_unseen && self.mixup().is_none() && !has_sent_log
@@ -390,7 +387,7 @@ impl Known<'_> {
 
     /// Whether the member is unresponsive because its volume is full.
     pub(crate) fn is_out_of_disk(&self) -> bool {
-        self.answer().is_none() && self.hindrances().any(|hindrance| hindrance == Hindrance::DiskFull)
+        self.answer().is_none() && self.os_errors().any(|hindrance| hindrance == Hindrance::DiskFull)
     }
 
     /// Whether the member is unresponsive because its volume is full, and the volume cannot be expanded.
@@ -400,16 +397,16 @@ impl Known<'_> {
 
     /// Whether the member hit an operating system error that leaves its data intact, such as a full disk.
     pub(crate) fn is_hindered(&self) -> bool {
-        self.hindrances().any(Hindrance::spares_data)
+        self.os_errors().any(Hindrance::spares_data)
     }
 
     /// Whether the member is unresponsive because it lacks permission to write to its volume.
     pub(crate) fn may_not_write(&self) -> bool {
-        self.answer().is_none() && self.hindrances().any(|hindrance| hindrance == Hindrance::VolumeUnwritable)
+        self.answer().is_none() && self.os_errors().any(|hindrance| hindrance == Hindrance::VolumeUnwritable)
     }
 
     /// Returns the operating system errors found in the member's log and termination message.
-    fn hindrances(&self) -> impl Iterator<Item = Hindrance> {
+    fn os_errors(&self) -> impl Iterator<Item = Hindrance> {
         let logged = match self.shown_cause() {
             Some(Cause::Hindered(hindrance)) => Some(*hindrance),
             _ => None,
@@ -440,13 +437,13 @@ impl Known<'_> {
     /// rejected pod, a broken peer connection, or a cause found in Events and logs.
     pub(crate) fn outside_cause(&self) -> Option<String> {
         let cut = || self.diagnosis.cut.as_ref().map(Gap::to_string);
-        self.held_up().or_else(cut).or_else(|| self.shown_cause().map(Cause::hedged))
+        self.held_up().or_else(cut).or_else(|| self.shown_cause().map(Cause::describe))
     }
 
     /// Describes why the member is down, if known. In order of preference: a finalizer or a rejected pod, the pod's
     /// status, or a cause found in Events and logs.
     pub(crate) fn why_down(&self) -> Option<String> {
-        let shown = || self.shown_cause().map(Cause::hedged);
+        let shown = || self.shown_cause().map(Cause::describe);
         self.held_up().or_else(|| Some(self.trouble()?.describe())).or_else(shown)
     }
 }
@@ -485,14 +482,15 @@ impl Known<'_> {
     /// text is omitted if the member responds (it may just be waiting for its peers), its pod is being deleted, or
     /// its node is NotReady.
     pub(crate) fn verdict(&self) -> Option<String> {
-        let is_open = self.outside_cause().or_else(|| self.why_down()).is_none()
+        let is_unexplained = self.outside_cause().or_else(|| self.why_down()).is_none()
             && self.answer().is_none()
             && self.pod.is_none_or(|pod| !pod.terminating)
             && self.unseen_on().is_none();
-        let unknown = || self.evidence().filter(|_| is_open).map(|_| "not known to this tool".to_owned());
-        let is_told =
+        let unknown =
+            || self.evidence().filter(|_| is_unexplained).map(|_| "not known to this tool".to_owned());
+        let is_already_shown =
             |cause: &String| self.trouble().is_some_and(|trouble| trouble.describe().contains(cause));
-        self.certain_cause().map(Cause::to_string).filter(|cause| !is_told(cause)).or_else(unknown)
+        self.certain_cause().map(Cause::to_string).filter(|cause| !is_already_shown(cause)).or_else(unknown)
     }
 }
 

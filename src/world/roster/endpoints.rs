@@ -49,15 +49,15 @@ pub(crate) struct Endpoint<'a> {
 impl Endpoint<'_> {
     /// Whether this endpoint points to `pod`. We only know a pod's primary IP, so an endpoint in the other IP
     /// family is matched by pod name.
-    fn is_at(&self, pod: &Pod) -> bool {
+    fn points_to(&self, pod: &Pod) -> bool {
         match self.address.zip(pod.ip) {
             Some((address, ip)) if address.is_ipv4() == ip.is_ipv4() => address == ip,
             _ => self.pod == Some(&pod.name),
         }
     }
 
-    fn serves_clients_of(&self, pod: &Pod) -> bool {
-        self.is_at(pod) && pod.client_port.is_none_or(|port| self.port == Some(port))
+    fn points_to_client_port(&self, pod: &Pod) -> bool {
+        self.points_to(pod) && pod.client_port.is_none_or(|port| self.port == Some(port))
     }
 
     /// Whether Kubernetes generated this endpoint from the Service's selector.
@@ -78,46 +78,54 @@ impl<'a> Roster<'a> {
         let (Some(pods), Some(_)) = (live.pods.found(), live.object(&names.client_service())) else {
             return Vec::new();
         };
-        let of_clients = listed(names, live, Side::Client).unwrap_or_else(|| selected(names, pods));
-        let of_peers =
-            listed(names, live, Side::Peer).filter(|_| live.object(&names.peer_service()).is_some());
-        let is_of_member = |endpoint: &Endpoint<'_>| {
+        let client_endpoints = endpoints_from_slices(names, live, Side::Client)
+            .unwrap_or_else(|| endpoints_from_pods(names, pods));
+        let peer_endpoints = endpoints_from_slices(names, live, Side::Peer)
+            .filter(|_| live.object(&names.peer_service()).is_some());
+        let belongs_to_member = |endpoint: &Endpoint<'_>| {
             self.members().any(|known| {
                 let may_lag = known.pod.is_none_or(|pod| !pod.is_settled(now));
-                known.pod.is_some_and(|pod| endpoint.serves_clients_of(pod))
+                known.pod.is_some_and(|pod| endpoint.points_to_client_port(pod))
                     || may_lag && endpoint.pod == Some(&known.name)
             })
         };
-        let of_member = |known: &Known<'a>| {
+        let member_mismatch = |known: &Known<'a>| {
             let pod = known.pod.filter(|pod| !pod.terminating)?;
             if !pod.missing_labels.is_empty() {
                 return Some(Mismatch::Unlabelled(pod));
             }
-            if pod.is_settled(now) && !pod.ready && of_clients.iter().any(|endpoint| endpoint.is_at(pod)) {
+            if pod.is_settled(now)
+                && !pod.ready
+                && client_endpoints.iter().any(|endpoint| endpoint.points_to(pod))
+            {
                 return Some(Mismatch::Unfit(pod));
             }
             if !pod.is_settled(now) || !pod.runs() {
                 return None;
             }
             let is_healthy = known.is_voter() && self.ailment(known).is_none() && known.mixup().is_none();
-            if is_healthy && !of_clients.iter().any(|endpoint| endpoint.serves_clients_of(pod)) {
+            if is_healthy && !client_endpoints.iter().any(|endpoint| endpoint.points_to_client_port(pod)) {
                 return Some(if pod.ready {
                     Mismatch::LeftOut(pod, Side::Client)
                 } else {
                     Mismatch::Unready(pod)
                 });
             }
-            let is_listed = of_peers.as_ref()?.iter().any(|endpoint| endpoint.is_at(pod));
+            let is_listed = peer_endpoints.as_ref()?.iter().any(|endpoint| endpoint.points_to(pod));
             (!is_listed).then_some(Mismatch::LeftOut(pod, Side::Peer))
         };
-        let strangers = of_clients.iter().filter(|endpoint| !is_of_member(endpoint));
-        strangers.copied().map(Mismatch::Stranger).chain(self.members().filter_map(of_member)).collect()
+        let non_members = client_endpoints.iter().filter(|endpoint| !belongs_to_member(endpoint));
+        non_members
+            .copied()
+            .map(Mismatch::Stranger)
+            .chain(self.members().filter_map(member_mismatch))
+            .collect()
     }
 }
 
 /// Returns the ready endpoints of the client or peer Service, or `None` if EndpointSlices were not read. For the
 /// client Service, skips slices that lack its named port, as kube-proxy does.
-fn listed<'a>(names: &Names, live: &'a Live, side: Side) -> Option<Vec<Endpoint<'a>>> {
+fn endpoints_from_slices<'a>(names: &Names, live: &'a Live, side: Side) -> Option<Vec<Endpoint<'a>>> {
     let service = if side == Side::Client { names.client_service() } else { names.peer_service() };
     let ports =
         || live.object(&service).into_iter().flat_map(|service| items(&service.body["spec"]["ports"]));
@@ -152,11 +160,11 @@ fn listed<'a>(names: &Names, live: &'a Live, side: Side) -> Option<Vec<Endpoint<
 }
 
 /// The endpoints that Kubernetes would give the client Service for these pods.
-fn selected<'a>(names: &Names, pods: &'a [Pod]) -> Vec<Endpoint<'a>> {
+fn endpoints_from_pods<'a>(names: &Names, pods: &'a [Pod]) -> Vec<Endpoint<'a>> {
     let is_selected = |pod: &&Pod| pod.ready && !pod.terminating && pod.missing_labels.is_empty();
-    let is_member_or_like_one =
+    let is_member_or_has_client_port =
         |pod: &&Pod| pod.client_port.is_some() || names.ordinal_named(&pod.name).is_some();
-    let pods = pods.iter().filter(is_selected).filter(is_member_or_like_one);
+    let pods = pods.iter().filter(is_selected).filter(is_member_or_has_client_port);
     pods.map(|pod| Endpoint { address: pod.ip, port: pod.client_port, pod: Some(&pod.name), slice: None })
         .collect()
 }

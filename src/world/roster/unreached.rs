@@ -22,12 +22,12 @@ impl Known<'_> {
     /// Returns the error from querying the member, provided that it otherwise looks healthy: its pod is Ready, its
     /// node is not reported as NotReady, and its log shows no fault.
     pub(crate) fn only_unreached(&self) -> Option<&str> {
-        let seems_well = self.seems_to_serve()
+        let looks_healthy = self.seems_to_serve()
             && self.pod?.runs()
             && self.silent_node().is_none()
             && self.mixup().is_none()
             && self.shown_cause().is_none();
-        self.status?.as_ref().err().map(String::as_str).filter(|_| seems_well)
+        self.status?.as_ref().err().map(String::as_str).filter(|_| looks_healthy)
     }
 }
 
@@ -36,11 +36,11 @@ impl Roster<'_> {
     /// rest were really down, the responding voters would report having no leader after an election timeout.
     pub(crate) fn is_out_of_reach(&self) -> bool {
         let Some(reading) = self.reading else { return false };
-        let mut silent = self.members().filter(|known| known.is_voter() && known.answer().is_none());
+        let mut unresponsive = self.members().filter(|known| known.is_voter() && known.answer().is_none());
         links::answering(reading).count() < quorum(self.voters())
             && links::answering(reading).all(|(_, status)| status.leader.0 != 0)
             && self.unknown().next().is_none()
-            && silent.all(|known| known.only_unreached().is_some())
+            && unresponsive.all(|known| known.only_unreached().is_some())
     }
 
     /// Returns the members that this tool can reach but the guard cannot. Skips pods that changed recently, because

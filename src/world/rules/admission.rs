@@ -25,11 +25,13 @@ pub type Amounts = BTreeMap<String, Quantity>;
 
 /// Interprets the dry run of a replacement pod. `freed` is the current pod's quota usage, which is released when
 /// that pod is deleted.
-pub fn of_successor<'a>(answer: &'a Proposal, freed: Option<&Amounts>) -> Admission<'a> {
-    match answer {
+pub fn of_successor<'a>(dry_run: &'a Proposal, freed: Option<&Amounts>) -> Admission<'a> {
+    match dry_run {
         // The API server checks for name conflicts after admission, so a conflict means that admission passed.
         Proposal::Accepted { .. } | Proposal::Exists | Proposal::Conflict { .. } => Admission::Admitted,
-        Proposal::Rejected { message, .. } if fits_once_deleted(message, freed) => Admission::Admitted,
+        Proposal::Rejected { message, .. } if fits_quota_after_deletion(message, freed) => {
+            Admission::Admitted
+        }
         Proposal::Rejected { message, .. } => Admission::Refused(message),
         Proposal::Failed(reason) if reason.contains("failed calling webhook") => Admission::Refused(reason),
         Proposal::Failed(reason) => Admission::Unknown(reason),
@@ -42,7 +44,7 @@ pub fn of_successor<'a>(answer: &'a Proposal, freed: Option<&Amounts>) -> Admiss
 /// ```text
 /// exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3
 /// ```
-fn fits_once_deleted(message: &str, freed: Option<&Amounts>) -> bool {
+fn fits_quota_after_deletion(message: &str, freed: Option<&Amounts>) -> bool {
     let Some((_, quota)) = message.split_once("exceeded quota: ") else { return false };
     let amounts = |label: &str| -> Amounts {
         let list = quota.split_once(label).and_then(|(_, rest)| rest.split(", ").next());
@@ -52,9 +54,10 @@ fn fits_once_deleted(message: &str, freed: Option<&Amounts>) -> bool {
     let (used, limited) = (amounts(", used: "), amounts(", limited: "));
     amounts(", requested: ").iter().all(|(name, requested)| {
         // In a quota, `cpu` means `requests.cpu`.
-        let own = freed.and_then(|freed| freed.get(name).or_else(|| freed.get(&format!("requests.{name}"))));
-        let more = own.map_or(Quantity::ZERO, |own| *requested - *own);
-        used.get(name).zip(limited.get(name)).is_none_or(|(used, limited)| *used + more <= *limited)
+        let released =
+            freed.and_then(|freed| freed.get(name).or_else(|| freed.get(&format!("requests.{name}"))));
+        let increase = released.map_or(Quantity::ZERO, |released| *requested - *released);
+        used.get(name).zip(limited.get(name)).is_none_or(|(used, limited)| *used + increase <= *limited)
     })
 }
 
@@ -72,13 +75,13 @@ mod tests {
     }
 
     #[test]
-    fn a_full_quota_has_room_for_a_successor_and_an_overdrawn_one_has_not() {
+    fn replacement_pod_fits_a_full_quota_but_not_an_exceeded_quota() {
         assert!(is_admitted("100m", "cpu=950m,pods=3"));
         assert!(!is_admitted("100m", "cpu=950m,pods=4") && !is_admitted("100m", "cpu=1100m,pods=3"));
     }
 
     #[test]
-    fn a_larger_successor_needs_room_for_the_difference() {
+    fn larger_replacement_pod_needs_quota_only_for_the_increase() {
         assert!(is_admitted("150m", "cpu=950m,pods=3") && !is_admitted("200m", "cpu=950m,pods=3"));
         assert!(is_admitted("50m", "cpu=1050m,pods=3"));
     }

@@ -21,10 +21,10 @@ use crate::{
 };
 
 /// A running member repeats a network error every five seconds, so an error older than this has been resolved.
-const REPEATED: SignedDuration = SignedDuration::from_secs(12);
+const MAX_ERROR_AGE: SignedDuration = SignedDuration::from_secs(12);
 
 /// How long DNS and NetworkPolicies may take to catch up with a new pod.
-const NEW_POD: SignedDuration = SignedDuration::from_secs(30);
+const NEW_POD_GRACE_PERIOD: SignedDuration = SignedDuration::from_secs(30);
 
 /// Why a member does not serve.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,7 +79,7 @@ impl fmt::Display for Cause {
 const POLICIES: &str = "docs/production.md has the policies for a namespace that denies everything";
 
 /// How many restarts are normal for a new member while DNS and NetworkPolicies catch up with its pod.
-const EARLY_FAILURES: i32 = 2;
+const EXPECTED_STARTUP_RESTARTS: i32 = 2;
 
 impl Cause {
     /// Whether this is a network problem between members, which would also affect a replacement member.
@@ -93,7 +93,7 @@ impl Cause {
     }
 
     /// Describes the cause, prefixed with "likely:" if it is uncertain.
-    pub(crate) fn hedged(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         if self.is_only_likely() { self.as_line() } else { self.to_string() }
     }
 
@@ -138,31 +138,33 @@ impl Cause {
 /// causes match, the first one checked wins.
 pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> Option<Cause> {
     let running = || pods.iter().filter(|pod| pod.runs()).map(|pod| pod.name.as_str());
-    let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
+    let own_log = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     // Search the whole log, because the pod's termination message is often too short to include the fault.
-    let logged = || own().find_map(lasting_fault);
+    let logged_fault = || own_log().find_map(persistent_fault);
     if !running().any(|pod_name| pod_name == name) {
         let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
         let is_missing =
             mounts.any(|event| event.message.contains(" path ") && event.message.ends_with("does not exist"));
         return is_missing
             .then_some(Cause::VolumeMissing)
-            .or_else(logged)
-            .or_else(|| not_joining(name, evidence, pods));
+            .or_else(logged_fault)
+            .or_else(|| join_failure_cause(name, evidence, pods));
     }
     // If we don't know when the log was read, use the time of its newest line.
     let now =
         evidence.read_at.or(evidence.log.iter().flatten().map(|line| line.at).max()).unwrap_or_default();
-    let is_current = |line: &&Line| now.duration_since(line.at) <= REPEATED;
+    let is_current = |line: &&Line| now.duration_since(line.at) <= MAX_ERROR_AGE;
     let current = || evidence.log.iter().flatten().filter(is_current);
-    let of_peers = evidence.reports.iter().map(|(_, line)| line).filter(is_current);
-    let link = furthest_link(current().chain(of_peers), pods);
+    let peer_reports = evidence.reports.iter().map(|(_, line)| line).filter(is_current);
+    let link = furthest_connection_failure(current().chain(peer_reports), pods);
     let when = |holds: bool, cause: Cause| holds.then_some(cause);
     let is_ready = pods.iter().any(|pod| pod.name == name && pod.ready);
-    when(own().next().is_some_and(|last| last.starts_with("db file is flocked")), Cause::Locked)
-        .or_else(|| own().find_map(|text| other_namespace(text, peer_url)).map(Cause::LooksIn))
-        .or_else(logged)
-        .or_else(|| evidence.log.iter().flatten().find_map(exit))
+    when(own_log().next().is_some_and(|last| last.starts_with("db file is flocked")), Cause::Locked)
+        .or_else(|| {
+            own_log().find_map(|text| foreign_namespace_in_lookup(text, peer_url)).map(Cause::LooksIn)
+        })
+        .or_else(logged_fault)
+        .or_else(|| evidence.log.iter().flatten().find_map(exit_cause))
         // Check TLS first: a member that its peers reject also fails to publish itself to the cluster.
         .or_else(|| link.clone().filter(|link| matches!(link, Cause::Link(Link::Tls, _))))
         .or_else(|| when(is_ready && evidence.is_unpublished, Cause::Unpublished))
@@ -172,15 +174,16 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
 
 /// Returns the logged peer connection failure that reached the latest stage (DNS, then TCP, then TLS). Reaching a
 /// stage proves that the earlier stages work, even if they failed before.
-fn furthest_link<'a>(lines: impl Iterator<Item = &'a Line>, pods: &[&Pod]) -> Option<Cause> {
-    let stopped = lines.filter_map(|line| Some((failed_link(line, pods)?, line)));
-    stopped.max_by_key(|(link, line)| (*link, line.at)).map(|(link, line)| Cause::Link(link, line.clone()))
+fn furthest_connection_failure<'a>(lines: impl Iterator<Item = &'a Line>, pods: &[&Pod]) -> Option<Cause> {
+    let failures = lines.filter_map(|line| Some((failed_connection_stage(line, pods)?, line)));
+    failures.max_by_key(|(link, line)| (*link, line.at)).map(|(link, line)| Cause::Link(link, line.clone()))
 }
 
 /// Returns the stage at which a peer connection failed in this log line. Ignores errors about clients, and errors
 /// that a stopped, hung or newly started peer would also cause.
-fn failed_link(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Option<Link> {
-    let is_established = |pod: &&Pod| pod.created.is_none_or(|created| at.duration_since(created) >= NEW_POD);
+fn failed_connection_stage(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Option<Link> {
+    let is_established =
+        |pod: &&Pod| pod.created.is_none_or(|created| at.duration_since(created) >= NEW_POD_GRACE_PERIOD);
     let pods: &[&Pod] = &Vec::from_iter(pods.iter().copied().filter(is_established));
     // A persistent fault in the member can cause network errors as a side effect.
     if text.contains("client endpoint") || crash_log::is_lasting_fault(text) {
@@ -188,7 +191,7 @@ fn failed_link(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Option<Link> {
     }
     Link::stopped_at(text).filter(|link| match link {
         Link::Name => pods.iter().any(|pod| pod.runs() && text.contains(&format!("lookup {}.", pod.name))),
-        Link::Connection => is_lost_on_the_way(text, pods) || is_stalled_handshake(text),
+        Link::Connection => is_dropped_by_network(text, pods) || is_stalled_handshake(text),
         Link::Tls => text.contains("x509: ") || text.contains("certificate"),
         _ => false,
     })
@@ -200,31 +203,31 @@ fn is_stalled_handshake(text: &str) -> bool {
 }
 
 /// Recognises a persistent fault in a log line: a disk error, a resource limit, or a cluster ID mismatch.
-fn lasting_fault(line: &str) -> Option<Cause> {
-    let of_cluster = line.contains(crash_log::ID_MISMATCH).then_some(Cause::OtherCluster);
-    Hindrance::lasting(line).map(Cause::Hindered).or(of_cluster)
+fn persistent_fault(line: &str) -> Option<Cause> {
+    let id_mismatch = line.contains(crash_log::ID_MISMATCH).then_some(Cause::OtherCluster);
+    Hindrance::lasting(line).map(Cause::Hindered).or(id_mismatch)
 }
 
 /// If this is a fatal log line that we recognise, returns why the member exited.
-fn exit(line: &Line) -> Option<Cause> {
+fn exit_cause(line: &Line) -> Option<Cause> {
     let text = line.is_fatal().then_some(&line.text)?;
     crash_log::hindrance(text).map(Cause::Hindered).or_else(|| crash_log::fault(text).map(Cause::Exited))
 }
 
 /// Returns why a crash-looping member cannot join the cluster. Returns `None` unless it has restarted often enough,
 /// it has logged a failure to join, and some pod is Ready.
-fn not_joining(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
-    let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
+fn join_failure_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
+    let own_log = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     let ready = || pods.iter().filter(|pod| pod.ready);
-    let pod = pods.iter().find(|pod| pod.name == name && pod.restarts >= EARLY_FAILURES)?;
+    let pod = pods.iter().find(|pod| pod.name == name && pod.restarts >= EXPECTED_STARTUP_RESTARTS)?;
     let last_words = pod.trouble.as_ref().and_then(|trouble| trouble.last_words.as_deref());
-    own().chain(last_words).find(|text| text.contains(crash_log::CANNOT_JOIN)).and(ready().next())?;
-    Some(furthest_link(evidence.log.iter().flatten(), pods).unwrap_or(Cause::Unanswered))
+    own_log().chain(last_words).find(|text| text.contains(crash_log::CANNOT_JOIN)).and(ready().next())?;
+    Some(furthest_connection_failure(evidence.log.iter().flatten(), pods).unwrap_or(Cause::Unanswered))
 }
 
 /// Whether the error shows that a connection to a running pod was neither accepted nor refused. The kernel does one
 /// or the other even if the process hangs, so the network must be at fault.
-fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
+fn is_dropped_by_network(text: &str, pods: &[&Pod]) -> bool {
     let Some((_, dialled)) = text.split_once("dial tcp ") else { return false };
     let address =
         dialled.split(' ').next().and_then(|word| word.trim_end_matches(':').parse::<SocketAddr>().ok());
@@ -238,10 +241,10 @@ fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
 
 /// If the log line shows a DNS lookup of a member outside the namespace of `peer_url`, returns the namespace that
 /// was looked up. Both host names have the form `MEMBER.SERVICE.NAMESPACE.svc`.
-fn other_namespace(text: &str, peer_url: &str) -> Option<String> {
+fn foreign_namespace_in_lookup(text: &str, peer_url: &str) -> Option<String> {
     let mut parts = peer_url.split('.').skip(1);
-    let (service, ours) = (parts.next()?, parts.next()?);
+    let (service, own_namespace) = (parts.next()?, parts.next()?);
     let (namespace, rest) =
         text.split_once("lookup ")?.1.split_once(&format!(".{service}."))?.1.split_once('.')?;
-    (rest.starts_with("svc") && namespace != ours).then(|| namespace.to_owned())
+    (rest.starts_with("svc") && namespace != own_namespace).then(|| namespace.to_owned())
 }

@@ -26,20 +26,20 @@ pub enum Flaw {
 
 /// Returns the certificate in a Secret, or the reason why etcd could not use it now. Pass `None` if the Secret does
 /// not exist.
-pub fn usable(held: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Flaw> {
-    let facts = whole(held.ok_or(Flaw::Missing)?)?;
+pub fn usable(secret: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Flaw> {
+    let facts = whole(secret.ok_or(Flaw::Missing)?)?;
     if facts.not_after < now { Err(Flaw::Expired) } else { Ok(facts) }
 }
 
 /// The certificate in a Secret, if the Secret also has the matching key and the CA that signed it. Unlike `usable`,
 /// this accepts a certificate that has expired.
-pub fn whole(held: &SecretFacts) -> Result<&Facts, Flaw> {
+pub fn whole(secret: &SecretFacts) -> Result<&Facts, Flaw> {
     let unusable = |why: &str| Err(Flaw::Unusable(why.to_owned()));
-    match &held.certificate {
+    match &secret.certificate {
         None => unusable("it holds no certificate"),
         Some(Err(reason)) => unusable(reason),
         Some(Ok(facts)) if !facts.key_matches => unusable("the private key does not match the certificate"),
-        Some(Ok(_)) if held.trusts.is_empty() => unusable("it has no CAs"),
+        Some(Ok(_)) if secret.trusts.is_empty() => unusable("it has no CAs"),
         Some(Ok(facts)) if facts.signed_by.is_none() => unusable("none of its CAs signed the certificate"),
         Some(Ok(facts)) => Ok(facts),
     }
@@ -72,28 +72,26 @@ pub struct Misfit {
 /// Looks for a trust mismatch between this tool and the members. The server certificate is always checked. The
 /// operator certificate is only checked if `is_mutual`, which means that members verify client certificates.
 pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
-    let trusts =
-        |held: &SecretFacts, key: &String| held.trusts.iter().any(|authority| authority.key_sha256 == *key);
+    let trusts = |secret: &SecretFacts, key: &String| secret.trusts.iter().any(|ca| ca.key_sha256 == *key);
     let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
         leaf(presented).and_then(|leaf| leaf.signed_by.as_ref()).is_some_and(|key| !trusts(trusting, key))
     };
     let directions = is_mutual.then_some([operator, server]).into_iter().chain([[server, operator]]);
     let [(presented, _), (trusting, _)] = directions.into_iter().find(is_refused)?;
-    let share_authority = server.1.trusts.iter().any(|authority| trusts(operator.1, &authority.key_sha256));
-    let is_certain = !share_authority && is_signed_directly(server.1) && is_signed_directly(operator.1);
+    let share_ca = server.1.trusts.iter().any(|ca| trusts(operator.1, &ca.key_sha256));
+    let is_certain = !share_ca && is_signed_directly(server.1) && is_signed_directly(operator.1);
     Some(Misfit { presented: presented.clone(), trusting: trusting.clone(), is_certain })
 }
 
 /// Returns the Secret's leaf certificate, or `None` if it is missing or cannot be parsed.
-fn leaf(held: &SecretFacts) -> Option<&Facts> {
-    held.certificate.as_ref()?.as_ref().ok()
+fn leaf(secret: &SecretFacts) -> Option<&Facts> {
+    secret.certificate.as_ref()?.as_ref().ok()
 }
 
 /// Whether the Secret's certificate was issued by one of the CAs in that Secret, with no intermediate CA between.
-fn is_signed_directly(held: &SecretFacts) -> bool {
-    leaf(held).is_some_and(|leaf| {
-        let mut signers =
-            held.trusts.iter().filter(|authority| leaf.signed_by.as_ref() == Some(&authority.key_sha256));
+fn is_signed_directly(secret: &SecretFacts) -> bool {
+    leaf(secret).is_some_and(|leaf| {
+        let mut signers = secret.trusts.iter().filter(|ca| leaf.signed_by.as_ref() == Some(&ca.key_sha256));
         signers.any(|signer| signer.name.contains(&leaf.issuer))
     })
 }

@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_claim_is_known_by_its_uid_or_by_the_cluster_on_it() {
+    fn pvc_is_identified_by_its_uid_or_cluster_id_annotation() {
         let cluster = Id(7);
         let claim = |uid: &str, cluster_id: Option<u64>| -> Claim {
             let fields = serde_json::json!({
@@ -68,7 +68,7 @@ mod tests {
             serde_json::from_value(fields).unwrap()
         };
         let recorded = RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: "its-own".to_owned() };
-        let going = Claim { terminating: true, ..claim("its-own", Some(7)) };
+        let terminating = Claim { terminating: true, ..claim("its-own", Some(7)) };
         let table = [
             (Some(claim("its-own", Some(7))), true, None),
             (Some(claim("its-own", None)), true, None),
@@ -77,7 +77,7 @@ mod tests {
             (Some(claim("other", None)), true, Some(Doubt::Another)),
             (Some(claim("other", Some(5))), true, Some(Doubt::Another)),
             (Some(claim("its-own", None)), false, Some(Doubt::Unrecorded)),
-            (Some(going), true, Some(Doubt::Terminating)),
+            (Some(terminating), true, Some(Doubt::Terminating)),
             (None, true, Some(Doubt::Absent)),
         ];
         for (claim, is_recorded, expected) in table {

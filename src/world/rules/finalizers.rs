@@ -24,12 +24,12 @@ pub struct Hold {
 impl Hold {
     /// Returns the pod's third-party finalizers, if any, whether or not it is being deleted.
     pub fn of_pod(pod: &Pod) -> Option<Self> {
-        Hold { kind: "pod", name: pod.name.clone(), finalizers: pod.finalizers.clone() }.if_any()
+        Hold { kind: "pod", name: pod.name.clone(), finalizers: pod.finalizers.clone() }.non_empty()
     }
 
     /// Returns the PVC's third-party finalizers, if any, whether or not it is being deleted.
     pub fn of_claim(claim: &Claim) -> Option<Self> {
-        Hold { kind: "pvc", name: claim.name.clone(), finalizers: claim.finalizers.clone() }.if_any()
+        Hold { kind: "pvc", name: claim.name.clone(), finalizers: claim.finalizers.clone() }.non_empty()
     }
 
     /// Returns the finalizers that are blocking a deletion in progress, first for the pod and then for the PVC.
@@ -39,12 +39,12 @@ impl Hold {
     }
 
     /// Keeps only the finalizers that match the predicate. Returns `None` if none are left.
-    pub fn only(mut self, counts: impl Fn(&String) -> bool) -> Option<Self> {
-        self.finalizers.retain(counts);
-        self.if_any()
+    pub fn only(mut self, keep: impl Fn(&String) -> bool) -> Option<Self> {
+        self.finalizers.retain(keep);
+        self.non_empty()
     }
 
-    fn if_any(self) -> Option<Self> {
+    fn non_empty(self) -> Option<Self> {
         (!self.finalizers.is_empty()).then_some(self)
     }
 

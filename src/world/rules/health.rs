@@ -128,7 +128,9 @@ impl Health {
         let target = self.target(precondition);
         let (change, needs) = match (precondition, target) {
             (Precondition::VotersHealthy, _) => ("this change".to_owned(), voters),
-            (Precondition::Removable { .. }, Some(target)) if self.can_do_without(target) => return None,
+            (Precondition::Removable { .. }, Some(target)) if self.is_unhealthy_and_removable(target) => {
+                return None;
+            }
             (Precondition::Removable { .. }, Some(target)) => {
                 let needs = removal_needs(voters, healthy, target.is_healthy()).err()?;
                 (format!("removing {}", target.name), needs)
@@ -146,7 +148,7 @@ impl Health {
 
     /// Whether `target` is unhealthy and safe to remove. The cluster needs a quorum both to commit the removal and
     /// afterwards. At least one voter must be healthy, so that an uncorrupted copy of the data remains.
-    fn can_do_without(&self, target: &Voter) -> bool {
+    fn is_unhealthy_and_removable(&self, target: &Voter) -> bool {
         let (voters, voting) = (self.voters.len(), self.voters.iter().filter(|voter| voter.votes()).count());
         let staying = voting - usize::from(target.votes());
         !target.is_healthy()
@@ -195,8 +197,8 @@ impl Health {
             Precondition::MayRestart { ordinal, unreachable, .. } => {
                 let target = self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal))?;
                 let others = self.voters.iter().filter(|voter| *voter != target && voter.votes()).count();
-                let is_spared = target.is_done_without || (*unreachable && !target.is_healthy());
-                (!is_spared || others < quorum(self.voters.len())).then_some(target)
+                let is_dispensable = target.is_done_without || (*unreachable && !target.is_healthy());
+                (!is_dispensable || others < quorum(self.voters.len())).then_some(target)
             }
             _ => None,
         }
@@ -221,7 +223,7 @@ mod tests {
         Health { voters: (0..voters).map(voter).collect(), alarms: Vec::new() }
     }
 
-    fn corrupt(voter: &mut Voter) {
+    fn mark_corrupt(voter: &mut Voter) {
         (voter.complaint, voter.ailment) = (Some("is put in any words".to_owned()), Some(Ailment::Corrupt));
     }
 
@@ -229,12 +231,12 @@ mod tests {
         Precondition::Removable { peer_url: format!("https://orders-{ordinal}") }
     }
 
-    fn told(health: &Health, precondition: &Precondition) -> Option<String> {
-        health.too_few(precondition).map(|few| few.to_string())
+    fn error_message(health: &Health, precondition: &Precondition) -> Option<String> {
+        health.too_few(precondition).map(|error| error.to_string())
     }
 
     #[test]
-    fn a_dead_member_stays_while_nobody_knows_whose_data_is_right() {
+    fn cluster_wide_corrupt_alarm_blocks_removing_a_dead_member() {
         for (about, forbids) in [(0, 1), (1, 0)] {
             let alarms = vec![Alarm { member_id: Id(about), name: "CORRUPT".to_owned() }];
             assert_eq!(Health { alarms, ..health(3, 1) }.forbidding(&removing(2)).len(), forbids);
@@ -242,32 +244,33 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_may_still_serve_restarts_unanswered_only_if_the_plan_says_so() {
-        for (silent, unreachable, may) in [(1, false, false), (1, true, true), (2, true, false)] {
+    fn unreachable_member_restarts_only_if_the_plan_allows_it() {
+        for (silent, unreachable, is_allowed) in [(1, false, false), (1, true, true), (2, true, false)] {
             let mut health = health(3, silent);
             health.voters[2].is_done_without = false;
             let precondition = Precondition::MayRestart { ordinal: 2, full: false, unreachable };
-            assert_eq!(told(&health, &precondition).is_none(), may, "{silent} {unreachable}");
+            assert_eq!(error_message(&health, &precondition).is_none(), is_allowed, "{silent} {unreachable}");
         }
     }
 
     #[test]
-    fn a_corrupt_member_helps_to_remove_a_dead_one_and_then_leaves() {
+    fn dead_member_must_be_removed_before_a_corrupt_member() {
         let mut health = health(3, 1);
-        corrupt(&mut health.voters[1]);
+        mark_corrupt(&mut health.voters[1]);
         health.alarms = vec![Alarm { member_id: Id(1), name: "CORRUPT".to_owned() }];
-        let may = |health: &Health, ordinal| {
-            told(health, &removing(ordinal)).is_none() && health.forbidding(&removing(ordinal)).is_empty()
+        let is_allowed = |health: &Health, ordinal| {
+            error_message(health, &removing(ordinal)).is_none()
+                && health.forbidding(&removing(ordinal)).is_empty()
         };
-        assert_eq!([0, 1, 2].map(|ordinal| may(&health, ordinal)), [false, false, true]);
+        assert_eq!([0, 1, 2].map(|ordinal| is_allowed(&health, ordinal)), [false, false, true]);
         health.voters.pop();
-        assert_eq!([0, 1].map(|ordinal| may(&health, ordinal)), [false, true]);
-        corrupt(&mut health.voters[0]);
-        assert!(!may(&health, 1), "nobody has the right data");
+        assert_eq!([0, 1].map(|ordinal| is_allowed(&health, ordinal)), [false, true]);
+        mark_corrupt(&mut health.voters[0]);
+        assert!(!is_allowed(&health, 1), "nobody has the right data");
     }
 
     #[test]
-    fn a_refusal_has_the_numbers() {
+    fn error_states_how_many_voters_are_healthy_and_required() {
         let restarting = |ordinal| Precondition::MayRestart { ordinal, full: false, unreachable: false };
         let any_change = Precondition::VotersHealthy;
         let table = [
@@ -302,7 +305,11 @@ mod tests {
             (3, 0, restarting(2), None),
         ];
         for (voters, silent, precondition, expected) in table {
-            assert_eq!(told(&health(voters, silent), &precondition).as_deref(), expected, "{precondition:?}");
+            assert_eq!(
+                error_message(&health(voters, silent), &precondition).as_deref(),
+                expected,
+                "{precondition:?}"
+            );
         }
     }
 }

@@ -62,7 +62,7 @@ pub fn gaps(reading: &EtcdReading) -> Vec<Gap> {
     let pairs = voters
         .iter()
         .enumerate()
-        .flat_map(|(at, voter)| voters[..at].iter().map(move |earlier| [*earlier, *voter]));
+        .flat_map(|(index, voter)| voters[..index].iter().map(move |earlier| [*earlier, *voter]));
     pairs.filter_map(|pair| gap(reading, pair)).collect()
 }
 
@@ -109,31 +109,32 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
     let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
     // A member that cannot dial still has a leader, because the others dial it. Two such members could not connect
     // to each other.
-    let is_mute = |(name, status): (&String, &Status)| {
+    let cannot_dial = |(name, status): (&String, &Status)| {
         status.leader != Id(0) && vitals(name).is_some_and(|vitals| vitals.dials_nobody)
     };
-    let [first, second] = if is_mute(second) { [second, first] } else { [first, second] };
+    let [first, second] = if cannot_dial(second) { [second, first] } else { [first, second] };
     // A follower reaches its leader, whatever its metrics say.
-    if !is_mute(first) && (follows(first.1, second.1) || follows(second.1, first.1)) {
+    if !cannot_dial(first) && (follows(first.1, second.1) || follows(second.1, first.1)) {
         return None;
     }
-    let lacks = |from: (&String, &Status), to: (&String, &Status)| {
+    let reports_disconnected = |from: (&String, &Status), to: (&String, &Status)| {
         vitals(from.0).is_some_and(|vitals| vitals.lacks(to.1.member_id))
     };
-    let [first, second] = if lacks(first, second) { [first, second] } else { [second, first] };
+    let [first, second] = if reports_disconnected(first, second) { [first, second] } else { [second, first] };
     // Having no leader confirms the failure if the peer is the leader, or has no leader either.
-    let misses =
-        |lost: &Status, peer: &Status| lost.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer));
+    let is_leaderless_because_of = |voter: &Status, peer: &Status| {
+        voter.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer))
+    };
     let error = |from: (&String, &Status), to: (&String, &Status)| {
         vitals(from.0)?.unreached.get(&to.1.member_id).cloned()
     };
-    lacks(first, second).then(|| Gap {
+    reports_disconnected(first, second).then(|| Gap {
         ends: [first.0.clone(), second.0.clone()],
-        is_one_way: is_mute(first),
-        is_cut: is_mute(first)
-            || lacks(second, first)
-            || misses(first.1, second.1)
-            || misses(second.1, first.1),
+        is_one_way: cannot_dial(first),
+        is_cut: cannot_dial(first)
+            || reports_disconnected(second, first)
+            || is_leaderless_because_of(first.1, second.1)
+            || is_leaderless_because_of(second.1, first.1),
         error: error(first, second).or_else(|| error(second, first)),
     })
 }
@@ -154,7 +155,7 @@ pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
     // With broken connections it matters which voters fail, so try every subset. Bit `n` of `failed` represents
     // `healthy[n]`.
     let without = |failed: u32| -> Vec<&str> {
-        (0..).zip(healthy).filter(|(at, _)| failed >> at & 1 == 0).map(|(_, name)| *name).collect()
+        (0..).zip(healthy).filter(|(index, _)| failed >> index & 1 == 0).map(|(_, name)| *name).collect()
     };
     let fatal = (0..1_u32 << healthy.len()).filter(|failed| !can_lead(&without(*failed)));
     fatal.map(|failed| (failed.count_ones() as usize).saturating_sub(1)).min().unwrap_or(spare)
@@ -165,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cut_costs_a_spare_member_only_if_some_failures_then_leave_no_leader() {
+    fn broken_connections_reduce_fault_tolerance_only_if_they_can_prevent_an_election() {
         let cut = |ends: [&str; 2]| Gap {
             is_one_way: false,
             ends: ends.map(str::to_owned),

@@ -26,16 +26,17 @@ pub fn outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool)
             .iter()
             .any(|wait| matches!(wait, Wait::Back { .. }) || replaces && matches!(wait, Wait::Founded { .. }))
     };
-    let is_to_start = steps.iter().position(starts).is_some_and(|start| done <= start);
+    let is_start_pending = steps.iter().position(starts).is_some_and(|start| done <= start);
     match steps.iter().position(stops) {
         // Outside a restore, stopping all members is the goal of the plan, as in a hibernation.
         Some(_) if !replaces => None,
         Some(stop) if done < stop || done == stop && acted.is_none() => None,
         Some(stop) if done == stop && acted == Some(0) => Some(Outage::Possible),
-        _ if is_to_start => Some(if replaces { Outage::Certain } else { Outage::Possible }),
+        _ if is_start_pending => Some(if replaces { Outage::Certain } else { Outage::Possible }),
         _ => {
-            let pauses = steps.get(done)?.costs.iter().any(|cost| matches!(cost, Cost::Downtime { .. }));
-            (pauses && acted.is_some()).then_some(Outage::Possible)
+            let has_downtime =
+                steps.get(done)?.costs.iter().any(|cost| matches!(cost, Cost::Downtime { .. }));
+            (has_downtime && acted.is_some()).then_some(Outage::Possible)
         }
     }
 }
@@ -51,7 +52,7 @@ mod tests {
     };
 
     #[test]
-    fn a_restore_is_down_from_the_stop_until_a_member_is_back() {
+    fn restore_causes_an_outage_from_stopping_the_members_until_one_restarts() {
         let object = Object { key: ObjectKey::new(Kind::StatefulSet, "shop", "orders"), body: json!({}) };
         let stop = Step::new(
             "stop",
@@ -59,10 +60,10 @@ mod tests {
         );
         let start = Step { after: vec![Wait::Back { ordinals: vec![0] }], ..Step::new("start", Vec::new()) };
         let steps = [Step::snapshot(), stop, start, Step::new("record", Vec::new())];
-        let places = [(0, Some(0)), (1, None), (1, Some(0)), (1, Some(1)), (2, None), (3, None)];
+        let interruptions = [(0, Some(0)), (1, None), (1, Some(0)), (1, Some(1)), (2, None), (3, None)];
         let (possible, certain) = (Some(Outage::Possible), Some(Outage::Certain));
         assert_eq!(
-            places.map(|(done, acted)| outage(&steps, done, acted, true)),
+            interruptions.map(|(done, acted)| outage(&steps, done, acted, true)),
             [None, None, possible, certain, certain, None]
         );
         assert_eq!(outage(&steps[2..], 0, None, true), certain, "resumed");

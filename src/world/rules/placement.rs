@@ -38,37 +38,37 @@ pub fn may_grow(live: &Live, claim: &Claim) -> bool {
 
 /// Whether any term of the node selector matches `node`. An absent selector matches every node.
 pub fn selects_node(selector: &Value, node: &Node) -> bool {
-    let holds = |term: &Value| {
+    let term_matches = |term: &Value| {
         let (labels, fields) = (&term["matchExpressions"], &term["matchFields"]);
-        let mut both = items(labels).chain(items(fields));
+        let mut expressions = items(labels).chain(items(fields));
         // A term without expressions matches nothing.
-        both.next().is_some()
+        expressions.next().is_some()
             && items(labels).all(|expression| agrees(expression, |key| label(node, key)))
             && items(fields).all(|expression| agrees(expression, |_| Some(&node.name)))
     };
-    selector.is_null() || items(&selector["nodeSelectorTerms"]).any(holds)
+    selector.is_null() || items(&selector["nodeSelectorTerms"]).any(term_matches)
 }
 
 /// Whether a label selector matches these labels. An absent selector matches nothing.
 pub(crate) fn selects_labels(selector: &Value, labels: &Value) -> bool {
-    let has = |key: &str| labels[key].as_str();
+    let value_of = |key: &str| labels[key].as_str();
     let mut exact = selector["matchLabels"].as_object().into_iter().flatten();
     selector.is_object()
-        && exact.all(|(key, value)| has(key) == value.as_str())
-        && items(&selector["matchExpressions"]).all(|expression| agrees(expression, has))
+        && exact.all(|(key, value)| value_of(key) == value.as_str())
+        && items(&selector["matchExpressions"]).all(|expression| agrees(expression, value_of))
 }
 
 /// Returns the label keys that a selector uses.
 pub(crate) fn selector_keys(selector: &Value) -> impl Iterator<Item = &str> {
     let exact =
-        selector["matchLabels"].as_object().into_iter().flat_map(|all| all.keys().map(String::as_str));
-    exact.chain(items(&selector["matchExpressions"]).filter_map(|one| one["key"].as_str()))
+        selector["matchLabels"].as_object().into_iter().flat_map(|labels| labels.keys().map(String::as_str));
+    exact.chain(items(&selector["matchExpressions"]).filter_map(|expression| expression["key"].as_str()))
 }
 
 /// Evaluates one selector expression, using the callback to look up the object's value for a key. An unknown
 /// operator never matches.
-pub fn agrees<'a>(expression: &Value, has: impl Fn(&str) -> Option<&'a str>) -> bool {
-    let actual = has(expression["key"].as_str().unwrap_or_default());
+pub fn agrees<'a>(expression: &Value, value_of: impl Fn(&str) -> Option<&'a str>) -> bool {
+    let actual = value_of(expression["key"].as_str().unwrap_or_default());
     let is_listed = || items(&expression["values"]).any(|value| value.as_str() == actual);
     let number = |text: Option<&str>| text.and_then(|text| text.parse::<i64>().ok());
     let limit = number(expression["values"][0].as_str());
@@ -101,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_operator_agrees_as_in_kubernetes() {
+    fn selector_operators_behave_as_in_kubernetes() {
         let labels = [None, Some("4"), Some("5"), Some("6"), Some("many")];
         for (operator, expected) in [
             ("In", [false, false, true, false, false]),

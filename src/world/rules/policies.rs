@@ -40,19 +40,19 @@ pub fn keep_out(policies: &[&Value], port: u16, client: Client<'_>) -> bool {
     let may_admit = |policy: &&Value| {
         items(&policy["spec"]["ingress"]).any(|rule| {
             let is_local = policy["metadata"]["namespace"] == client.namespace;
-            any_or_empty(&rule["ports"], |allowed| covers(allowed, port))
-                && any_or_empty(&rule["from"], |peer| may_be(peer, is_local, client))
+            is_empty_or_any_matches(&rule["ports"], |allowed| matches_client_port(allowed, port))
+                && is_empty_or_any_matches(&rule["from"], |peer| may_match_client(peer, is_local, client))
         })
     };
     !policies.is_empty() && !policies.iter().any(may_admit)
 }
 
 /// Whether any item matches or the list is empty. In a NetworkPolicy rule, an empty list matches everything.
-fn any_or_empty(list: &Value, holds: impl Fn(&Value) -> bool) -> bool {
-    items(list).next().is_none() || items(list).any(holds)
+fn is_empty_or_any_matches(list: &Value, is_match: impl Fn(&Value) -> bool) -> bool {
+    items(list).next().is_none() || items(list).any(is_match)
 }
 
-fn covers(allowed: &Value, port: u16) -> bool {
+fn matches_client_port(allowed: &Value, port: u16) -> bool {
     let is_tcp = allowed["protocol"].as_str().is_none_or(|protocol| protocol == "TCP");
     is_tcp
         && match allowed["port"].as_u64() {
@@ -63,7 +63,7 @@ fn covers(allowed: &Value, port: u16) -> bool {
 
 /// Whether an entry in a rule's `from` list could match the client. `is_local` is true if the client is in the
 /// policy's namespace.
-fn may_be(peer: &Value, is_local: bool, client: Client<'_>) -> bool {
+fn may_match_client(peer: &Value, is_local: bool, client: Client<'_>) -> bool {
     let (namespaces, pods) = (&peer["namespaceSelector"], &peer["podSelector"]);
     let is_in_namespace = match namespaces {
         Value::Null => is_local,
@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_client_is_only_kept_out_if_no_rule_may_admit_it() {
+    fn client_is_blocked_only_if_no_ingress_rule_could_allow_it() {
         let (team, app) = (json!({ "team": "a" }), json!({ "app": "b" }));
         let anyone = Client { namespace: "shop", namespace_labels: None, labels: None };
         let known = Client { namespace_labels: Some(&team), labels: Some(&app), ..anyone };

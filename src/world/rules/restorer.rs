@@ -63,40 +63,44 @@ pub enum Progress {
 pub fn progress(pod: &Object) -> Progress {
     let status = &pod.body["status"];
     // Look containers up by name to ignore injected sidecars, which may never exit.
-    let named = |name: &str| containers(pod).find(|container| container["name"] == name);
-    let last = items(&status["containerStatuses"])
+    let named = |name: &str| container_statuses(pod).find(|container| container["name"] == name);
+    let main_container = items(&status["containerStatuses"])
         .find(|container| ["restore", "serve", "store"].iter().any(|name| container["name"] == *name));
-    let has_ended_well = last.is_some_and(|container| exit_code(container) == Some(0));
+    let has_succeeded = main_container.is_some_and(|container| exit_code(container) == Some(0));
     // Ignore an eviction if the work has already succeeded. `serve` is the exception, because etcd also exits with
     // 0 when an eviction stops it.
-    if let Some(how) = eviction(pod)
-        && (!has_ended_well || last == named("serve"))
+    if let Some(how) = describe_eviction(pod)
+        && (!has_succeeded || main_container == named("serve"))
     {
         return Progress::Evicted(how);
     }
-    if has_ended_well || status["phase"] == "Succeeded" {
+    if has_succeeded || status["phase"] == "Succeeded" {
         return Progress::Done;
     }
-    if let Some(why) = ["fetch", "save"].into_iter().find_map(|name| cannot_get(named(name)?)) {
+    if let Some(why) = ["fetch", "save"].into_iter().find_map(|name| download_failure(named(name)?)) {
         return why;
     }
-    if let Some(why) = named("store").and_then(cannot_run) {
+    if let Some(why) = named("store").and_then(tool_launch_error) {
         return Progress::NeedsHelp(why);
     }
-    let mut once = ["verify", "restore", "store"].into_iter().filter_map(named).chain(last);
-    if let Some(failed) = once.find(|container| exit_code(container).is_some_and(|code| code != 0)) {
-        return full_volume::of(pod, failed).map_or_else(|| failure(failed), Progress::Evicted);
+    let mut workers = ["verify", "restore", "store"].into_iter().filter_map(named).chain(main_container);
+    if let Some(failed) = workers.find(|container| exit_code(container).is_some_and(|code| code != 0)) {
+        return full_volume::explain(pod, failed).map_or_else(|| classify_failure(failed), Progress::Evicted);
     }
     if status["phase"] == "Failed" {
-        let mut ended = containers(pod).filter(|container| last_words(container).is_some());
-        return ended.next_back().map_or_else(|| Progress::Failed(cause(text(&status["message"]))), failure);
+        let mut ended = container_statuses(pod).filter(|container| termination_message(container).is_some());
+        return ended.next_back().map_or_else(
+            || Progress::Failed(summarize_error(trimmed_text(&status["message"]))),
+            classify_failure,
+        );
     }
     let runs =
         |name: &str| named(name).is_some_and(|container| container.pointer("/state/running").is_some());
     let has_started = |name: &str| named(name).is_some_and(|container| container["started"] == true);
     let has_ended = |name: &str| named(name).and_then(exit_code).is_some();
     let crashes = |container: &&Value| container["state"]["waiting"]["reason"] == "CrashLoopBackOff";
-    let why = |container: &Value| cause(text(&container["lastState"]["terminated"]["message"]));
+    let why =
+        |container: &Value| summarize_error(trimmed_text(&container["lastState"]["terminated"]["message"]));
     if let Some(receiver) = named("receive").filter(crashes) {
         Progress::Evicted(format!("cannot keep its receiver running: {}", why(receiver)))
     } else if let Some(copy) = named("serve").filter(crashes) {
@@ -104,9 +108,9 @@ pub fn progress(pod: &Object) -> Progress {
     } else if ["receive", "verify", "hold", "restore", "serve"]
         .into_iter()
         .filter_map(named)
-        .any(|container| cannot_start(container).is_some())
+        .any(|container| container_start_error(container).is_some())
     {
-        waits(pod)
+        pending_progress(pod)
     } else if ["fetch", "save", "store"].into_iter().any(runs) {
         Progress::Moves
     } else if runs("receive") && runs("hold") && !has_started("hold") {
@@ -119,7 +123,7 @@ pub fn progress(pod: &Object) -> Progress {
     } else if runs("receive") {
         Progress::Receives
     } else {
-        waits(pod)
+        pending_progress(pod)
     }
 }
 
@@ -149,24 +153,24 @@ fn proves_no_database(why: &str) -> bool {
 
 /// Returns the termination message of the `store` container, if it has one yet.
 pub fn result(pod: &Object) -> Option<&str> {
-    last_words(containers(pod).find(|container| container["name"] == "store")?)
+    termination_message(container_statuses(pod).find(|container| container["name"] == "store")?)
 }
 
 /// Returns the termination message of the `fetch` container, if it has one yet.
 pub(crate) fn fetched(pod: &Object) -> Option<&str> {
-    last_words(containers(pod).find(|container| container["name"] == "fetch")?)
+    termination_message(container_statuses(pod).find(|container| container["name"] == "fetch")?)
 }
 
 /// The transfers that the pod's containers have reported as finished, in the order of the containers.
 pub fn finished_transfers(pod: &Object) -> impl Iterator<Item = Transfer> {
-    containers(pod).filter_map(|container| {
-        let mut reported: Value = serde_json::from_str(last_words(container)?).ok()?;
+    container_statuses(pod).filter_map(|container| {
+        let mut reported: Value = serde_json::from_str(termination_message(container)?).ok()?;
         serde_json::from_value(reported.get_mut("transfer")?.take()).ok()
     })
 }
 
 /// The statuses of the pod's containers, the init containers first.
-fn containers(pod: &Object) -> impl DoubleEndedIterator<Item = &Value> {
+fn container_statuses(pod: &Object) -> impl DoubleEndedIterator<Item = &Value> {
     let lists =
         ["initContainerStatuses", "containerStatuses"].map(|list| pod.body["status"][list].as_array());
     lists.into_iter().flatten().flatten()
@@ -177,12 +181,12 @@ fn exit_code(container: &Value) -> Option<i64> {
 }
 
 /// Returns a container's termination message, or `None` if it has not exited or the message is blank.
-fn last_words(container: &Value) -> Option<&str> {
+fn termination_message(container: &Value) -> Option<&str> {
     container["state"]["terminated"]["message"].as_str().filter(|message| !message.trim().is_empty())
 }
 
 /// Trims whitespace and trailing full stops from a JSON string, so that it can be quoted in a sentence.
-fn text(value: &Value) -> &str {
+fn trimmed_text(value: &Value) -> &str {
     value.as_str().unwrap_or_default().trim().trim_end_matches('.')
 }
 
@@ -193,55 +197,59 @@ fn condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value>
 
 /// If the pod was evicted or deleted, describes that as a phrase to put after its name. Only the kubelet sets
 /// `status.reason`, and it does so when a pod is evicted, is rejected or exceeds its deadline.
-fn eviction(pod: &Object) -> Option<String> {
+fn describe_eviction(pod: &Object) -> Option<String> {
     let status = &pod.body["status"];
-    match (text(&status["reason"]), condition(pod, "DisruptionTarget", "True")) {
+    match (trimmed_text(&status["reason"]), condition(pod, "DisruptionTarget", "True")) {
         ("", None) => pod.body.pointer("/metadata/deletionTimestamp").map(|_| "was deleted".to_owned()),
-        ("", Some(disruption)) => Some(format!("was evicted: {}", text(&disruption["message"]))),
-        ("Evicted", _) => Some(format!("was evicted: {}", text(&status["message"]))),
-        (reason, _) => Some(format!("was ended by its node ({reason}): {}", text(&status["message"]))),
+        ("", Some(disruption)) => Some(format!("was evicted: {}", trimmed_text(&disruption["message"]))),
+        ("Evicted", _) => Some(format!("was evicted: {}", trimmed_text(&status["message"]))),
+        (reason, _) => {
+            Some(format!("was ended by its node ({reason}): {}", trimmed_text(&status["message"])))
+        }
     }
 }
 
 /// Returns the pod's progress if its `fetch` or `save` container has failed. Only the exit code `DAMAGED` counts as
 /// `Failed`, because after any other failure we may still get the snapshot by another route.
-fn cannot_get(container: &Value) -> Option<Progress> {
-    let failed = || match (exit_code(container).filter(|code| *code != 0)?, failure(container)) {
+fn download_failure(container: &Value) -> Option<Progress> {
+    let failed = || match (exit_code(container).filter(|code| *code != 0)?, classify_failure(container)) {
         (code, Progress::Failed(why)) if code != i64::from(DAMAGED) => Some(Progress::NeedsHelp(why)),
         (_, other) => Some(other),
     };
-    cannot_run(container).map(Progress::NeedsHelp).or_else(failed)
+    tool_launch_error(container).map(Progress::NeedsHelp).or_else(failed)
 }
 
 /// Returns why this tool could not launch in a container: the container cannot start, or its image is too old.
-fn cannot_run(container: &Value) -> Option<String> {
+fn tool_launch_error(container: &Value) -> Option<String> {
     // An older image prints its usage when it gets an argument that it does not know.
-    let is_older = last_words(container).is_some_and(|message| message.contains("Usage:"));
-    cannot_start(container).or_else(|| is_older.then(|| OLDER_IMAGE.to_owned()))
+    let is_older = termination_message(container).is_some_and(|message| message.contains("Usage:"));
+    container_start_error(container).or_else(|| is_older.then(|| OLDER_IMAGE.to_owned()))
 }
 
 /// Why the kubelet cannot start a container, such as an image that cannot be pulled; `None` if it reports no error.
-fn cannot_start(container: &Value) -> Option<String> {
+fn container_start_error(container: &Value) -> Option<String> {
     let waiting = &container["state"]["waiting"];
-    match text(&waiting["reason"]) {
-        reason if reason.contains("Image") => Some(format!("{} cannot be pulled", text(&container["image"]))),
-        reason if reason.ends_with("Error") => Some(text(&waiting["message"]).to_owned()),
+    match trimmed_text(&waiting["reason"]) {
+        reason if reason.contains("Image") => {
+            Some(format!("{} cannot be pulled", trimmed_text(&container["image"])))
+        }
+        reason if reason.ends_with("Error") => Some(trimmed_text(&waiting["message"]).to_owned()),
         _ => None,
     }
 }
 
 /// Classifies a failed container. A full disk is reported as `Evicted`, because the snapshot may be fine.
 /// Everything else is `Failed`.
-fn failure(container: &Value) -> Progress {
+fn classify_failure(container: &Value) -> Progress {
     if container["state"]["terminated"]["reason"] == "OOMKilled" {
         return Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned());
     }
-    let message = last_words(container).unwrap_or_default();
+    let message = termination_message(container).unwrap_or_default();
     let runs_this_tool = ["fetch", "save", "store"].iter().any(|name| container["name"] == *name);
     let why = match message.rsplit_once("error: ") {
         // This tool's own errors can span lines.
         Some((_, error)) if runs_this_tool => error.split_whitespace().collect::<Vec<_>>().join(" "),
-        _ => cause(message),
+        _ => summarize_error(message),
     };
     if why.to_lowercase().contains("no space left on device") {
         return Progress::Evicted(format!("has run out of disk: {why}"));
@@ -251,30 +259,31 @@ fn failure(container: &Value) -> Progress {
 
 /// Returns the progress of a pod that has not started work. This is normally `Waits`, but is `NeedsHelp` if the
 /// backup PVC makes the pod unschedulable, because waiting would not fix that.
-fn waits(pod: &Object) -> Progress {
+fn pending_progress(pod: &Object) -> Progress {
     // Keep only the first sentence of the scheduler's message. The rest lists what else it tried.
-    let first = |condition: &Value| text(&condition["message"]).split(". ").next().map(str::to_owned);
-    let unscheduled = condition(pod, "PodScheduled", "False").and_then(first);
+    let first_sentence =
+        |condition: &Value| trimmed_text(&condition["message"]).split(". ").next().map(str::to_owned);
+    let unscheduled = condition(pod, "PodScheduled", "False").and_then(first_sentence);
     // The backup PVC may be missing, or on a different node from the volume that we restore to.
     let has = |list: &str, name: &str| items(&pod.body["spec"][list]).any(|item| item["name"] == name);
-    let is_of_claim = |why: &&String| {
+    let is_pvc_problem = |why: &&String| {
         why.contains("not found")
             || has("initContainers", "fetch")
                 && why.to_lowercase().contains("volume")
                 && why.contains("affinity")
     };
-    if let Some(why) = unscheduled.as_ref().filter(is_of_claim).filter(|_| has("volumes", "backups")) {
+    if let Some(why) = unscheduled.as_ref().filter(is_pvc_problem).filter(|_| has("volumes", "backups")) {
         return Progress::NeedsHelp(why.clone());
     }
-    let why = unscheduled.or_else(|| containers(pod).find_map(cannot_start));
+    let why = unscheduled.or_else(|| container_statuses(pod).find_map(container_start_error));
     Progress::Waits(why.map(|why| format!(" ({why})")).unwrap_or_default())
 }
 
 /// Returns the most informative line of a container's output. Any operating system error is appended, because
 /// without it the line could be mistaken for a sign of a damaged database.
-fn cause(text: &str) -> String {
-    let said = crash_log::said(text);
-    match crash_log::refusal(text).filter(|refusal| !said.contains(refusal)) {
+fn summarize_error(output: &str) -> String {
+    let said = crash_log::said(output);
+    match crash_log::refusal(output).filter(|refusal| !said.contains(refusal)) {
         _ if said.is_empty() => "it did not say why".to_owned(),
         Some(refusal) => format!("{said} ({refusal})"),
         None => said,
@@ -294,7 +303,7 @@ mod tests {
             ("Error: read /var/lib/etcd/data/member/snap/db: input/output error", false),
             ("exec: \"etcdutl\": no such file or directory", false),
             ("restoring snapshot", false),
-            (&cause("failed to write: no space left on device\nError: invalid database"), false),
+            (&summarize_error("failed to write: no space left on device\nError: invalid database"), false),
         ] {
             assert_eq!(proves_no_database(why), proves, "{why}");
         }

@@ -93,19 +93,22 @@ mod tests {
     }
 
     #[test]
-    fn a_follower_sends_unless_it_is_cut_off_foreign_or_corrupt() {
+    fn snapshot_prefers_followers_and_skips_leaderless_foreign_or_corrupt_members() {
         // Each voter is given as the IDs of its leader and its cluster. The ID of `m0` is 1.
-        let asked = |voters: [(u64, u64); 3], cluster: Option<u64>, corrupt: &[u64]| {
+        let senders_for = |voters: [(u64, u64); 3], cluster: Option<u64>, corrupt: &[u64]| {
             let alarm = |id: &u64| Alarm { member_id: Id(*id), name: "CORRUPT".to_owned() };
             let alarms: Vec<Alarm> = corrupt.iter().map(alarm).collect();
             senders(&[0, 1, 2].map(|ordinal| voter(ordinal, voters[ordinal])), cluster.map(Id), &alarms)
         };
-        assert_eq!(asked([(1, 7); 3], Some(7), &[]), Ok(vec![1, 2, 0]));
-        assert_eq!(asked([(1, 7); 3], None, &[]), Ok(vec![1, 2, 0]));
-        assert_eq!(asked([(1, 7), (0, 7), (1, 7)], Some(7), &[3]), Ok(vec![0]));
-        assert_eq!(asked([(1, 7), (1, 8), (1, 7)], None, &[]).unwrap_err()[1], "m1 belongs to cluster 8");
+        assert_eq!(senders_for([(1, 7); 3], Some(7), &[]), Ok(vec![1, 2, 0]));
+        assert_eq!(senders_for([(1, 7); 3], None, &[]), Ok(vec![1, 2, 0]));
+        assert_eq!(senders_for([(1, 7), (0, 7), (1, 7)], Some(7), &[3]), Ok(vec![0]));
         assert_eq!(
-            asked([(1, 7), (1, 8), (0, 7)], Some(7), &[1]).unwrap_err().join("; "),
+            senders_for([(1, 7), (1, 8), (1, 7)], None, &[]).unwrap_err()[1],
+            "m1 belongs to cluster 8"
+        );
+        assert_eq!(
+            senders_for([(1, 7), (1, 8), (0, 7)], Some(7), &[1]).unwrap_err().join("; "),
             "m1 belongs to cluster 8; m2 has no leader; the data of m0 differs from that of the others"
         );
     }

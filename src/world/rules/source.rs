@@ -17,12 +17,12 @@ use crate::value::{
 };
 
 const NO_SERVICE: &str = "name each member once, and no Service, because fenced pods can become unready";
-const REPAIR: &str = "repair the source first";
-const FENCED: &str = "if another stack has that move, finish or abandon it there. If that stack is gone and never \
+const REPAIR_HELP: &str = "repair the source first";
+const OTHER_MOVE_HELP: &str = "if another stack has that move, finish or abandon it there. If that stack is gone and never \
                       accepted a write, `etcdctl alarm disarm` at the source is safe. If it did, the source is an old \
                       copy: restore a backup of that stack instead";
 
-const SPLIT: &str = "do not stop any of them, because each may have keys that the others lack. Save a snapshot of each \
+const SPLIT_CLUSTER_HELP: &str = "do not stop any of them, because each may have keys that the others lack. Save a snapshot of each \
                      with `etcdctl snapshot save`, and move each into a stack of its own, with only its endpoint";
 
 /// Why a source cluster cannot be moved, and how to fix that.
@@ -31,7 +31,7 @@ pub struct Unfit {
     pub help: String,
 }
 
-fn because(reason: impl Into<String>, help: impl Into<String>) -> Unfit {
+fn source_problem(reason: impl Into<String>, help: impl Into<String>) -> Unfit {
     Unfit { reason: reason.into(), help: help.into() }
 }
 
@@ -42,7 +42,7 @@ fn because(reason: impl Into<String>, help: impl Into<String>) -> Unfit {
 pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     // Check for learners first. They reject most requests, and would otherwise be reported as broken endpoints.
     if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
-        return Some(because(
+        return Some(source_problem(
             format!(
                 "the source's member {} is a learner, so its data cannot be compared with the copy",
                 backquoted(name)
@@ -55,10 +55,10 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     if let Some(why) =
         source.endpoints.iter().find_map(|(url, answer)| Some(format!("{url}: {}", answer.as_ref().err()?)))
     {
-        return Some(because(format!("not every endpoint of the source answers: {why}"), REPAIR));
+        return Some(source_problem(format!("not every endpoint of the source answers: {why}"), REPAIR_HELP));
     }
     let cluster = fence.map(|fence| fence.cluster_id).or(source.cluster_id())?;
-    let named: BTreeSet<_> = source.statuses().map(|status| status.member_id).collect();
+    let responding_ids: BTreeSet<_> = source.statuses().map(|status| status.member_id).collect();
     let minors: BTreeSet<&str> = source.statuses().map(|status| minor_of(&status.version)).collect();
     let is_too_old = source
         .statuses()
@@ -67,29 +67,32 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
         reason
     } else if is_too_old || minors.len() > 1 {
         let minors = Vec::from_iter(minors).join(" and ");
-        because(
+        source_problem(
             format!("the source runs etcd {minors}"),
             "bring all its members to one minor version, 3.4 or newer",
         )
     } else if let Some(status) = source.statuses().find(|status| status.leader.0 == 0) {
-        because(format!("member {} of the source has no leader", status.member_id), REPAIR)
+        source_problem(format!("member {} of the source has no leader", status.member_id), REPAIR_HELP)
     } else if let Some(alarm) =
         source.alarms.iter().find(|alarm| fence.is_none_or(|fence| fence.alarm() != **alarm))
     {
-        if alarm.is_fence(|id| named.contains(&id)) {
+        if alarm.is_fence(|id| responding_ids.contains(&id)) {
             let id = alarm.member_id;
-            because(
+            source_problem(
                 format!(
                     "the source has the alarm CORRUPT for {id}, which is no member, as the fence of a move has"
                 ),
-                FENCED,
+                OTHER_MOVE_HELP,
             )
         } else {
-            because(format!("the source has the alarm {} for member {}", alarm.name, alarm.member_id), REPAIR)
+            source_problem(
+                format!("the source has the alarm {} for member {}", alarm.name, alarm.member_id),
+                REPAIR_HELP,
+            )
         }
     } else if source.stores_kubernetes {
         let why = "the source stores the Kubernetes that this stack is in, which the fence would freeze";
-        because(why, "move it into another Kubernetes cluster")
+        source_problem(why, "move it into another Kubernetes cluster")
     } else {
         return None;
     })
@@ -98,29 +101,33 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
 /// Returns a problem if the endpoints do not reach each member of `cluster` exactly once. An unresponsive endpoint
 /// could be any member, so it is assumed to be correct.
 pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
-    let answers = |id: &Id| source.statuses().any(|status| status.member_id == *id);
-    let silent = source.endpoints.len() - source.statuses().count();
-    let unnamed: Vec<_> = source.members.iter().filter(|(id, _)| !answers(id)).collect();
+    let responds = |id: &Id| source.statuses().any(|status| status.member_id == *id);
+    let unresponsive = source.endpoints.len() - source.statuses().count();
+    let unreached_members: Vec<_> = source.members.iter().filter(|(id, _)| !responds(id)).collect();
     if let Some(foreign) = source.statuses().find(|status| status.cluster_id != cluster) {
         let reason = format!("an endpoint belongs to cluster {}, not to {cluster}", foreign.cluster_id);
-        Some(because(reason, format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}")))
+        Some(source_problem(reason, format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}")))
     } else if !source.split.is_empty() {
         let endpoints = Vec::from_iter(source.split.iter().cloned()).join(", ");
-        Some(because(
+        Some(source_problem(
             format!("{endpoints} share a member ID, but are separate clusters with different data"),
-            SPLIT,
+            SPLIT_CLUSTER_HELP,
         ))
-    } else if unnamed.len() > silent {
-        let members = if unnamed.len() == 1 { "member" } else { "members" };
-        let names = Vec::from_iter(unnamed.iter().map(|(id, name)| format!("{} ({id})", backquoted(name))))
-            .join(", ");
-        Some(because(format!("no endpoint leads to the source's {members} {names}"), every_endpoint(source)))
+    } else if unreached_members.len() > unresponsive {
+        let members = if unreached_members.len() == 1 { "member" } else { "members" };
+        let names =
+            Vec::from_iter(unreached_members.iter().map(|(id, name)| format!("{} ({id})", backquoted(name))))
+                .join(", ");
+        Some(source_problem(
+            format!("no endpoint leads to the source's {members} {names}"),
+            missing_endpoint_help(source),
+        ))
     } else if source.endpoints.len() != source.members.len() {
         // The extra endpoints may still be separate clusters, whose hashes could not be compared.
         let help = format!(
             "make sure with `etcdctl endpoint hashkv` that all have the same data. Then, in ETCDCTL_ENDPOINTS, {NO_SERVICE}"
         );
-        Some(because("there are more endpoints than the source has members", help))
+        Some(source_problem("there are more endpoints than the source has members", help))
     } else {
         None
     }
@@ -128,7 +135,7 @@ pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
 
 /// Returns the advice for an endpoint list that omits a member. Where possible, suggests an `ETCDCTL_ENDPOINTS`
 /// made of the members' advertised URLs. The user's endpoints are not reused, because they might be Services.
-fn every_endpoint(source: &SourceReading) -> String {
+fn missing_endpoint_help(source: &SourceReading) -> String {
     if let Some((id, _)) = source.members.iter().find(|(id, _)| !source.client_urls.contains_key(id)) {
         return format!("member {id} has never started: start it, or run `etcdctl member remove {id}`");
     }

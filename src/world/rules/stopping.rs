@@ -83,12 +83,12 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     obstacles.extend(pod.into_iter().chain(claim).filter_map(untrusted).map(Obstacle::Held));
     if stop.needs_a_pod() {
         let freed = evidence.pod.map(|pod| &pod.counted);
-        let judged = evidence.admission.map(|answer| admission::of_successor(answer, freed));
-        if let Some(Admission::Refused(message)) = judged {
+        let verdict = evidence.admission.map(|dry_run| admission::of_successor(dry_run, freed));
+        if let Some(Admission::Refused(message)) = verdict {
             obstacles.push(Obstacle::Refused(message.to_owned()));
         }
-        for (key, held) in &evidence.mounted {
-            let flaw = certificates::usable(*held, evidence.now).err();
+        for (key, secret) in &evidence.mounted {
+            let flaw = certificates::usable(*secret, evidence.now).err();
             obstacles.extend(flaw.map(|flaw| Obstacle::Flawed(key.clone(), flaw)));
         }
         obstacles.extend(evidence.misfit.clone().map(Obstacle::Misfit));

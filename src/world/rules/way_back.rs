@@ -25,8 +25,8 @@
 //! If B had instead started empty, with no `Choice`, and had a snapshot at revision 300, that snapshot would not
 //! contain A's at 200, despite its higher revision. Both would be offered, and neither would be chosen.
 
-mod drill;
 mod lineage;
+mod rehearsal;
 
 use std::cmp::Reverse;
 
@@ -45,7 +45,7 @@ pub use lineage::{Lineage, name_of};
 pub const JUMP: i64 = 1_000_000_000;
 
 /// The warning appended to the description of a snapshot that `--move-in` took from its source cluster.
-const COPY_OF_MOVE: &str =
+const MOVE_SNAPSHOT_WARNING: &str =
     ". That is the copy of a move: if its source has served since, it has more, and `--move-in` starts over";
 
 /// An assessment of a stack's backups: which are abandoned, which are candidates for a restore, and whether one can
@@ -61,12 +61,12 @@ pub struct Judge<'a> {
     pub choices: Vec<KnownSnapshot>,
     /// Why the user must choose even if there is only one candidate: a backup location could not be read, or no
     /// backup has the data that the user last chose.
-    doubt: Option<String>,
+    reason_to_ask: Option<String>,
     /// The backup that was last restored. `None` if it has been deleted, or once the restored cluster has a backup
     /// of its own that includes the restored revision.
     pub source: Option<KnownSnapshot>,
     /// The cluster ID in the last `Choice`. `None` once a backup of that cluster includes the chosen revision.
-    restored: Option<Id>,
+    restored_cluster: Option<Id>,
 }
 
 impl<'a> Judge<'a> {
@@ -83,14 +83,14 @@ impl<'a> Judge<'a> {
         let lineage = Lineage::of(backups, rescued);
         let copies = &lineage.copies;
         // Only the user's most recent choice matters.
-        let mut choice = backups.ancestry.choice.clone().or_else(|| unrecorded_restore(&lineage));
-        let drill = choice.clone().filter(|choice| drill::was_drill(&lineage, choice));
+        let mut choice = backups.ancestry.choice.clone().or_else(|| infer_unrecorded_restore(&lineage));
+        let rehearsal = choice.clone().filter(|choice| rehearsal::was_rehearsal(&lineage, choice));
         // Ignore the choice if the stack still runs, or has returned to, a cluster that the choice abandoned.
         choice.take_if(|choice| {
-            let is_left = copies
+            let is_abandoned = copies
                 .iter()
                 .any(|copy| Some(copy.cluster_id) == cluster && choice.left.contains_key(copy.name));
-            is_left && Some(choice.cluster_id) != cluster
+            is_abandoned && Some(choice.cluster_id) != cluster
         });
         let abandoned =
             choice.as_ref().map_or(vec![false; copies.len()], |choice| abandoned(&lineage, choice));
@@ -98,21 +98,22 @@ impl<'a> Judge<'a> {
             lineage,
             abandoned,
             choices: Vec::new(),
-            doubt: backups.unread.clone(),
+            reason_to_ask: backups.unread.clone(),
             source: None,
-            restored: None,
+            restored_cluster: None,
         };
         judge.choices = judge.heads(|index, _| !judge.abandoned[index]);
         // Only ignore a restore rehearsal if another candidate has the data that it restored. Otherwise treat it as
         // a real restore.
-        let drill = drill.filter(|drill| drill::began_with_offered_data(&judge, drill));
-        if let Some(drill) = &drill {
-            drill::leftovers(&judge, drill, cluster)
+        let rehearsal =
+            rehearsal.filter(|rehearsal| rehearsal::restored_data_is_still_offered(&judge, rehearsal));
+        if let Some(rehearsal) = &rehearsal {
+            rehearsal::ignorable_backups(&judge, rehearsal, cluster)
                 .into_iter()
                 .for_each(|index| judge.abandoned[index] = true);
             judge.choices = judge.heads(|index, _| !judge.abandoned[index]);
         } else if let Some(choice) = &choice {
-            judge.offer_source_of(choice);
+            judge.offer_last_restored_backup(choice);
         }
         judge
     }
@@ -122,7 +123,7 @@ impl<'a> Judge<'a> {
     ///
     /// If the restored backup is gone or was not recorded, offers the latest backup of every history, including
     /// abandoned ones, and makes the user choose.
-    fn offer_source_of(&mut self, choice: &Choice) {
+    fn offer_last_restored_backup(&mut self, choice: &Choice) {
         let backed_up = self
             .choices
             .iter()
@@ -133,20 +134,21 @@ impl<'a> Judge<'a> {
             return;
         }
         self.source = choice.source.as_ref().and_then(|path| Some(self.locate(path)?.1));
-        self.restored = Some(choice.cluster_id);
+        self.restored_cluster = Some(choice.cluster_id);
         self.choices.retain(|backup| Some(backup) != self.source.as_ref());
         self.choices.extend(self.source.clone());
         if self.source.is_none() {
             self.choices = self.heads(|_, _| true);
             let at = to_the_second(choice.at);
-            self.doubt.get_or_insert(format!("no backup is known to have the data that was chosen on {at}"));
+            self.reason_to_ask
+                .get_or_insert(format!("no backup is known to have the data that was chosen on {at}"));
         }
     }
 
     /// Among the restorable backups that match the predicate, returns those that no other contains, newest first.
     /// The predicate receives each backup with its index in `lineage`.
-    pub fn heads(&self, counts: impl Fn(usize, &KnownSnapshot) -> bool) -> Vec<KnownSnapshot> {
-        let heads = self.lineage.heads(|index, copy| copy.known.is_some_and(|known| counts(index, known)));
+    pub fn heads(&self, include: impl Fn(usize, &KnownSnapshot) -> bool) -> Vec<KnownSnapshot> {
+        let heads = self.lineage.heads(|index, copy| copy.known.is_some_and(|known| include(index, known)));
         let mut heads: Vec<_> =
             heads.into_iter().filter_map(|index| self.lineage.copies[index].known.cloned()).collect();
         heads.sort_by_key(|backup| Reverse(backup.saved_at));
@@ -164,7 +166,7 @@ impl<'a> Judge<'a> {
         let several = (self.choices.len() > 1).then(|| "no backup has every write".to_owned());
         several
             .into_iter()
-            .chain(self.doubt.clone())
+            .chain(self.reason_to_ask.clone())
             .reduce(|reasons, reason| format!("{reasons}, and {reason}"))
     }
 
@@ -186,8 +188,8 @@ impl<'a> Judge<'a> {
         let contained =
             of_cluster.first().copied().filter(|backup| of_cluster.len() == 1 && backup.revision <= revision);
         // A restored cluster contains the snapshot that it was restored from.
-        let source = self.source.as_ref().filter(|_| self.restored == Some(cluster));
-        self.with_writes()
+        let source = self.source.as_ref().filter(|_| self.restored_cluster == Some(cluster));
+        self.non_empty_candidates()
             .filter(|backup| ![contained, source].contains(&Some(*backup)) && !self.is_given_up(backup))
             .collect()
     }
@@ -203,11 +205,11 @@ impl<'a> Judge<'a> {
                     && self.lineage.agree(*index, self.locate(&backup.path)?.0, backup.revision),
             )
         };
-        self.with_writes().filter(|backup| contains(backup) != Some(true)).collect()
+        self.non_empty_candidates().filter(|backup| contains(backup) != Some(true)).collect()
     }
 
     /// Returns the candidates, skipping backups of a database that was never written to.
-    fn with_writes(&self) -> impl Iterator<Item = &KnownSnapshot> {
+    fn non_empty_candidates(&self) -> impl Iterator<Item = &KnownSnapshot> {
         self.choices.iter().filter(|backup| backup.revision > EMPTY_REVISION)
     }
 
@@ -229,7 +231,7 @@ impl<'a> Judge<'a> {
         let whose = self.question().map(|_| format!(" of cluster {}", backup.cluster_id)).unwrap_or_default();
         let lacks =
             only_in(&self.left_out_by(&backup.path)).map(|writes| format!(". It leaves out {writes}"));
-        let caution = if backup.is_of_move() { COPY_OF_MOVE } else { "" };
+        let caution = if backup.is_of_move() { MOVE_SNAPSHOT_WARNING } else { "" };
         format!("{what}{whose}: {backup}{}{caution}", lacks.unwrap_or_default())
     }
 
@@ -275,11 +277,12 @@ impl<'a> Judge<'a> {
         let (base, revision) = (self.lineage.named(name_of(base))?, revision.parse().ok()?);
         // The copy must reach the requested revision. A timeline must also still have every revision since the
         // snapshot.
-        let leads_there = |index: usize| {
+        let reaches_revision = |index: usize| {
             copies[index].end.revision >= revision
                 && copies[index].timeline.is_none_or(|log| log.first - 1 <= copies[base].end.revision)
         };
-        let index = *[base].iter().chain(&copies[base].continued_by).find(|index| leads_there(**index))?;
+        let index =
+            *[base].iter().chain(&copies[base].continued_by).find(|index| reaches_revision(**index))?;
         let base = copies[base].known?;
         Some((index, KnownSnapshot { path: format!("{}@{revision}", base.path), revision, ..base.clone() }))
     }
@@ -328,9 +331,9 @@ fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
             && (copy.cluster_id, copy.end.revision) == (choice.cluster_id, choice.revision);
         // A backup from well after the choice shows that its cluster kept running. A restore rehearsal elsewhere
         // must not abandon such a backup.
-        let lives_on = copy.end.time.duration_since(choice.at) > lineage::QUIET;
+        let kept_running = copy.end.time.duration_since(choice.at) > lineage::TIMELINE_GRACE_PERIOD;
         !is_chosen
-            && !lives_on
+            && !kept_running
             && (choice.left.get(copy.name) == Some(&copy.end.revision)
                 || left.iter().any(|within| within[index]))
     });
@@ -343,12 +346,12 @@ fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
 /// A cluster counts as restored if its oldest backup starts above revision `JUMP`, unless that backup is recorded
 /// as the cluster's first timeline. We assume that the user chose the newest such cluster, and abandoned everything
 /// that ended before its oldest backup.
-fn unrecorded_restore(lineage: &Lineage<'_>) -> Option<Choice> {
-    let mut firsts: Vec<_> = lineage.copies.iter().collect();
-    firsts.sort_by_key(|copy| (copy.cluster_id, copy.start.time));
-    firsts.dedup_by_key(|copy| copy.cluster_id);
-    firsts.retain(|copy| copy.start.revision > JUMP && copy.origin() != Some(&Origin::First));
-    let first = firsts.into_iter().max_by_key(|copy| copy.start.time)?;
+fn infer_unrecorded_restore(lineage: &Lineage<'_>) -> Option<Choice> {
+    let mut oldest_per_cluster: Vec<_> = lineage.copies.iter().collect();
+    oldest_per_cluster.sort_by_key(|copy| (copy.cluster_id, copy.start.time));
+    oldest_per_cluster.dedup_by_key(|copy| copy.cluster_id);
+    oldest_per_cluster.retain(|copy| copy.start.revision > JUMP && copy.origin() != Some(&Origin::First));
+    let first = oldest_per_cluster.into_iter().max_by_key(|copy| copy.start.time)?;
     let (revision, at, cluster_id) = (first.start.revision, first.start.time, first.cluster_id);
     let left = lineage.heads(|_, copy| copy.end.time < at).into_iter().map(|index| &lineage.copies[index]);
     let left = left.map(|copy| (copy.name.to_owned(), copy.end.revision)).collect();

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::last_words;
+use super::termination_message;
 use crate::{
     value::{
         crash_log::{self, Hindrance},
@@ -14,11 +14,12 @@ use crate::{
 
 /// If a container failed because the PVC that it restores to is full, returns an explanation and advice, as text to
 /// put after the pod's name. The second argument is the container's status.
-pub(super) fn of(pod: &Object, ended: &Value) -> Option<String> {
-    last_words(ended).filter(|words| crash_log::hindrance(words) == Some(Hindrance::DiskFull))?;
+pub(super) fn explain(pod: &Object, failed_container: &Value) -> Option<String> {
+    termination_message(failed_container)
+        .filter(|message| crash_log::hindrance(message) == Some(Hindrance::DiskFull))?;
     let named =
         |list: &'static str, name: &Value| items(&pod.body["spec"][list]).find(|item| item["name"] == *name);
-    let container = named("containers", &ended["name"])?;
+    let container = named("containers", &failed_container["name"])?;
     let claim = items(&container["volumeMounts"])
         .filter(|mount| mount["readOnly"] != true)
         .find_map(|mount| named("volumes", &mount["name"])?["persistentVolumeClaim"]["claimName"].as_str())?;

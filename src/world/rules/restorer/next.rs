@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_same_progress_means_something_else_for_each_task() {
+    fn next_action_depends_on_both_progress_and_task() {
         let [damaged, unknown] = ["checksum error", "input/output error"].map(str::to_owned);
         for (task, progress, is_unsent, next) in [
             (Task::Store, Progress::Receives, true, Next::Send),

@@ -36,7 +36,7 @@ use crate::{
 
 /// How long after its last segment a timeline may still have been running. An idle streamer stores a segment every
 /// minute.
-pub const QUIET: SignedDuration = SignedDuration::from_secs(90);
+pub const TIMELINE_GRACE_PERIOD: SignedDuration = SignedDuration::from_secs(90);
 
 /// The first or last revision of a backup, with its time. Sorts by revision, then by time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -60,7 +60,7 @@ pub struct Copy<'a> {
     /// For a snapshot, the indices of the timelines that continue it.
     pub continued_by: Vec<usize>,
     /// For a snapshot that could belong to several timelines, the indices of those timelines.
-    one_of: Vec<usize>,
+    candidate_timelines: Vec<usize>,
     /// The index of each linked copy, and the revision up to which both copies have the same history.
     links: Vec<(usize, i64)>,
 }
@@ -79,9 +79,9 @@ pub fn name_of(path: &str) -> &str {
 
 impl<'a> Copy<'a> {
     fn new(name: &'a str, cluster_id: Id, start: Moment, end: Moment) -> Self {
-        let (timeline, known, continued_by, one_of, links) = Default::default();
+        let (timeline, known, continued_by, candidate_timelines, links) = Default::default();
         let [start, end] = [start, end].map(|(revision, time)| Edge { revision, time });
-        Copy { name, cluster_id, start, end, timeline, known, continued_by, one_of, links }
+        Copy { name, cluster_id, start, end, timeline, known, continued_by, candidate_timelines, links }
     }
 
     /// Why the timeline began. `None` for a snapshot, and for a timeline of format 1, which did not record that.
@@ -95,7 +95,7 @@ impl<'a> Copy<'a> {
         self.cluster_id == snapshot.cluster_id
             && (self.start.revision..=self.end.revision).contains(&snapshot.end.revision)
             && self.start.time <= snapshot.end.time
-            && snapshot.end.time.duration_since(self.end.time) <= QUIET
+            && snapshot.end.time.duration_since(self.end.time) <= TIMELINE_GRACE_PERIOD
     }
 }
 
@@ -108,16 +108,18 @@ impl<'a> Lineage<'a> {
         let timelines = &backups.ancestry.timelines;
         // `found` also has an entry for the end of each restorable timeline. Attach that entry to its timeline
         // instead of treating it as a snapshot.
-        let ends = |timeline: &KnownTimeline, backup: &KnownSnapshot| {
+        let is_end_of = |timeline: &KnownTimeline, backup: &KnownSnapshot| {
             timeline.typed.as_ref() == Some(&backup.path) && timeline.end.0 == backup.revision
         };
         let logs = timelines.iter().map(|timeline| Copy {
             timeline: Some(timeline),
-            known: backups.found.iter().find(|known| ends(timeline, known)),
+            known: backups.found.iter().find(|known| is_end_of(timeline, known)),
             ..Copy::new(&timeline.name, timeline.cluster_id, timeline.start, timeline.end)
         });
-        let snapshots =
-            backups.found.iter().filter(|backup| !timelines.iter().any(|timeline| ends(timeline, backup)));
+        let snapshots = backups
+            .found
+            .iter()
+            .filter(|backup| !timelines.iter().any(|timeline| is_end_of(timeline, backup)));
         let snapshots = snapshots.map(|backup| {
             let moment = (backup.revision, backup.saved_at);
             Copy {
@@ -127,14 +129,14 @@ impl<'a> Lineage<'a> {
         });
         let mut lineage = Lineage { copies: logs.chain(snapshots).collect() };
         for (index, timeline) in timelines.iter().enumerate() {
-            let gap = lineage.before_gap(index).map(|linked| (linked, timeline.start.0));
+            let gap = lineage.timeline_before_gap(index).map(|linked| (linked, timeline.start.0));
             let same = timeline.same.iter().filter_map(|(name, up_to)| Some((lineage.named(name)?, *up_to)));
             for (linked, up_to) in same.chain(gap).collect::<Vec<_>>() {
                 lineage.link(index, linked, up_to);
             }
         }
         lineage.link_snapshots(timelines);
-        lineage.link_in_order(rescued);
+        lineage.link_chronologically(rescued);
         lineage
     }
 
@@ -146,7 +148,7 @@ impl<'a> Lineage<'a> {
     /// Returns, for each copy, whether it is contained in `copies[index]` as of `revision`. Pass `i64::MAX` to
     /// compare against all of `copies[index]`.
     pub fn within(&self, index: usize, revision: i64) -> Vec<bool> {
-        self.shared(index, revision)
+        self.shared_revisions(index, revision)
             .into_iter()
             .zip(&self.copies)
             .map(|(up_to, copy)| copy.end.revision <= up_to)
@@ -161,20 +163,24 @@ impl<'a> Lineage<'a> {
     /// Whether two copies are known to have the same data at `revision`. `false` can mean that the data differs,
     /// that one copy ends earlier, or that we cannot tell.
     pub fn agree(&self, first: usize, second: usize, revision: i64) -> bool {
-        self.shared(first, revision)[second] >= revision
+        self.shared_revisions(first, revision)[second] >= revision
     }
 
     /// Among the copies that match the predicate, returns the indices of those that no other contains, highest
     /// revision first. The predicate receives each copy with its index.
-    pub fn heads(&self, counts: impl Fn(usize, &Copy<'_>) -> bool) -> Vec<usize> {
+    pub fn heads(&self, include: impl Fn(usize, &Copy<'_>) -> bool) -> Vec<usize> {
         // A snapshot that could belong to several timelines is redundant if all of them can be restored, because
         // one of them has its data.
-        let is_logged = |copy: &Copy<'_>| {
-            !copy.one_of.is_empty() && copy.one_of.iter().all(|log| self.copies[*log].known.is_some())
+        let is_redundant = |copy: &Copy<'_>| {
+            !copy.candidate_timelines.is_empty()
+                && copy.candidate_timelines.iter().all(|log| self.copies[*log].known.is_some())
         };
-        let counted =
-            self.copies.iter().enumerate().filter(|(index, copy)| !is_logged(copy) && counts(*index, copy));
-        let (mut remaining, mut heads) = (counted.collect::<Vec<_>>(), Vec::new());
+        let included = self
+            .copies
+            .iter()
+            .enumerate()
+            .filter(|(index, copy)| !is_redundant(copy) && include(*index, copy));
+        let (mut remaining, mut heads) = (included.collect::<Vec<_>>(), Vec::new());
         // Among copies with the same data, prefer a restorable one, then a timeline, then the newest.
         remaining.sort_by_key(|(index, copy)| {
             Reverse((copy.end.revision, copy.known.is_some(), copy.timeline.is_some(), copy.end.time, *index))
@@ -214,18 +220,19 @@ impl<'a> Lineage<'a> {
     ///
     /// Each path through the graph is limited by the lowest revision of any link or copy on it. We take the path
     /// with the highest limit.
-    fn shared(&self, from: usize, most: i64) -> Vec<i64> {
-        let (mut shared, mut next) = (vec![EMPTY_REVISION; self.copies.len()], vec![(from, most)]);
+    fn shared_revisions(&self, from: usize, max_revision: i64) -> Vec<i64> {
+        let (mut shared_revisions, mut next) =
+            (vec![EMPTY_REVISION; self.copies.len()], vec![(from, max_revision)]);
         while let Some((index, up_to)) = next.pop() {
             let up_to = up_to.min(self.copies[index].end.revision);
-            if up_to > shared[index] {
-                shared[index] = up_to;
+            if up_to > shared_revisions[index] {
+                shared_revisions[index] = up_to;
                 next.extend(
                     self.copies[index].links.iter().map(|(linked, link)| (*linked, up_to.min(*link))),
                 );
             }
         }
-        shared
+        shared_revisions
     }
 
     /// Records that two copies share their history up to revision `up_to`. `i64::MAX` means until either copy ends.
@@ -236,7 +243,7 @@ impl<'a> Lineage<'a> {
 
     /// If the timeline at `index` began after a gap, the index of the timeline before the gap. `None` if it began
     /// for another reason, or if the earlier timeline is gone.
-    fn before_gap(&self, index: usize) -> Option<usize> {
+    fn timeline_before_gap(&self, index: usize) -> Option<usize> {
         let Origin::Gap(name) = self.copies[index].origin()? else { return None };
         self.named(name)
     }
@@ -249,49 +256,51 @@ impl<'a> Lineage<'a> {
         let (logs, snapshots) = self.copies.split_at(timelines.len());
         // In change log format 1, the streamer saved a snapshot on startup but did not record its name. Assume that
         // it is the earliest snapshot that the timeline covers.
-        let first = |log: &Copy<'_>| {
+        let initial_snapshot = |log: &Copy<'_>| {
             let covered = snapshots.iter().filter(|snapshot| log.origin().is_none() && log.covers(snapshot));
             covered.min_by_key(|snapshot| snapshot.end.time).map(|snapshot| snapshot.name)
         };
-        let firsts: Vec<Option<&str>> = logs.iter().map(first).collect();
+        let initial_snapshots: Vec<Option<&str>> = logs.iter().map(initial_snapshot).collect();
         for index in timelines.len()..self.copies.len() {
             let (copies, snapshot) = (&self.copies, &self.copies[index]);
-            let timelines_where = |holds: &dyn Fn(usize) -> bool| {
-                Vec::from_iter((0..timelines.len()).filter(|log| holds(*log)))
+            let timelines_where = |predicate: &dyn Fn(usize) -> bool| {
+                Vec::from_iter((0..timelines.len()).filter(|log| predicate(*log)))
             };
             let covering = timelines_where(&|log| copies[log].covers(snapshot));
             // `covers` allows a grace period after a timeline's last segment. Rule the timeline out if a format 1
             // timeline started after that segment and also covers the snapshot.
-            let is_over = |log: usize| {
+            let is_superseded = |log: usize| {
                 covering.iter().any(|next| {
                     copies[*next].origin().is_none() && copies[*next].start.time > copies[log].end.time
                 })
             };
             // Two timelines are interchangeable if they have the same data at the snapshot's revision and neither
             // is a branch.
-            let are_twins = |log: usize, other_log: usize| {
-                let is_branch =
-                    [log, other_log].iter().any(|twin| copies[*twin].origin() == Some(&Origin::Branch));
+            let are_interchangeable = |log: usize, other_log: usize| {
+                let is_branch = [log, other_log]
+                    .iter()
+                    .any(|timeline| copies[*timeline].origin() == Some(&Origin::Branch));
                 log == other_log || !is_branch && self.agree(log, other_log, snapshot.end.revision)
             };
             // Use the first non-empty list. From strongest evidence to weakest: the streamer recorded the snapshot,
             // it is the first snapshot of a format 1 timeline, or the timeline merely covers it.
             let by_evidence = [
                 timelines_where(&|log| timelines[log].saved.iter().any(|name| name == snapshot.name)),
-                timelines_where(&|log| firsts[log] == Some(snapshot.name) && !is_over(log)),
-                timelines_where(&|log| covering.contains(&log) && !is_over(log)),
+                timelines_where(&|log| initial_snapshots[log] == Some(snapshot.name) && !is_superseded(log)),
+                timelines_where(&|log| covering.contains(&log) && !is_superseded(log)),
             ];
-            let Some(senders) = by_evidence.iter().find(|senders| !senders.is_empty()) else { continue };
-            if by_evidence[0].is_empty() && !senders.iter().all(|other_log| are_twins(senders[0], *other_log))
+            let Some(sources) = by_evidence.iter().find(|sources| !sources.is_empty()) else { continue };
+            if by_evidence[0].is_empty()
+                && !sources.iter().all(|other_log| are_interchangeable(sources[0], *other_log))
             {
-                self.copies[index].one_of.clone_from(senders);
+                self.copies[index].candidate_timelines.clone_from(sources);
                 continue;
             }
             let continued_by = timelines_where(&|log| {
-                covering.contains(&log) && senders.iter().any(|sender| are_twins(log, *sender))
+                covering.contains(&log) && sources.iter().any(|source| are_interchangeable(log, *source))
             });
             self.copies[index].continued_by = continued_by;
-            senders.iter().for_each(|sender| self.link(index, *sender, i64::MAX));
+            sources.iter().for_each(|source| self.link(index, *source, i64::MAX));
         }
     }
 
@@ -301,20 +310,20 @@ impl<'a> Lineage<'a> {
     /// Snapshots already matched to a timeline are skipped. A copy with a lower revision than the previous one is
     /// not linked, because the cluster may have been rolled back. Snapshots saved since `rescued` are exempt,
     /// because they may come from lagging members.
-    fn link_in_order(&mut self, rescued: Option<Timestamp>) {
+    fn link_chronologically(&mut self, rescued: Option<Timestamp>) {
         let mut order: Vec<usize> = (0..self.copies.len()).collect();
         order.retain(|index| {
-            self.copies[*index].continued_by.is_empty() && self.copies[*index].one_of.is_empty()
+            self.copies[*index].continued_by.is_empty() && self.copies[*index].candidate_timelines.is_empty()
         });
         order.sort_by_key(|index| (self.copies[*index].start.time, self.copies[*index].start.revision));
-        let mut last_of: BTreeMap<Id, usize> = BTreeMap::new();
+        let mut latest_by_cluster: BTreeMap<Id, usize> = BTreeMap::new();
         for index in order {
-            let last = last_of.entry(self.copies[index].cluster_id).or_insert(index);
+            let last = latest_by_cluster.entry(self.copies[index].cluster_id).or_insert(index);
             let (previous, before, copy) = (*last, &self.copies[*last], &self.copies[index]);
             let grows = before.end.revision <= copy.start.revision;
             let lags =
                 !grows && copy.timeline.is_none() && rescued.is_some_and(|since| since <= copy.end.time);
-            let follows = match (copy.origin(), self.before_gap(index)) {
+            let follows = match (copy.origin(), self.timeline_before_gap(index)) {
                 (Some(Origin::Branch), _) => false,
                 // A timeline that starts after a gap is already linked to its parent. Also link it to a snapshot
                 // saved during the gap, which we recognise because it contains the parent.

@@ -49,9 +49,9 @@ fn choice(cluster: u64, revision: i64, source: Option<&str>, left: &[(&str, i64)
 }
 
 #[test]
-fn a_timeline_continues_a_snapshot_from_its_first_moment_until_it_has_been_quiet_for_too_long() {
+fn snapshot_matches_a_timeline_only_if_saved_while_it_was_running() {
     let log = [timeline("log", Origin::First, (100, 0), (200, 10))];
-    let (second, last) = (jiff::SignedDuration::from_secs(1), at(10) + lineage::QUIET);
+    let (second, last) = (jiff::SignedDuration::from_secs(1), at(10) + lineage::TIMELINE_GRACE_PERIOD);
     for (saved_at, continues) in
         [(at(0) - second, false), (at(0), true), (last, true), (last + second, false)]
     {
@@ -61,7 +61,7 @@ fn a_timeline_continues_a_snapshot_from_its_first_moment_until_it_has_been_quiet
 }
 
 #[test]
-fn a_snapshot_of_either_branch_only_adds_nothing_if_both_can_be_restored() {
+fn ambiguous_snapshot_is_redundant_only_if_both_branches_are_restorable() {
     let mut logs = [
         timeline("old", Origin::First, (100, 0), (310, 30)),
         timeline("new", Origin::Branch, (100, 1), (300, 30)),
@@ -83,7 +83,7 @@ fn a_branch_without_writes_stays_open_until_a_later_timeline_continues_it() {
 }
 
 #[test]
-fn a_later_snapshot_with_less_is_another_history_unless_a_restore_has_rescued_it() {
+fn lower_revision_starts_a_new_history_unless_saved_during_a_restore() {
     let all = backups(&[snapshot("a.db", 200, 0), snapshot("b.db", 190, 10)], &[]);
     assert_eq!(heads(&all, None), ["a", "b"]);
     assert_eq!(heads(&all, Some(at(11))), ["a", "b"]);
@@ -91,13 +91,13 @@ fn a_later_snapshot_with_less_is_another_history_unless_a_restore_has_rescued_it
 }
 
 #[test]
-fn snapshots_after_a_rollback_continue_each_other() {
+fn snapshots_after_a_rollback_share_one_new_history() {
     let saved = [snapshot("a.db", 200, 0), snapshot("b.db", 100, 10), snapshot("c.db", 150, 20)];
     assert_eq!(heads(&backups(&saved, &[]), None), ["a", "c"]);
 }
 
 #[test]
-fn timelines_follow_each_other_in_time_unless_their_cluster_has_branches() {
+fn timelines_are_linked_chronologically_unless_the_cluster_has_branches() {
     let logs = [
         timeline("first", Origin::First, (1, 0), (100, 10)),
         timeline("second", Origin::Gap("pruned".to_owned()), (150, 20), (200, 30)),
@@ -108,7 +108,7 @@ fn timelines_follow_each_other_in_time_unless_their_cluster_has_branches() {
 }
 
 #[test]
-fn only_the_restored_cluster_contains_what_was_restored() {
+fn only_the_restored_cluster_contains_the_restored_snapshot() {
     let saved = snapshot("a.db", 100, 0);
     let mut all = backups(std::slice::from_ref(&saved), &[]);
     all.ancestry.choice = Some(choice(2, JUMP + 100, Some("a.db"), &[("a", 100)]));
@@ -118,13 +118,13 @@ fn only_the_restored_cluster_contains_what_was_restored() {
 }
 
 #[test]
-fn of_two_backups_with_one_name_the_fuller_is_found() {
+fn duplicate_backup_name_resolves_to_the_higher_revision() {
     let all = backups(&[snapshot("here/a.db", 200, 10), snapshot("there/a.db", 100, 0)], &[]);
     assert_eq!(Judge::of(&all).locate("a.db").map(|(_, backup)| backup.revision), Some(200));
 }
 
 #[test]
-fn putting_keys_back_gives_up_the_earlier_snapshots_of_the_cluster_and_keeping_volumes_does_not() {
+fn restoring_keys_abandons_earlier_snapshots_but_keeping_volumes_does_not() {
     let all = backups(&[snapshot("a.db", 100, 0)], &[]);
     let left = |source| Vec::from_iter(Judge::of(&all).settle(choice(1, 150, source, &[])).left.into_keys());
     assert_eq!(left(Some("old.db")), ["a"]);
@@ -132,7 +132,7 @@ fn putting_keys_back_gives_up_the_earlier_snapshots_of_the_cluster_and_keeping_v
 }
 
 #[test]
-fn the_timeline_of_a_rolled_back_cluster_is_not_given_up_with_the_one_that_contains_it() {
+fn rollback_abandons_the_old_timeline_but_keeps_the_new_branch() {
     let mut branch = timeline("branch", Origin::Branch, (400, 20), (400, 20));
     branch.same.push(("log".to_owned(), 400));
     let all =

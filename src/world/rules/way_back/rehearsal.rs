@@ -10,7 +10,7 @@
 //! of its own and is not offered. At 1,000,000,503 it would have three writes and would be offered too, unless the
 //! stack's journal records production's cluster ID.
 
-use super::{JUMP, Judge, Lineage, lineage::QUIET};
+use super::{JUMP, Judge, Lineage, lineage::TIMELINE_GRACE_PERIOD};
 use crate::{
     value::member::Id,
     world::observed::{EMPTY_REVISION, ancestry::Choice},
@@ -18,21 +18,26 @@ use crate::{
 
 /// Returns the clusters that `choice` abandoned but that kept running, as shown by a backup from well after the
 /// choice. May contain duplicates.
-fn survivors<'a>(lineage: &'a Lineage<'_>, choice: &'a Choice) -> impl Iterator<Item = Id> + 'a {
-    let was_given_up = |id: &Id| {
+fn clusters_that_kept_running<'a>(
+    lineage: &'a Lineage<'_>,
+    choice: &'a Choice,
+) -> impl Iterator<Item = Id> + 'a {
+    let was_abandoned = |id: &Id| {
         let mut of_cluster = lineage.copies.iter().filter(|copy| copy.cluster_id == *id);
         *id != choice.cluster_id && of_cluster.any(|copy| choice.left.contains_key(copy.name))
     };
-    let later = lineage.copies.iter().filter(|copy| copy.end.time.duration_since(choice.at) > QUIET);
-    later.map(|copy| copy.cluster_id).filter(was_given_up)
+    let later =
+        lineage.copies.iter().filter(|copy| copy.end.time.duration_since(choice.at) > TIMELINE_GRACE_PERIOD);
+    later.map(|copy| copy.cluster_id).filter(was_abandoned)
 }
 
 /// Whether the restore that recorded `choice` was a rehearsal: an abandoned cluster kept running, and was backed up
 /// more recently than the restored cluster.
-pub fn was_drill(lineage: &Lineage<'_>, choice: &Choice) -> bool {
-    let last_of =
+pub fn was_rehearsal(lineage: &Lineage<'_>, choice: &Choice) -> bool {
+    let last_backup_time =
         |id: Id| lineage.copies.iter().filter(|copy| copy.cluster_id == id).map(|copy| copy.end.time).max();
-    survivors(lineage, choice).any(|id| last_of(id) > last_of(choice.cluster_id))
+    clusters_that_kept_running(lineage, choice)
+        .any(|id| last_backup_time(id) > last_backup_time(choice.cluster_id))
 }
 
 /// Whether a candidate from another cluster contains all the data that the rehearsal restored. Only then is it safe
@@ -40,11 +45,11 @@ pub fn was_drill(lineage: &Lineage<'_>, choice: &Choice) -> bool {
 ///
 /// If the restored snapshot is pruned or unknown, we cannot compare it. We then require that the latest backup of
 /// every other non-empty history is still a candidate.
-pub fn began_with_offered_data(judge: &Judge<'_>, drill: &Choice) -> bool {
-    let mut others = judge.choices.iter().filter(|backup| backup.cluster_id != drill.cluster_id);
-    let Some((source, point)) = drill.source.as_ref().and_then(|path| judge.locate(path)) else {
+pub fn restored_data_is_still_offered(judge: &Judge<'_>, rehearsal: &Choice) -> bool {
+    let mut others = judge.choices.iter().filter(|backup| backup.cluster_id != rehearsal.cluster_id);
+    let Some((source, point)) = rehearsal.source.as_ref().and_then(|path| judge.locate(path)) else {
         let heads = judge
-            .heads(|_, backup| backup.cluster_id != drill.cluster_id && backup.revision > EMPTY_REVISION);
+            .heads(|_, backup| backup.cluster_id != rehearsal.cluster_id && backup.revision > EMPTY_REVISION);
         return heads.iter().all(|backup| judge.choices.contains(backup));
     };
     others.any(|backup| {
@@ -58,16 +63,17 @@ pub fn began_with_offered_data(judge: &Judge<'_>, drill: &Choice) -> bool {
 ///
 /// `recorded` is the cluster ID in the stack's journal. If that cluster kept running through the rehearsal, all of
 /// the rehearsal's backups are returned, because none of their writes came from this stack's clients.
-pub fn leftovers(judge: &Judge<'_>, drill: &Choice, recorded: Option<Id>) -> Vec<usize> {
-    let is_elsewhere = survivors(&judge.lineage, drill).any(|id| Some(id) == recorded);
-    let source = drill.source.as_ref().and_then(|path| Some(judge.locate(path)?.1));
+pub fn ignorable_backups(judge: &Judge<'_>, rehearsal: &Choice, recorded: Option<Id>) -> Vec<usize> {
+    let ran_in_another_stack =
+        clusters_that_kept_running(&judge.lineage, rehearsal).any(|id| Some(id) == recorded);
+    let source = rehearsal.source.as_ref().and_then(|path| Some(judge.locate(path)?.1));
     // A restore adds a multiple of `JUMP` to the revision, and each write adds one.
     let has_no_writes =
         |revision: i64| source.as_ref().is_some_and(|point| (revision - point.revision) % JUMP == 0);
-    let of_drill =
-        judge.lineage.copies.iter().enumerate().filter(|(_, copy)| copy.cluster_id == drill.cluster_id);
-    of_drill
-        .filter(|(_, copy)| is_elsewhere || has_no_writes(copy.end.revision))
+    let rehearsal_copies =
+        judge.lineage.copies.iter().enumerate().filter(|(_, copy)| copy.cluster_id == rehearsal.cluster_id);
+    rehearsal_copies
+        .filter(|(_, copy)| ran_in_another_stack || has_no_writes(copy.end.revision))
         .map(|(index, _)| index)
         .collect()
 }
