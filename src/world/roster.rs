@@ -221,10 +221,18 @@ fn has_only_address(member: &Member, url: &str) -> bool {
 impl Known<'_> {
     /// Creates an entry for a member outside the stack, with only the name filled in.
     pub fn named(name: &str) -> Self {
-        let name = name.to_owned();
-        let (listed, status, pod, node, claim, record) = (None, None, None, None, None, None);
-        let (refusal, diagnosis) = (None, Diagnosis::default());
-        Known { ordinal: usize::MAX, name, listed, status, pod, refusal, node, claim, record, diagnosis }
+        Known {
+            ordinal: usize::MAX,
+            name: name.to_owned(),
+            listed: None,
+            status: None,
+            pod: None,
+            refusal: None,
+            node: None,
+            claim: None,
+            record: None,
+            diagnosis: Diagnosis::default(),
+        }
     }
 
     /// The member's ID in etcd's list; `None` if it is not listed.

@@ -84,7 +84,7 @@ impl<'a> Diagnosis<'a> {
         // Search the whole log: the termination message may be too short to say why etcd could not read its data.
         let mut log = evidence.iter().flat_map(|evidence| evidence.log.iter().flatten());
         let has_os_error = log.any(|line| crash_log::refusal(&line.text).is_some());
-        let loss = known.last_words().and_then(crash_log::loss).filter(|_| !has_os_error);
+        let loss = if has_os_error { None } else { known.last_words().and_then(crash_log::loss) };
         // If each member's data directory has a different name, another member's volume looks empty to etcd. So
         // missing data counts as a mixup whenever the volume could belong to someone else.
         let is_suspected_mixup =
@@ -423,7 +423,8 @@ impl Known<'_> {
     /// member's pod, or of a removed member's PVC. A member only counts as removed if a quorum confirmed the list.
     pub(crate) fn hold_to_lift(&self, has_quorum: bool) -> Option<Hold> {
         let pod = if self.answer().is_none() { self.pod } else { None };
-        Hold::on_deletion(pod, if has_quorum && self.listed.is_none() { self.claim } else { None }).next()
+        let claim = if has_quorum && self.listed.is_none() { self.claim } else { None };
+        Hold::on_deletion(pod, claim).next()
     }
 
     /// Describes a finalizer that blocks the deletion of the member's pod or PVC or, failing that, the API server's
@@ -486,8 +487,13 @@ impl Known<'_> {
             && self.answer().is_none()
             && self.pod.is_none_or(|pod| !pod.terminating)
             && self.unseen_on().is_none();
-        let unknown =
-            || self.evidence().filter(|_| is_unexplained).map(|_| "not known to this tool".to_owned());
+        let unknown = || {
+            if is_unexplained && self.evidence().is_some() {
+                Some("not known to this tool".to_owned())
+            } else {
+                None
+            }
+        };
         let is_already_shown =
             |cause: &String| self.trouble().is_some_and(|trouble| trouble.describe().contains(cause));
         self.certain_cause().map(Cause::to_string).filter(|cause| !is_already_shown(cause)).or_else(unknown)

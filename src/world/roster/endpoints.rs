@@ -80,8 +80,11 @@ impl<'a> Roster<'a> {
         };
         let client_endpoints = endpoints_from_slices(names, live, Side::Client)
             .unwrap_or_else(|| endpoints_from_pods(names, pods));
-        let peer_endpoints = endpoints_from_slices(names, live, Side::Peer)
-            .filter(|_| live.object(&names.peer_service()).is_some());
+        let peer_endpoints = if live.object(&names.peer_service()).is_some() {
+            endpoints_from_slices(names, live, Side::Peer)
+        } else {
+            None
+        };
         let belongs_to_member = |endpoint: &Endpoint<'_>| {
             self.members().any(|known| {
                 let may_lag = known.pod.is_none_or(|pod| !pod.is_settled(now));
@@ -146,12 +149,11 @@ fn endpoints_from_slices<'a>(names: &Names, live: &'a Live, side: Side) -> Optio
         for endpoint in items(&slice["endpoints"]).filter(|endpoint| endpoint["conditions"]["ready"] != false)
         {
             let target = &endpoint["targetRef"];
+            let is_local_pod = target["kind"] == "Pod" && target["namespace"] == names.namespace;
             endpoints.push(Endpoint {
                 address: endpoint["addresses"][0].as_str().and_then(|address| address.parse().ok()),
                 port: port.and_then(|port| port["port"].as_u64()?.try_into().ok()),
-                pod: target["name"]
-                    .as_str()
-                    .filter(|_| target["kind"] == "Pod" && target["namespace"] == names.namespace),
+                pod: if is_local_pod { target["name"].as_str() } else { None },
                 slice: Some(slice),
             });
         }

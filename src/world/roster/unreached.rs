@@ -27,7 +27,7 @@ impl Known<'_> {
             && self.silent_node().is_none()
             && self.mixup().is_none()
             && self.shown_cause().is_none();
-        self.status?.as_ref().err().map(String::as_str).filter(|_| looks_healthy)
+        if looks_healthy { self.status?.as_ref().err().map(String::as_str) } else { None }
     }
 }
 

@@ -51,7 +51,8 @@ fn fits_quota_after_deletion(message: &str, freed: Option<&Amounts>) -> bool {
         let pairs = list.into_iter().flat_map(|list| list.split(',')).filter_map(|pair| pair.split_once('='));
         pairs.filter_map(|(name, amount)| Some((name.to_owned(), amount.trim().parse().ok()?))).collect()
     };
-    let (used, limited) = (amounts(", used: "), amounts(", limited: "));
+    let used = amounts(", used: ");
+    let limited = amounts(", limited: ");
     amounts(", requested: ").iter().all(|(name, requested)| {
         // In a quota, `cpu` means `requests.cpu`.
         let released =

@@ -210,7 +210,10 @@ fn persistent_fault(line: &str) -> Option<Cause> {
 
 /// If this is a fatal log line that we recognise, returns why the member exited.
 fn exit_cause(line: &Line) -> Option<Cause> {
-    let text = line.is_fatal().then_some(&line.text)?;
+    if !line.is_fatal() {
+        return None;
+    }
+    let text = &line.text;
     crash_log::hindrance(text).map(Cause::Hindered).or_else(|| crash_log::fault(text).map(Cause::Exited))
 }
 
@@ -218,10 +221,12 @@ fn exit_cause(line: &Line) -> Option<Cause> {
 /// it has logged a failure to join, and some pod is Ready.
 fn join_failure_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
     let own_log = || evidence.log.iter().flatten().map(|line| line.text.as_str());
-    let ready = || pods.iter().filter(|pod| pod.ready);
     let pod = pods.iter().find(|pod| pod.name == name && pod.restarts >= EXPECTED_STARTUP_RESTARTS)?;
     let last_words = pod.trouble.as_ref().and_then(|trouble| trouble.last_words.as_deref());
-    own_log().chain(last_words).find(|text| text.contains(crash_log::CANNOT_JOIN)).and(ready().next())?;
+    let has_failed_to_join = own_log().chain(last_words).any(|text| text.contains(crash_log::CANNOT_JOIN));
+    if !has_failed_to_join || !pods.iter().any(|pod| pod.ready) {
+        return None;
+    }
     Some(furthest_connection_failure(evidence.log.iter().flatten(), pods).unwrap_or(Cause::Unanswered))
 }
 
@@ -243,8 +248,10 @@ fn is_dropped_by_network(text: &str, pods: &[&Pod]) -> bool {
 /// was looked up. Both host names have the form `MEMBER.SERVICE.NAMESPACE.svc`.
 fn foreign_namespace_in_lookup(text: &str, peer_url: &str) -> Option<String> {
     let mut parts = peer_url.split('.').skip(1);
-    let (service, own_namespace) = (parts.next()?, parts.next()?);
-    let (namespace, rest) =
-        text.split_once("lookup ")?.1.split_once(&format!(".{service}."))?.1.split_once('.')?;
+    let service = parts.next()?;
+    let own_namespace = parts.next()?;
+    let (_, host) = text.split_once("lookup ")?;
+    let (_, after_service) = host.split_once(&format!(".{service}."))?;
+    let (namespace, rest) = after_service.split_once('.')?;
     (rest.starts_with("svc") && namespace != own_namespace).then(|| namespace.to_owned())
 }

@@ -124,7 +124,8 @@ impl Health {
     /// Returns an error if too few voters are healthy to meet the precondition. Returns `None` if it is met, is not
     /// about health, or needs a `target` and has none. `forbidding` checks the alarms separately.
     pub fn too_few(&self, precondition: &Precondition) -> Option<TooFew> {
-        let (healthy, voters) = (self.healthy(), self.voters.len());
+        let healthy = self.healthy();
+        let voters = self.voters.len();
         let target = self.target(precondition);
         let (change, needs) = match (precondition, target) {
             (Precondition::VotersHealthy, _) => ("this change".to_owned(), voters),
@@ -149,7 +150,8 @@ impl Health {
     /// Whether `target` is unhealthy and safe to remove. The cluster needs a quorum both to commit the removal and
     /// afterwards. At least one voter must be healthy, so that an uncorrupted copy of the data remains.
     fn is_unhealthy_and_removable(&self, target: &Voter) -> bool {
-        let (voters, voting) = (self.voters.len(), self.voters.iter().filter(|voter| voter.votes()).count());
+        let voters = self.voters.len();
+        let voting = self.voters.iter().filter(|voter| voter.votes()).count();
         let staying = voting - usize::from(target.votes());
         !target.is_healthy()
             && self.healthy() > 0
@@ -224,7 +226,8 @@ mod tests {
     }
 
     fn mark_corrupt(voter: &mut Voter) {
-        (voter.complaint, voter.ailment) = (Some("is put in any words".to_owned()), Some(Ailment::Corrupt));
+        voter.complaint = Some("is put in any words".to_owned());
+        voter.ailment = Some(Ailment::Corrupt);
     }
 
     fn removing(ordinal: usize) -> Precondition {

@@ -61,7 +61,8 @@ mod tests {
         let start = Step { after: vec![Wait::Back { ordinals: vec![0] }], ..Step::new("start", Vec::new()) };
         let steps = [Step::snapshot(), stop, start, Step::new("record", Vec::new())];
         let interruptions = [(0, Some(0)), (1, None), (1, Some(0)), (1, Some(1)), (2, None), (3, None)];
-        let (possible, certain) = (Some(Outage::Possible), Some(Outage::Certain));
+        let possible = Some(Outage::Possible);
+        let certain = Some(Outage::Certain);
         assert_eq!(
             interruptions.map(|(done, acted)| outage(&steps, done, acted, true)),
             [None, None, possible, certain, certain, None]

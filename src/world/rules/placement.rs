@@ -20,7 +20,8 @@ pub fn bound<'a>(volumes: &'a [Volume], claim: &ObjectKey) -> Option<&'a Volume>
 /// Returns the PVC's volume if it is pinned to a node that no longer exists. The result can lead to deleting the
 /// PVC, so it is `None` whenever we are unsure, for example if nodes or volumes could not be read.
 pub fn without_its_node<'a>(live: &'a Live, claim: &ObjectKey) -> Option<&'a Volume> {
-    let (nodes, volume) = (live.nodes.found()?, bound(live.volumes.found()?, claim)?);
+    let nodes = live.nodes.found()?;
+    let volume = bound(live.volumes.found()?, claim)?;
     let name = volume.only_node()?;
     // A newly registered node lacks its storage driver's labels, so also match by name. A node whose labels are
     // unknown counts as a possible match.
@@ -39,7 +40,8 @@ pub fn may_grow(live: &Live, claim: &Claim) -> bool {
 /// Whether any term of the node selector matches `node`. An absent selector matches every node.
 pub fn selects_node(selector: &Value, node: &Node) -> bool {
     let term_matches = |term: &Value| {
-        let (labels, fields) = (&term["matchExpressions"], &term["matchFields"]);
+        let labels = &term["matchExpressions"];
+        let fields = &term["matchFields"];
         let mut expressions = items(labels).chain(items(fields));
         // A term without expressions matches nothing.
         expressions.next().is_some()

@@ -64,7 +64,8 @@ fn matches_client_port(allowed: &Value, port: u16) -> bool {
 /// Whether an entry in a rule's `from` list could match the client. `is_local` is true if the client is in the
 /// policy's namespace.
 fn may_match_client(peer: &Value, is_local: bool, client: Client<'_>) -> bool {
-    let (namespaces, pods) = (&peer["namespaceSelector"], &peer["podSelector"]);
+    let namespaces = &peer["namespaceSelector"];
+    let pods = &peer["podSelector"];
     let is_in_namespace = match namespaces {
         Value::Null => is_local,
         _ => may_select_namespace(namespaces, client.namespace, client.namespace_labels),
@@ -91,7 +92,8 @@ mod tests {
 
     #[test]
     fn client_is_blocked_only_if_no_ingress_rule_could_allow_it() {
-        let (team, app) = (json!({ "team": "a" }), json!({ "app": "b" }));
+        let team = json!({ "team": "a" });
+        let app = json!({ "app": "b" });
         let anyone = Client { namespace: "shop", namespace_labels: None, labels: None };
         let known = Client { namespace_labels: Some(&team), labels: Some(&app), ..anyone };
         let with = |labels: Value| json!({ "matchLabels": labels });

@@ -272,7 +272,9 @@ fn pending_progress(pod: &Object) -> Progress {
                 && why.to_lowercase().contains("volume")
                 && why.contains("affinity")
     };
-    if let Some(why) = unscheduled.as_ref().filter(is_pvc_problem).filter(|_| has("volumes", "backups")) {
+    if let Some(why) = unscheduled.as_ref().filter(is_pvc_problem)
+        && has("volumes", "backups")
+    {
         return Progress::NeedsHelp(why.clone());
     }
     let why = unscheduled.or_else(|| container_statuses(pod).find_map(container_start_error));

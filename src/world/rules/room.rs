@@ -13,7 +13,11 @@ pub(crate) const NEW_LOG: u64 = 128_000_000;
 /// put after the member's name.
 pub fn against_defragmenting(status: &Status, free: u64) -> Option<(String, String)> {
     let needs = status.db_size_in_use.unsigned_abs();
-    let [free, needs] = [Some(free).filter(|free| *free < needs)?, needs].map(Quantity::in_mebibytes);
+    if free >= needs {
+        return None;
+    }
+    let free = Quantity::in_mebibytes(free);
+    let needs = Quantity::in_mebibytes(needs);
     let help = format!(
         "free space there, or raise `storage.size`; the kubelet measures it every 1 to 2 minutes. If old values take up most of \
          the database, `etcdctl-stack connect FILE -- etcdctl compact {}` deletes those",

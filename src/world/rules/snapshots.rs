@@ -26,7 +26,8 @@ pub(crate) fn senders(
     cluster: Option<Id>,
     alarms: &[Alarm],
 ) -> Result<Vec<usize>, Vec<String>> {
-    let (mut serving, mut complaints) = (Vec::new(), Vec::new());
+    let mut serving = Vec::new();
+    let mut complaints = Vec::new();
     for Candidate { ordinal, name, status } in voters {
         match status {
             Err(complaint) => complaints.push(complaint.clone()),

@@ -108,9 +108,9 @@ impl<'a> Judge<'a> {
         let rehearsal =
             rehearsal.filter(|rehearsal| rehearsal::restored_data_is_still_offered(&judge, rehearsal));
         if let Some(rehearsal) = &rehearsal {
-            rehearsal::ignorable_backups(&judge, rehearsal, cluster)
-                .into_iter()
-                .for_each(|index| judge.abandoned[index] = true);
+            for index in rehearsal::ignorable_backups(&judge, rehearsal, cluster) {
+                judge.abandoned[index] = true;
+            }
             judge.choices = judge.heads(|index, _| !judge.abandoned[index]);
         } else if let Some(choice) = &choice {
             judge.offer_last_restored_backup(choice);
@@ -158,7 +158,7 @@ impl<'a> Judge<'a> {
     /// Returns the backup that can be restored without asking, because it has every write that was not abandoned.
     /// Returns `None` if there is no backup or the user must choose.
     pub fn chosen(&self) -> Option<&KnownSnapshot> {
-        self.choices.first().filter(|_| self.question().is_none())
+        if self.question().is_none() { self.choices.first() } else { None }
     }
 
     /// If the user must choose a backup, returns the reason as a clause to put after "because".
@@ -188,7 +188,7 @@ impl<'a> Judge<'a> {
         let contained =
             of_cluster.first().copied().filter(|backup| of_cluster.len() == 1 && backup.revision <= revision);
         // A restored cluster contains the snapshot that it was restored from.
-        let source = self.source.as_ref().filter(|_| self.restored_cluster == Some(cluster));
+        let source = if self.restored_cluster == Some(cluster) { self.source.as_ref() } else { None };
         self.non_empty_candidates()
             .filter(|backup| ![contained, source].contains(&Some(*backup)) && !self.is_given_up(backup))
             .collect()
@@ -263,7 +263,8 @@ impl<'a> Judge<'a> {
     /// Only file names are compared, so this also recognises a file that was downloaded from the bucket or built
     /// from a restore point.
     pub fn locate(&self, path: &str) -> Option<(usize, KnownSnapshot)> {
-        let (copies, name) = (&self.lineage.copies, name_of(path));
+        let copies = &self.lineage.copies;
+        let name = name_of(path);
         let restorable =
             self.lineage.copies.iter().enumerate().filter_map(|(index, copy)| Some((index, copy.known?)));
         if let Some((index, known)) = restorable
@@ -274,7 +275,8 @@ impl<'a> Judge<'a> {
         }
         // No backup has this name, so try to parse it as `SNAPSHOT@REVISION`.
         let (base, revision) = name.rsplit_once('@')?;
-        let (base, revision) = (self.lineage.named(name_of(base))?, revision.parse().ok()?);
+        let base = self.lineage.named(name_of(base))?;
+        let revision = revision.parse().ok()?;
         // The copy must reach the requested revision. A timeline must also still have every revision since the
         // snapshot.
         let reaches_revision = |index: usize| {
@@ -352,7 +354,9 @@ fn infer_unrecorded_restore(lineage: &Lineage<'_>) -> Option<Choice> {
     oldest_per_cluster.dedup_by_key(|copy| copy.cluster_id);
     oldest_per_cluster.retain(|copy| copy.start.revision > JUMP && copy.origin() != Some(&Origin::First));
     let first = oldest_per_cluster.into_iter().max_by_key(|copy| copy.start.time)?;
-    let (revision, at, cluster_id) = (first.start.revision, first.start.time, first.cluster_id);
+    let revision = first.start.revision;
+    let at = first.start.time;
+    let cluster_id = first.cluster_id;
     let left = lineage.heads(|_, copy| copy.end.time < at).into_iter().map(|index| &lineage.copies[index]);
     let left = left.map(|copy| (copy.name.to_owned(), copy.end.revision)).collect();
     Some(Choice { at, cluster_id, revision, source: None, left })

@@ -25,7 +25,8 @@ pub(super) fn explain(pod: &Object, failed_container: &Value) -> Option<String> 
         .find_map(|mount| named("volumes", &mount["name"])?["persistentVolumeClaim"]["claimName"].as_str())?;
     let flag =
         |name: &str| items(&container["args"]).find_map(|argument| argument.as_str()?.strip_prefix(name));
-    let (member, folder) = (flag("--name=")?, flag("--data-dir=")?.rsplit('/').next()?);
+    let member = flag("--name=")?;
+    let folder = flag("--data-dir=")?.rsplit('/').next()?;
     Some(format!(
         "cannot write, because the volume of {member} (PVC {claim}) is full. It needs room for the snapshot, and {} for \
          etcd's log. Free space there and resume; the folder `{}` of this attempt can be deleted. Or use `--abandon`, and \

@@ -79,9 +79,18 @@ pub fn name_of(path: &str) -> &str {
 
 impl<'a> Copy<'a> {
     fn new(name: &'a str, cluster_id: Id, start: Moment, end: Moment) -> Self {
-        let (timeline, known, continued_by, candidate_timelines, links) = Default::default();
         let [start, end] = [start, end].map(|(revision, time)| Edge { revision, time });
-        Copy { name, cluster_id, start, end, timeline, known, continued_by, candidate_timelines, links }
+        Copy {
+            name,
+            cluster_id,
+            start,
+            end,
+            timeline: None,
+            known: None,
+            continued_by: Vec::new(),
+            candidate_timelines: Vec::new(),
+            links: Vec::new(),
+        }
     }
 
     /// Why the timeline began. `None` for a snapshot, and for a timeline of format 1, which did not record that.
@@ -180,7 +189,8 @@ impl<'a> Lineage<'a> {
             .iter()
             .enumerate()
             .filter(|(index, copy)| !is_redundant(copy) && include(*index, copy));
-        let (mut remaining, mut heads) = (included.collect::<Vec<_>>(), Vec::new());
+        let mut remaining = included.collect::<Vec<_>>();
+        let mut heads = Vec::new();
         // Among copies with the same data, prefer a restorable one, then a timeline, then the newest.
         remaining.sort_by_key(|(index, copy)| {
             Reverse((copy.end.revision, copy.known.is_some(), copy.timeline.is_some(), copy.end.time, *index))
@@ -221,8 +231,8 @@ impl<'a> Lineage<'a> {
     /// Each path through the graph is limited by the lowest revision of any link or copy on it. We take the path
     /// with the highest limit.
     fn shared_revisions(&self, from: usize, max_revision: i64) -> Vec<i64> {
-        let (mut shared_revisions, mut next) =
-            (vec![EMPTY_REVISION; self.copies.len()], vec![(from, max_revision)]);
+        let mut shared_revisions = vec![EMPTY_REVISION; self.copies.len()];
+        let mut next = vec![(from, max_revision)];
         while let Some((index, up_to)) = next.pop() {
             let up_to = up_to.min(self.copies[index].end.revision);
             if up_to > shared_revisions[index] {
@@ -262,7 +272,8 @@ impl<'a> Lineage<'a> {
         };
         let initial_snapshots: Vec<Option<&str>> = logs.iter().map(initial_snapshot).collect();
         for index in timelines.len()..self.copies.len() {
-            let (copies, snapshot) = (&self.copies, &self.copies[index]);
+            let copies = &self.copies;
+            let snapshot = &self.copies[index];
             let timelines_where = |predicate: &dyn Fn(usize) -> bool| {
                 Vec::from_iter((0..timelines.len()).filter(|log| predicate(*log)))
             };
@@ -300,7 +311,9 @@ impl<'a> Lineage<'a> {
                 covering.contains(&log) && sources.iter().any(|source| are_interchangeable(log, *source))
             });
             self.copies[index].continued_by = continued_by;
-            sources.iter().for_each(|source| self.link(index, *source, i64::MAX));
+            for source in sources {
+                self.link(index, *source, i64::MAX);
+            }
         }
     }
 
@@ -319,7 +332,9 @@ impl<'a> Lineage<'a> {
         let mut latest_by_cluster: BTreeMap<Id, usize> = BTreeMap::new();
         for index in order {
             let last = latest_by_cluster.entry(self.copies[index].cluster_id).or_insert(index);
-            let (previous, before, copy) = (*last, &self.copies[*last], &self.copies[index]);
+            let previous = *last;
+            let before = &self.copies[*last];
+            let copy = &self.copies[index];
             let grows = before.end.revision <= copy.start.revision;
             let lags =
                 !grows && copy.timeline.is_none() && rescued.is_some_and(|since| since <= copy.end.time);

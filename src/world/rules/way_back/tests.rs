@@ -51,7 +51,8 @@ fn choice(cluster: u64, revision: i64, source: Option<&str>, left: &[(&str, i64)
 #[test]
 fn snapshot_matches_a_timeline_only_if_saved_while_it_was_running() {
     let log = [timeline("log", Origin::First, (100, 0), (200, 10))];
-    let (second, last) = (jiff::SignedDuration::from_secs(1), at(10) + lineage::TIMELINE_GRACE_PERIOD);
+    let second = jiff::SignedDuration::from_secs(1);
+    let last = at(10) + lineage::TIMELINE_GRACE_PERIOD;
     for (saved_at, continues) in
         [(at(0) - second, false), (at(0), true), (last, true), (last + second, false)]
     {
