@@ -59,7 +59,7 @@ impl fmt::Display for Cause {
                 "it waits for the lock on its database file, or is slow to open it: etcd logs the same for both"
             }
             Cause::LooksIn(namespace) => {
-                return write!(f, "it looks for the other members in namespace `{namespace}`, where its data is from");
+                return write!(f, "it looks for the other members in namespace `{namespace}`, because its data was created there");
             }
             Cause::Hindered(hindrance) => hindrance.meaning(),
             Cause::Exited(meaning) => meaning,
@@ -67,10 +67,10 @@ impl fmt::Display for Cause {
             Cause::SlowDisk => {
                 "writes to its disk stall for more than a second: check the disk, or move the member to another one"
             }
-            Cause::Link(Link::Name, _) => "the members' names do not resolve in DNS, for it or for its peers",
+            Cause::Link(Link::Name, _) => "the members' names do not resolve in DNS, either from its pod or from a peer",
             Cause::Link(Link::Tls, _) => "TLS fails between it and another member",
             Cause::Link(..) => "connections between its pod and another member do not get through",
-            Cause::Unpublished => "it passes its probe, but does not serve clients: it cannot announce itself to its cluster",
+            Cause::Unpublished => "it passes its probe but is not serving clients, because it cannot announce itself to the cluster",
             Cause::Unanswered => "it keeps failing to join, although other members run",
         })
     }

@@ -99,7 +99,7 @@ fn is_signed_directly(secret: &SecretFacts) -> bool {
 impl Misfit {
     /// Tells the user how to fix a trust mismatch.
     pub const HELP: &str = "give both Secrets certificates from one CA, or add each CA to the \
-                            trusted ones of the other Secret. A restart does not help";
+                            trusted CAs of the other Secret. A restart does not help";
 }
 
 impl fmt::Display for Misfit {

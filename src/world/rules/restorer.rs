@@ -32,7 +32,7 @@ pub(crate) use next::{Next, Task};
 pub use crate::value::transfer::DAMAGED;
 
 /// The error to report when the version of this tool in the pod does not recognise its arguments.
-pub(crate) const OLDER_IMAGE: &str = "`backup.image` is of an earlier release";
+pub(crate) const OLDER_IMAGE: &str = "`backup.image` is from an earlier release";
 
 /// The progress of a pod that saves, verifies or restores a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -204,7 +204,7 @@ fn describe_eviction(pod: &Object) -> Option<String> {
         ("", Some(disruption)) => Some(format!("was evicted: {}", trimmed_text(&disruption["message"]))),
         ("Evicted", _) => Some(format!("was evicted: {}", trimmed_text(&status["message"]))),
         (reason, _) => {
-            Some(format!("was ended by its node ({reason}): {}", trimmed_text(&status["message"])))
+            Some(format!("was terminated by its node ({reason}): {}", trimmed_text(&status["message"])))
         }
     }
 }

@@ -20,7 +20,7 @@ pub fn against_defragmenting(status: &Status, free: u64) -> Option<(String, Stri
     let needs = Quantity::in_mebibytes(needs);
     let help = format!(
         "free space there, or raise `storage.size`; the kubelet measures it every 1 to 2 minutes. If old values take up most of \
-         the database, `etcdctl-stack connect FILE -- etcdctl compact {}` deletes those",
+         the database, `etcdctl-stack connect FILE -- etcdctl compact {}` deletes them",
         status.revision
     );
     Some((format!("has {free} free on its volume, but a copy of its data takes up to {needs}"), help))

@@ -16,11 +16,11 @@ use crate::value::{
     version::{Version, minor_of},
 };
 
-const NO_SERVICE: &str = "name each member once, and no Service, because fenced pods can become unready";
+const NO_SERVICE: &str = "list each member once and do not use a Service, because pods can become unready while writes are blocked";
 const REPAIR_HELP: &str = "repair the source first";
-const OTHER_MOVE_HELP: &str = "if another stack has that move, finish or abandon it there. If that stack is gone and never \
-                      accepted a write, `etcdctl alarm disarm` at the source is safe. If it did, the source is an old \
-                      copy: restore a backup of that stack instead";
+const OTHER_MOVE_HELP: &str = "if another stack started that move, finish or abandon it there. If that stack is gone \
+    and never accepted a write, it is safe to run `etcdctl alarm disarm` on the source. If it did accept writes, \
+    the source is out of date: restore a backup of that stack instead";
 
 const SPLIT_CLUSTER_HELP: &str = "do not stop any of them, because each may have keys that the others lack. Save a snapshot of each \
                      with `etcdctl snapshot save`, and move each into a stack of its own, with only its endpoint";
@@ -80,7 +80,8 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
             let id = alarm.member_id;
             source_problem(
                 format!(
-                    "the source has the alarm CORRUPT for {id}, which is no member, as the fence of a move has"
+                    "the source has a CORRUPT alarm for {id}, which is not a member. A move raises such an alarm to \
+                     block writes"
                 ),
                 OTHER_MOVE_HELP,
             )
@@ -91,7 +92,7 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
             )
         }
     } else if source.stores_kubernetes {
-        let why = "the source stores the Kubernetes that this stack is in, which the fence would freeze";
+        let why = "the source is the etcd of this stack's Kubernetes cluster, so blocking its writes would freeze Kubernetes";
         source_problem(why, "move it into another Kubernetes cluster")
     } else {
         return None;

@@ -148,7 +148,7 @@ impl Obstacle {
             Obstacle::Cut(_) => "check routes, firewalls, NetworkPolicies and DNS between their pods",
             Obstacle::Refused(_) => "fix what refuses the pod",
             Obstacle::Held(_) => {
-                "if the program that set a finalizer removes it by itself, list it in `ownership.finalizers`; \
+                "if a controller removes this finalizer automatically, list it in `ownership.finalizers`; \
                  otherwise remove it"
             }
             Obstacle::Flawed(..) => "restore or renew that Secret",

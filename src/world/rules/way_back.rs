@@ -45,8 +45,8 @@ pub use lineage::{Lineage, name_of};
 pub const JUMP: i64 = 1_000_000_000;
 
 /// The warning appended to the description of a snapshot that `--move-in` took from its source cluster.
-const MOVE_SNAPSHOT_WARNING: &str =
-    ". That is the copy of a move: if its source has served since, it has more, and `--move-in` starts over";
+const MOVE_SNAPSHOT_WARNING: &str = ". That snapshot was taken during a move. If the source cluster has accepted writes since, the snapshot \
+     lacks them: run `--move-in` again";
 
 /// An assessment of a stack's backups: which are abandoned, which are candidates for a restore, and whether one can
 /// be chosen automatically.

@@ -29,7 +29,7 @@ pub(super) fn explain(pod: &Object, failed_container: &Value) -> Option<String> 
     let folder = flag("--data-dir=")?.rsplit('/').next()?;
     Some(format!(
         "cannot write, because the volume of {member} (PVC {claim}) is full. It needs room for the snapshot, and {} for \
-         etcd's log. Free space there and resume; the folder `{}` of this attempt can be deleted. Or use `--abandon`, and \
+         etcd's log. Free space there and resume; the incomplete directory `{}` can be deleted. Or use `--abandon`, and \
          then apply a larger `storage.size`, or get an empty volume with `--replace {member}`",
         Quantity::in_mebibytes(NEW_LOG),
         folder.replace("$(POD_UID)", pod.uid()?),
