@@ -5,7 +5,8 @@
 //! So does a lost node while a deleted Secret keeps a majority down.
 //!
 //! The user types `Next:` without thinking, and takes a last resort only if its condition is true in the world. `Next:`
-//! never deletes a PVC or a node with kubectl, and never starts a recovery that waiting or new pods would have spared.
+//! never deletes a PVC or a node with kubectl, never costs the last copy of a write, and never starts
+//! a recovery that waiting or new pods would have spared.
 //!
 //! Looking (`status`, `plan`) and editing the stack file do not count as commands. `WORLDS=all` takes
 //! every world instead of a sample; `WORLDS=n` about n of them, and `SEEDS=n` other ones. `ONLY=text`
@@ -56,11 +57,13 @@ struct OnCall {
     commands: usize,
     /// How many there may be.
     most: usize,
+    /// The world before the latest advice was followed, unless that advice was a last resort.
+    before_next: Option<Simulator>,
 }
 
 impl OnCall {
     /// The `Next:` line of `status`, its last resort if that is due, or the command that the plan prints.
-    fn ask(&self) -> Result<Option<(String, Vec<String>)>, String> {
+    fn ask(&mut self) -> Result<Option<(String, Vec<String>)>, String> {
         let world = &self.world;
         let (observed, plan) = (world.observed(&Intent::default()), world.plan());
         let status = status::of(&plan, &world.desired, &observed, world.read().now);
@@ -71,10 +74,12 @@ impl OnCall {
             return Err(format!("no next step in\n{text}"));
         }
         self.require_harmless(last.unwrap_or_default())?;
+        self.before_next = Some(world.clone());
         let advice = match last {
             _ if let Some(resort) = &status.last_resort
                 && self.is_true(resort)? =>
             {
+                self.before_next = None;
                 let step = render::remedy(&resort.step, "orders.toml", Style { color: false, width: 10_000 });
                 if step.contains("--maintain") != step.contains("the old values of keys") {
                     return Err("it is wrong about what the command deletes".to_owned());
@@ -104,6 +109,19 @@ impl OnCall {
             return Err(format!("this is not harmless: {next}"));
         }
         Ok(())
+    }
+
+    /// Fails if an acknowledged write was on a volume before `Next:` was typed, and is now on none.
+    fn require_writes_survived(&self) -> Result<(), String> {
+        let Some(before) = &self.before_next else { return Ok(()) };
+        let [mut lost, kept] = [before, &self.world].map(|world| {
+            let state = world.read();
+            Vec::from_iter(
+                (0..state.urls.len()).filter_map(|ordinal| state.on_volume(ordinal)).flatten().copied(),
+            )
+        });
+        lost.retain(|key| !kept.contains(key) && before.read().acknowledged.contains(key));
+        if lost.is_empty() { Ok(()) } else { Err(format!("`Next:` deleted the last copy of {lost:?}")) }
     }
 
     /// Whether a copy of the world has a leader after its unready pods were deleted, and some minutes have passed.
@@ -152,6 +170,7 @@ impl OnCall {
         loop {
             // Long enough for a member to have tried again.
             self.world.let_time_pass(45);
+            self.require_writes_survived()?;
             // The clients stay stopped after a last backup.
             if !self.told.last().is_some_and(|(line, _)| line.contains("Stop the clients")) {
                 self.world.write_a_key();
@@ -372,7 +391,8 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
     let lacks_node_and_secret = faults.contains(&Incident::Unmounted)
         && faults.iter().any(|fault| matches!(fault, Incident::NodeLost(_)));
     let most = 3 + usize::from(is_only_node || lacks_node_and_secret) + usize::from(has_foreign);
-    let mut person = OnCall { world, edits: BTreeMap::new(), told: Vec::new(), commands: 0, most };
+    let mut person =
+        OnCall { world, edits: BTreeMap::new(), told: Vec::new(), commands: 0, most, before_next: None };
     let end = person.follow().and_then(|end| {
         let has = person.world.read().furthest().unwrap_or_default();
         let missing = left.iter().filter(|key| !has.keys.contains(key)).count();
