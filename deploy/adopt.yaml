@@ -15,6 +15,8 @@ rules:
   - { apiGroups: [""], resources: [configmaps], verbs: [list] }
   # Finds other budgets for the same pods: Kubernetes refuses to evict a pod that has two.
   - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] }
+  # Optional: finds the parent chart under Argo CD, by the labels of its Services.
+  - { apiGroups: [""], resources: [services], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

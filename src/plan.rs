@@ -111,6 +111,7 @@ pub use ownership::adopt::{adoptions, makers};
 pub use ownership::drift::{Drift, Drifted, SetBy, drift};
 pub use ownership::field_owner::forces;
 pub use ownership::foreign::Foreign;
+pub(crate) use ownership::renamed_stack::beside_adopted;
 pub use ownership::renamed_stack::renamed;
 pub(crate) use remedy::{Advice, advice, last_resort, rollback_caveat, template_of_the_unwell};
 pub use remedy::{LastResort, Remedy, remedy};

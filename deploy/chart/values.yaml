@@ -13,6 +13,8 @@
 tool:
   # An image with etcdctl-stack in it. Also the default of `guard.image` and `backup.image`.
   image: ""
+  # The digest that `plan -` prints. If set, the Jobs refuse any other plan, unless there is nothing to do.
+  expect: ""
   # A plan that deletes data or makes the cluster unavailable fails the upgrade, unless it is allowed here.
   allow:
     # The word from the refusal or from `plan -`. It allows that one change, and may stay in the values.

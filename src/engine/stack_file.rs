@@ -8,7 +8,7 @@ use super::observe::{Planned, from_recording};
 use crate::{
     clients::input,
     desired::Names,
-    plan::{Against, Fact, Intent, Plan, renamed},
+    plan::{Against, Fact, Intent, Plan, beside_adopted, renamed},
     report::helm,
     stack::{Checked, Extended, Findings, is_shared, parse_extended},
     value::{
@@ -75,6 +75,11 @@ impl StackFile {
         let Planned { plan, desired, observed } = planned;
         self.locate(plan);
         if plan.is_applicable() && intent.end.is_none() {
+            if plan.intended.restore.is_none()
+                && let Some(warning) = beside_adopted(desired, &observed.live)
+            {
+                plan.warnings.insert(0, warning);
+            }
             plan.warnings.extend(helm::warnings(&self.file, &self.text, &self.checked.stack, &observed.live));
             let beside = LazyCell::new(|| self.beside());
             plan.warnings.extend(renamed(desired, &observed.live, |stack| beside.contains(stack)));

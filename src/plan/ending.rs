@@ -3,3 +3,4 @@
 pub mod destroy;
 pub mod end_of_stack;
 pub mod release;
+mod unfinished_adoption;

@@ -6,7 +6,11 @@
 use std::collections::BTreeSet;
 
 use self::Read::*;
-use super::{Ending, Intent, Plan, Restore, applications, deletes, new_defaults, ownership::restored, stops};
+use super::{
+    Ending, Intent, Plan, Restore, applications, deletes, new_defaults,
+    ownership::{renamed_stack, restored},
+    stops,
+};
 use crate::{
     desired::{Desired, STACK_LABEL},
     value::{certificate::Side, object::Kind},
@@ -35,6 +39,8 @@ pub(crate) enum Read {
     SavedSnapshot,
     /// What else is in the namespace of a stack that is destroyed.
     Neighbours,
+    /// Which other stacks in the namespace of a new stack were adopted.
+    AdoptedStacks,
     /// The Events of members that have no pod, or one that is not Ready.
     Setbacks,
     /// What a change depends on: permissions, classes, nodes, quotas, earlier templates.
@@ -111,6 +117,7 @@ pub(crate) const PLAN: &[Read] = &[
     Former,
     SavedSnapshot,
     Neighbours,
+    AdoptedStacks,
     Setbacks,
     Auth,
     Evidence,
@@ -148,6 +155,7 @@ pub(crate) fn due(
             !names.inherited.is_nothing() && stateful_set.is_some_and(|set| set.label(STACK_LABEL).is_none())
         }
         Neighbours => intent.end == Some(Ending::Destroy),
+        AdoptedStacks => intent.end.is_none() && renamed_stack::is_new(desired, live),
         Snapshots => {
             let chooses_data = intent.restore.is_some() && intent.prefix.is_none()
                 || intent.unfinished_run(live).is_some_and(|run| run.intended.chooses_data())

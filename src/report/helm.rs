@@ -4,7 +4,7 @@ use serde_json::json;
 
 use crate::{
     desired::Desired,
-    plan::{Command, Intent, Plan, missing_keys, needed, served},
+    plan::{Approval, Command, Digest, Intent, Plan, missing_keys, needed, served},
     stack::{
         Stack,
         helm::{Allow, IN_JOBS, RENDERED, Release},
@@ -71,6 +71,40 @@ pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values:
         "the plan {costs}. To allow this one change, upgrade with the same values and `--set {}`",
         quoted(&format!("{values}tool.allow.once={once}"))
     )
+}
+
+/// Introduces the result of `expect_flag`.
+pub(crate) const HOW_TO_EXPECT: &str = "To carry out only this plan, install or upgrade with:";
+
+/// Returns the Helm flag that binds an upgrade to this plan, given the text of the release's stack file. Returns `None`
+/// if there is nothing to approve.
+pub(crate) fn expect_flag(text: &str, plan: &Plan) -> Option<String> {
+    if plan.is_empty() || !plan.is_applicable() {
+        return None;
+    }
+    let prefix = Release::of(text)?.settings?.values;
+    Some(format!("--set {}", quoted(&format!("{prefix}tool.expect={}", plan.digest.as_ref()?.0))))
+}
+
+/// Explains why the digest in `tool.expect` does not approve this plan. Returns `None` if it does, or if there is
+/// nothing to approve.
+pub(crate) fn unexpected_plan(expected: &str, text: &str, plan: &Plan, live: &Live) -> Option<String> {
+    let flag = expect_flag(text, plan)?;
+    let approval = Approval { digest: expected.to_owned(), saved: None };
+    approval.covers(plan, live, &Intent::default()).err()?;
+    let approved = Digest(expected.to_owned()).short();
+    let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
+    let what = if last_run.is_some_and(|run| run.digest.starts_with(expected)) {
+        format!("plan {approved} in `tool.expect` has already run, and further changes need a second plan")
+    } else {
+        format!(
+            "the plan has changed: `tool.expect` approves {approved}, but it is now {}",
+            plan.digest.as_ref()?.short()
+        )
+    };
+    Some(format!(
+        "{what}. Review the new plan with `plan -` or in the Job's log. To approve it, upgrade with the same values and `{flag}`"
+    ))
 }
 
 /// Why a release cannot apply a plan that needs `--allow-rollback`, and the commands that a person can choose from.

@@ -512,6 +512,9 @@ pub struct Pod {
     pub service_account: Option<String>,
     /// User and group ID of the process.
     pub run_as_user: i64,
+    /// Whether the stack file sets `run_as_user`, even if only to the default.
+    #[serde(skip)]
+    pub is_user_explicit: bool,
     /// Group ID that owns the volume.
     pub fs_group: i64,
     /// Whether the platform assigns both instead.

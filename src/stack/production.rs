@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Budget, ClientTls, PeerTls, Spread, Stack, StorageKind};
+use super::{Budget, ClientTls, Compaction, PeerTls, Spread, Stack, StorageKind};
 use crate::value::repair::Repair;
 
 /// Something that a stack lacks.
@@ -126,6 +126,15 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         .collect()
 }
 
+/// Returns the settings that are risky, but right for some applications. They do not fail the check.
+pub(crate) fn warnings(stack: &Stack) -> Vec<Gap> {
+    Vec::from_iter((stack.etcd.auto_compaction == Compaction::Off).then(|| Gap {
+        key: "etcd.auto_compaction",
+        risk: "compaction is off, so old revisions fill the quota unless the application compacts them".to_owned(),
+        remedy: "set it to \"1h\", unless the application compacts, as a Kubernetes API server does; costs a rolling restart",
+    }))
+}
+
 const APART: &str = "/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0";
 const PLACEHOLDER: &str = "change-me";
 
@@ -181,6 +190,16 @@ allow_clients = [{{ namespaceSelector.matchLabels."kubernetes.io/metadata.name" 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn disabled_compaction_is_a_warning_and_not_a_gap() {
+        for (compaction, count) in [("off", 1), ("1h", 0)] {
+            let file = starter("orders").replace(PLACEHOLDER, "ours");
+            let file = file.replace("[etcd]", &format!("[etcd]\nauto_compaction = '{compaction}'"));
+            let stack = crate::stack::parse_and_check("orders.toml", &file).unwrap().stack;
+            assert_eq!((gaps(&stack).len(), warnings(&stack).len()), (0, count));
+        }
+    }
 
     #[test]
     fn a_setting_that_undoes_another_is_a_gap() {

@@ -238,7 +238,7 @@ pub fn sources_elsewhere(container: &Value) -> Vec<&str> {
     variables.filter_map(|entry| entry["name"].as_str()).chain(file).chain(whole).collect()
 }
 
-fn variable_name(name: &str) -> String {
+pub(crate) fn variable_name(name: &str) -> String {
     format!("ETCD_{}", name.to_uppercase().replace('-', "_"))
 }
 

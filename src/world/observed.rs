@@ -55,7 +55,7 @@ pub use mixup::Mixup;
 pub use neighbours::Neighbours;
 pub use network::{Network, Rejection};
 pub use placing::{Node, Traits, Volume};
-pub use pod::{Pod, Revision};
+pub use pod::{ForeignPod, Pod, Revision};
 pub use prometheus::{Prometheus, Selection};
 pub use quota::{Quota, Scope};
 pub(crate) use served::Served;

@@ -385,7 +385,8 @@ fn a_shared_file_that_sets_nothing_is_an_error_of_the_stacks_that_extend_it() {
 fn stacks_without_a_context_are_named_with_the_one_that_they_get() {
     let fleet = Fleet::new();
     fleet.write("stacks/eu/_here.toml", "[stack]\nnamespace = \"other\"\n");
-    let words = "some stacks name a context (`us`), but `stacks/eu/orders.toml` names no context, and will use";
+    let words =
+        "some stacks name a context (`us`), but `stacks/eu/orders.toml` names no context, and will use";
     for line in ["plan stacks -R", "status stacks -R", "apply stacks -R --auto-approve"] {
         fleet.says(line, 1, &format!("{words} the current context, `eu`"));
     }

@@ -354,6 +354,7 @@ impl State {
             counted: [].into(),
             readiness_changed: None,
             exited_at: None,
+            foreign: None,
             missing_labels: Vec::new(),
             finalizers: finalizers(&self.obstacles.held_pods, ordinal),
             stop_hook: pod.armed.then(|| StopHook {

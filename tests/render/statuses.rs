@@ -125,6 +125,7 @@ fn pod(ordinal: usize) -> Pod {
         counted: [].into(),
         readiness_changed: None,
         exited_at: None,
+        foreign: None,
         missing_labels: Vec::new(),
         finalizers: Vec::new(),
         restarts: 0,

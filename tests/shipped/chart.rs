@@ -46,6 +46,7 @@ fn the_schema_of_the_values_is_that_of_stack_files() {
         (json!({ "type": "string" }), json!({ "type": "array", "items": { "type": "string" } }));
     schema["properties"]["tool"] = table(json!({
         "image": text,
+        "expect": { "type": "string", "pattern": "^([0-9a-f]{32,64})?$" },
         "allow": table(json!({ "once": text, "data_loss": texts, "delete": texts, "downtime": { "type": "boolean" } })),
         "snapshots": table(json!({ "size": text, "class": text })),
         "uninstall_deletes_data": { "type": "boolean" },

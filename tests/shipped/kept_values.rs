@@ -446,3 +446,33 @@ fn what_is_not_the_charts_is_called_what_it_is_and_no_path_reads_it() {
             .contains("the environment of an etcd member")
     );
 }
+
+#[test]
+fn assumed_defaults_name_their_chart_version_and_unwritten_keys_are_not_listed() {
+    let converted = made(&["{replicaCount: 3, image: {name: 'etcd:3.5.16'}}"], "");
+    assert!(
+        converted.notes.concat().contains("no version was read from image.name"),
+        "{:?}",
+        converted.notes
+    );
+    let text = converted.text;
+    assert!(text.contains("networkPolicy.enabled: assumed, as the default of chart 12.0"), "{text}");
+    assert!(!text.contains("it was") && !text.contains("resourcesPreset"), "{text}");
+}
+
+#[test]
+fn a_memory_limit_keeps_the_default_quota_of_etcd() {
+    let text = made(&["{replicaCount: 3, resources: {limits: {memory: 1Gi}}}"], "").text;
+    assert!(text.contains("quota = \"2Gi\""), "{text}");
+}
+
+#[test]
+fn only_a_service_account_that_the_chart_created_is_marked_as_missing() {
+    for is_created in [true, false] {
+        let text =
+            made(&[&format!("{{replicaCount: 3, serviceAccount: {{create: {is_created}, name: kv}}}}")], "")
+                .text;
+        assert!(text.contains("service_account = \"kv\""), "{text}");
+        assert_eq!(text.contains("create it yourself"), is_created, "{text}");
+    }
+}

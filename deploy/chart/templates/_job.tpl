@@ -29,7 +29,7 @@ spec:
   {{- end }}
   podFailurePolicy:
     rules:
-      # Wrong values, or a plan that is blocked or needs an allowance.
+      # Wrong values, or a plan that is blocked, needs an allowance or differs from tool.expect.
       - action: FailJob
         onExitCodes: { operator: In, values: [1, 3] }
   template:

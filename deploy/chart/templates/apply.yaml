@@ -4,7 +4,10 @@ Two Jobs apply the same file, one after the other. The plain one starts at once,
 for ever for a parent's pod that needs etcd. The hook makes Helm wait for all members, and fails the release.
 */ -}}
 {{- $account := printf "%s-chart" (include "etcdctl-stack.name" .) -}}
-{{- $arguments := list "apply" "/values/stack.toml" "--auto-approve" -}}
+{{- $approval := "--auto-approve" -}}
+{{- /* A flag, because an older image would ignore a new setting in the file. */ -}}
+{{- with .Values.tool.expect }}{{ $approval = printf "--expect=%s" . }}{{ end -}}
+{{- $arguments := list "apply" "/values/stack.toml" $approval -}}
 {{- range (.Values.tool.allow).data_loss }}{{ $arguments = append $arguments (printf "--allow-data-loss=%s" .) }}{{ end -}}
 {{- range (.Values.tool.allow).delete }}{{ $arguments = append $arguments (printf "--allow-delete=%s" .) }}{{ end -}}
 {{- if (.Values.tool.allow).downtime }}{{ $arguments = append $arguments "--allow-downtime" }}{{ end -}}

@@ -46,15 +46,23 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                 let gaps =
                     if arguments.production { production::gaps(&read.checked.stack) } else { Vec::new() };
                 let mut verdict = if gaps.is_empty() { "ok" } else { "not ready for production" }.to_owned();
-                for Gap { key, risk, remedy } in gaps {
+                if !gaps.is_empty() {
                     exit = exit.worse(Exit::Changes);
+                }
+                let mut findings =
+                    Vec::from_iter(gaps.into_iter().map(|gap| ("stack::not_for_production", gap)));
+                if arguments.production {
+                    let warnings = production::warnings(&read.checked.stack);
+                    findings.extend(warnings.into_iter().map(|gap| ("stack::risky_in_production", gap)));
+                }
+                for (code, Gap { key, risk, remedy }) in findings {
                     let what = format!("`{key}`: {risk}");
                     verdict += &format!(
                         "\n{}\n{}",
                         style.wrap(&style.mind("! "), 2, &what),
                         style.wrap("  help: ", 8, remedy)
                     );
-                    let mut finding = stacks::unplaced("stack::not_for_production", &name, what, remedy);
+                    let mut finding = stacks::unplaced(code, &name, what, remedy);
                     (finding["severity"], finding["key"]) = (json!("warning"), json!(key));
                     all.push(finding);
                 }

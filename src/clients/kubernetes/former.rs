@@ -5,31 +5,86 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use super::{Error, Reader};
+use super::{Error, Reader, parse, path};
 use crate::{
     desired::Names,
     value::{
-        object::{Kind, Object, selects},
+        git_ops::Mark,
+        object::{Kind, Object, ObjectKey, selects},
         options::Started,
     },
-    world::observed::{Former, Lookup},
+    world::{
+        observed::{Former, Lookup},
+        rules::placement::selects_labels,
+    },
 };
 
 impl Reader {
     /// What another tool still has around the cluster of this StatefulSet.
     pub async fn former(&self, names: &Names, stateful_set: &Object) -> Lookup<Former> {
-        let owners = async {
-            let (git_ops, stored_in) = self.git_ops(stateful_set).await.unzip();
-            Ok((self.helm_release(names, stateful_set, stored_in.flatten()).await?, git_ops))
-        };
-        match tokio::try_join!(owners, self.budgets(names), self.their_options(stateful_set)) {
-            Ok(((release, git_ops), budgets, starts)) => {
-                let starts =
-                    starts.into_iter().map(|(pod, start)| (pod, start.map(Started::for_plans))).collect();
-                Lookup::Found(Former { release, budgets, starts, git_ops, ..Former::default() })
-            }
+        match Box::pin(self.read_former(names, stateful_set)).await {
+            Ok(former) => Lookup::Found(former),
             Err(error) => Lookup::Failed(error.to_string()),
         }
+    }
+
+    async fn read_former(&self, names: &Names, set: &Object) -> Result<Former, Error> {
+        let owners = async {
+            let (git_ops, stored_in) = self.git_ops(set).await.unzip();
+            let (release, charts) = match self.helm_release(names, set, stored_in.flatten()).await? {
+                Some((release, chart)) => (Some(release), [chart].into()),
+                None if git_ops.is_some() => (None, self.charts_from_labels(names, set).await?),
+                None => (None, BTreeSet::new()),
+            };
+            Ok::<_, Error>(Former { release, git_ops, charts, ..Former::default() })
+        };
+        let (former, budgets, starts, policies, pvcs_without_fs_group) = tokio::try_join!(
+            owners,
+            self.budgets(names),
+            self.their_options(set),
+            self.policies_applied_with(names, set),
+            self.pvcs_without_fs_group(&names.namespace),
+        )?;
+        let starts = starts.into_iter().map(|(pod, start)| (pod, start.map(Started::for_plans))).collect();
+        Ok(Former { budgets, starts, policies, pvcs_without_fs_group, ..former })
+    }
+
+    /// Finds the charts that were rendered together with the StatefulSet, from the labels of their Services. Argo CD
+    /// stores no Helm release.
+    async fn charts_from_labels(&self, names: &Names, set: &Object) -> Result<BTreeSet<String>, Error> {
+        const INSTANCE: &str = "app.kubernetes.io/instance";
+        let chart = |service: &Value| {
+            let labels = &service["metadata"]["labels"];
+            if labels[INSTANCE] != set.label(INSTANCE)? {
+                return None;
+            }
+            labels["helm.sh/chart"].as_str().map(str::to_owned)
+        };
+        let path = path::collection(Kind::Service, Some(&names.namespace));
+        let charts = self.http.optional(&path, "Services", chart).await?;
+        Ok(charts.found().into_iter().flatten().cloned().collect())
+    }
+
+    /// Lists the members' NetworkPolicies that Argo CD or Flux could prune along with the StatefulSet.
+    async fn policies_applied_with(
+        &self,
+        names: &Names,
+        set: &Object,
+    ) -> Result<Option<BTreeSet<String>>, Error> {
+        let Some(mark) = Mark::of(set) else { return Ok(None) };
+        let Lookup::Found(policies) = self.policies(&names.namespace).await? else { return Ok(None) };
+        let pod_labels = &set.body["spec"]["template"]["metadata"]["labels"];
+        let mut needed = BTreeSet::new();
+        for body in policies {
+            let key = ObjectKey::new(Kind::NetworkPolicy, &names.namespace, parse::metadata(&body, "name"));
+            let policy = Object { key, body };
+            if selects_labels(&policy.body["spec"]["podSelector"], pod_labels)
+                && Mark::of(&policy).as_ref() == Some(&mark)
+            {
+                needed.insert(policy.key.name);
+            }
+        }
+        Ok(Some(needed))
     }
 
     /// Other budgets that select the members' pods.

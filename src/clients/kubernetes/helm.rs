@@ -25,12 +25,13 @@ use stored::{OWNER, revisions};
 
 impl Reader {
     /// The release that the StatefulSet's annotations name. Flux may store it in another namespace.
+    /// Also returns its chart, such as `apisix-2.14.0`.
     pub(super) async fn helm_release(
         &self,
         names: &Names,
         set: &Object,
         elsewhere: Option<String>,
-    ) -> Result<Option<HelmRelease>, Error> {
+    ) -> Result<Option<(HelmRelease, String)>, Error> {
         let Some(name) = set.annotation("meta.helm.sh/release-name") else { return Ok(None) };
         let mut namespace = set.annotation("meta.helm.sh/release-namespace").unwrap_or(&names.namespace);
         let mut all = revisions(&self.http, namespace, name, Content::None).await?;
@@ -56,7 +57,8 @@ impl Reader {
         let runs = last.other_programs();
         let is_larger = !runs.is_empty() || !part.is_current || last.subchart().is_some();
         let part = (is_larger && !last.may_hide_etcd()).then_some(part);
-        Ok(Some(HelmRelease { name: name.to_owned(), namespace: namespace.to_owned(), runs, part }))
+        let release = HelmRelease { name: name.to_owned(), namespace: namespace.to_owned(), runs, part };
+        Ok(Some((release, last.chart_and_version())))
     }
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use futures::{StreamExt as _, stream};
+use futures::{StreamExt as _, future::join_all, stream};
 use serde_json::Value;
 
 use super::{
@@ -13,6 +13,7 @@ use super::{
 };
 use crate::{
     desired::{Names, STACK_LABEL},
+    stack::parse_stored,
     value::object::{ObjectKey, items},
     world::observed::Neighbours,
 };
@@ -69,6 +70,21 @@ impl Reader {
         neighbours.objects.retain(|_, names| !names.is_empty());
         neighbours.unread = unread;
         Ok(neighbours)
+    }
+
+    /// Returns the other stacks whose last applied stack file is known to have `[inherited]`.
+    pub(crate) async fn adopted_stacks(&self, namespace: &str, neighbours: &Neighbours) -> BTreeSet<String> {
+        let mut requests = Vec::new();
+        for stack in neighbours.stacks.keys() {
+            let name_if_adopted = async move {
+                let journal = self.journal(&Names::by_default(stack, namespace)).await.ok()?;
+                let applied = parse_stored("applied", &journal.found()?.0.run.as_ref()?.stack).ok()?;
+                (!Names::of(&applied.stack).inherited.is_nothing()).then(|| stack.clone())
+            };
+            requests
+                .push(self.http.once(format!("whether {namespace}/{stack} was adopted"), name_if_adopted));
+        }
+        join_all(requests).await.into_iter().flatten().collect()
     }
 
     /// The kinds that a namespace can contain, each once, and the groups whose

@@ -63,6 +63,7 @@ pub fn pod(value: &Value) -> Pod {
         client_port: port(value, "client").or_else(|| listening_port(value, "listen-client-urls")),
         plain: Side::BOTH.into_iter().filter(|side| is_plain(value, *side)).collect(),
         stop_hook: stop_hook(value),
+        foreign: None,
         mounts_no_claim: !mounts_its_claim(value),
         restarts: etcd_container(value, STATES)
             .and_then(|state| state["restartCount"].as_i64())

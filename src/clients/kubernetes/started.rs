@@ -25,7 +25,7 @@ use crate::{
         object::{Kind, NOT_SHOWN, ObjectKey, STACK_LABEL, etcd_container, items},
         options::{NEVER_SECRET, Started, Starts, Unseen},
     },
-    world::observed::Pod,
+    world::observed::{ForeignPod, Pod},
 };
 
 mod config_file;
@@ -74,16 +74,19 @@ impl Reader {
     /// A pod of a stack. If another tool made it, only its member can say how it listens.
     pub(super) async fn member_pod(&self, names: &Names, mut pod: Value) -> Pod {
         let is_theirs = !names.inherited.is_nothing() && pod["metadata"]["labels"][STACK_LABEL].is_null();
+        let mut peer_urls = None;
         if is_theirs
             && names.ordinal_named(&key(&pod).name).is_some()
             && let Ok(started) = self.started(&pod).await
         {
             pod["spec"] = started.pod(&pod["spec"]);
+            peer_urls = started.options.get("initial-advertise-peer-urls").cloned();
         }
         let lacks = |(name, value): &(String, String)| pod["metadata"]["labels"][name] != *value;
         let missing_labels =
             names.selector().into_iter().filter(lacks).map(|(name, value)| format!("{name}={value}"));
-        Pod { missing_labels: missing_labels.collect(), ..parse::pod(&pod) }
+        let foreign = is_theirs.then_some(ForeignPod { peer_urls });
+        Pod { missing_labels: missing_labels.collect(), foreign, ..parse::pod(&pod) }
     }
 
     async fn started(&self, pod: &Value) -> Result<Started, Unseen> {
@@ -129,6 +132,7 @@ impl Reader {
             options: shown(options, &secrets),
             variables: sources.other_variables(&process),
             data_mounts,
+            user: process.user(),
         })
     }
 

@@ -1,6 +1,6 @@
 //! Volumes that must exist before a claim can be bound.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use futures::TryFutureExt as _;
 use serde_json::Value;
@@ -46,6 +46,15 @@ impl Reader {
         self.volumes_with(|listed| listed.class == class).await
     }
 
+    /// Lists the PVCs in a namespace that are bound to hostPath or NFS volumes, whose files the kubelet does not assign
+    /// to a pod's `fsGroup`. Empty if volumes cannot be listed.
+    pub(super) async fn pvcs_without_fs_group(&self, namespace: &str) -> Result<BTreeSet<String>, Error> {
+        let volumes = self.volumes_with(|listed| listed.ignores_fs_group && !listed.volume.released).await?;
+        let prefix = format!("{namespace}/");
+        let pvc = |volume: &Volume| volume.claim.as_ref()?.strip_prefix(&prefix).map(str::to_owned);
+        Ok(volumes.found().into_iter().flatten().filter_map(pvc).collect())
+    }
+
     async fn provisioned(&self, namespace: &str) -> Result<Lookup<Vec<Volume>>, Error> {
         let here = self.volumes_with(|listed| listed.namespace.as_deref() == Some(namespace)).await?;
         if here.found().is_some_and(Vec::is_empty) {
@@ -59,6 +68,7 @@ impl Reader {
             class: one["spec"]["storageClassName"].as_str().unwrap_or_default().to_owned(),
             namespace: one["spec"]["claimRef"]["namespace"].as_str().map(str::to_owned),
             volume: parse::volume(one),
+            ignores_fs_group: ["hostPath", "nfs"].iter().any(|kind| one["spec"][kind].is_object()),
         };
         let all =
             self.http.optional(VOLUMES, "volumes", |one| Some(listed(one))).map_ok(|all| all.map(Arc::new));
@@ -74,6 +84,7 @@ struct Listed {
     volume: Volume,
     class: String,
     namespace: Option<String>,
+    ignores_fs_group: bool,
 }
 
 fn is_meant(class: &Value, name: Option<&str>) -> bool {

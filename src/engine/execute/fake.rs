@@ -184,6 +184,7 @@ fn pod(name: &str, ordinal: usize) -> Pod {
         counted: [].into(),
         readiness_changed: None,
         exited_at: None,
+        foreign: None,
         missing_labels: Vec::new(),
         finalizers: Vec::new(),
         restarts: 0,

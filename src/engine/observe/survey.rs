@@ -265,6 +265,10 @@ impl<'a> Survey<'a> {
                     live.objects.keys().cloned().chain(claims).chain(left.into_iter().flatten()).collect();
                 answer(reader.neighbours(names, &ours).await?, |to, it| to.live.neighbours = it)
             }
+            Read::AdoptedStacks => {
+                let adopted = reader.adopted_stacks(&names.namespace, &live.neighbours).await;
+                answer(adopted, |to, it| to.live.neighbours.adopted = it)
+            }
             Read::Setbacks => answer(setbacks(reader, names, live).await, |to, (pods, refusals)| {
                 to.live.pods = pods;
                 to.proposals.extend(refusals);

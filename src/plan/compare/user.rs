@@ -3,7 +3,7 @@
 use super::Comparison;
 use crate::{
     plan::{Blocked, Code, model::given::Given, objects::dry_runs::admitted_pod},
-    value::object::{Object, etcd_container},
+    value::object::{Object, STACK_LABEL, etcd_container},
 };
 
 /// The annotation in which OpenShift records the security context constraint (SCC) that admitted a pod.
@@ -18,7 +18,9 @@ impl Comparison {
         let running = observed.live.object(&desired.stateful_set.key);
         let before = running
             .and_then(|set| set.body["spec"]["template"]["spec"]["securityContext"]["runAsUser"].as_i64());
-        if before == Some(0) && wanted.run_as_user != 0 && desired.claim.is_some() {
+        // An adoption has its own warning.
+        let is_ours = running.is_some_and(|set| set.label(STACK_LABEL).is_some());
+        if is_ours && before == Some(0) && wanted.run_as_user != 0 && desired.claim.is_some() {
             self.warnings.push(
                 "members will no longer run as root. If their volumes ignore `fsGroup`, as `hostPath` and most \
                  NFS volumes do, they cannot read their data: keep `pod.run_as_user = 0` there"

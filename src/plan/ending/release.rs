@@ -4,7 +4,7 @@
 //! name as a field manager. Everything else stays as it is, including the labels by which
 //! Services and the StatefulSet find the pods.
 
-use super::destroy::claim_key;
+use super::{destroy::claim_key, unfinished_adoption};
 use crate::{
     desired::{Desired, Window},
     plan::{
@@ -43,6 +43,9 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
                        the last restore";
         plan.warnings.push(warning.to_owned());
     }
+    if unfinished_adoption::has_foreign_pods(live) {
+        unfinished_adoption::undo(plan, desired, observed);
+    }
     plan.warnings.extend(half_joined(desired, live));
     plan.warnings.extend(downgrade(observed));
     let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
@@ -65,7 +68,10 @@ fn half_joined(desired: &Desired, live: &Live) -> Option<String> {
     let is_open = Window::read(&desired.names, live.object(&key)?) != Some(Window::Sealed);
     let is_marked = live.claims.found().into_iter().flatten().any(|claim| claim.cluster_id.is_some());
     let has_restored_data = live.is_restored() && folders::has_unrecorded_cluster(desired, live);
-    (is_open || !is_marked && !has_restored_data && !desired.names.data_in_pods).then(|| {
+    // An adoption annotates the PVCs only after it has restarted the members.
+    let should_be_marked =
+        !has_restored_data && !desired.names.data_in_pods && !unfinished_adoption::has_foreign_pods(live);
+    (is_open || should_be_marked && !is_marked).then(|| {
         format!(
             "a run was interrupted while a member joined, so `--adopt` could not take `{key}` back. To avoid that, \
              finish it first with {}",

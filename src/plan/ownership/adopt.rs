@@ -21,7 +21,7 @@ use crate::{
             self, Owner,
             takeover::{self, NOBODY, Predecessor},
         },
-        object::{Kind, Object, ObjectKey},
+        object::{Kind, Object, ObjectKey, selects},
         shell::inert,
     },
     world::observed::{Live, Lookup, journal::Adopted},
@@ -182,9 +182,26 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
         None => ("adopt it, or ", Fact::new("adopt it", format!("--adopt {}/{}", key.kind, key.name))),
         Some(why) => ("", Fact::new("stays", format!("it cannot be adopted: {why}"))),
     };
+    if !adopt_it.is_empty() && is_policy_of_adopted_cluster(desired, &observed.live, found) {
+        let reason =
+            format!("`{key}` is left over from the adoption of this cluster, which kept it for the members");
+        let help = "adopt it to replace its rules with those of `[network]`, or remove `network.policy` to keep it as it is";
+        return Blocked::because(Code::ForeignObject, reason, help).with_facts([way]);
+    }
     let reason = format!("`{key}` exists and does not belong to this stack: {whose}");
     let help = format!("{adopt_it}choose another stack name or namespace");
     Blocked::because(Code::ForeignObject, reason, help).with_facts(origin(found).into_iter().chain([way]))
+}
+
+/// Returns true for a NetworkPolicy that already selected the members when the adoption recreated their StatefulSet.
+fn is_policy_of_adopted_cluster(desired: &Desired, live: &Live, found: &Object) -> bool {
+    let Some(set) = live.object(&desired.names.stateful_set()) else { return false };
+    let [policy_created, set_created] =
+        [found, set].map(|object| object.body["metadata"]["creationTimestamp"].as_str());
+    found.key.kind == Kind::NetworkPolicy
+        && !is_foreign(desired, set)
+        && policy_created <= set_created
+        && selects(&found.body["spec"]["podSelector"]["matchLabels"], &desired.names.inherited.labels)
 }
 
 /// Who made an object, and what may apply it again.

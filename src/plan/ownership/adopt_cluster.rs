@@ -41,6 +41,8 @@ use crate::{
 pub mod addresses;
 mod data_location;
 pub mod former_owners;
+mod parent_charts;
+pub(in crate::plan) mod process_user;
 mod refusals;
 mod running_options;
 

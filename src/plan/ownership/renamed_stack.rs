@@ -11,9 +11,12 @@ use crate::{
 /// there is another one that no file describes.
 pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bool) -> Option<String> {
     let names = &desired.names;
-    let is_new = live.objects.get(&names.stateful_set()).is_some_and(Lookup::is_absent)
-        && live.claims.found().is_some_and(Vec::is_empty);
-    let others = live.neighbours.stacks.iter().filter(|(stack, _)| is_new && !is_described(stack));
+    if !is_new(desired, live) {
+        return None;
+    }
+    // An adopted stack has its own warning.
+    let is_unexplained = |stack: &str| !live.neighbours.adopted.contains(stack) && !is_described(stack);
+    let others = live.neighbours.stacks.iter().filter(|(stack, _)| is_unexplained(stack));
     let others: Vec<String> = others.map(|(stack, claims)| describe(stack, *claims)).collect();
     (!others.is_empty()).then(|| {
         format!(
@@ -23,6 +26,27 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
             names.stack,
             names.namespace,
             others.join(" and of ")
+        )
+    })
+}
+
+/// Returns true if the stack has neither a StatefulSet nor a PVC.
+pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
+    live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)
+        && live.claims.found().is_some_and(Vec::is_empty)
+}
+
+/// Warns that a new stack starts empty, although the namespace has an adopted cluster. After an adoption, the usual
+/// cause is a release of this tool's chart whose name differs from the stack's.
+pub(crate) fn beside_adopted(desired: &Desired, live: &Live) -> Option<String> {
+    let adopted = Vec::from_iter(live.neighbours.adopted.iter().map(|stack| format!("`{stack}`")));
+    (!adopted.is_empty()).then(|| {
+        format!(
+            "THIS CREATES A SECOND, EMPTY CLUSTER: `{}` is a new stack, and gets none of the keys of the adopted stack \
+             {} in the same namespace. To manage the adopted cluster instead, use its stack file, including \
+             `stack.name` and `[inherited]`",
+            desired.names.stack,
+            adopted.join(" or ")
         )
     })
 }

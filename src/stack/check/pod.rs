@@ -44,6 +44,7 @@ pub(super) fn pod(section: PodSection, data: &str, f: &mut Finder) -> Pod {
         sidecars_in_jobs: section.sidecars_in_jobs.unwrap_or(false),
         service_account: section.service_account,
         run_as_user: section.run_as_user.unwrap_or(NONROOT),
+        is_user_explicit: section.run_as_user.is_some(),
         // Kubernetes only hands files over if the group changes, which a way back from root relies on.
         fs_group: section.fs_group.unwrap_or(if section.run_as_user == Some(0) { 0 } else { NONROOT }),
         platform_ids,

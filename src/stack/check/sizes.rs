@@ -148,17 +148,19 @@ fn memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64
         .label("must be more than `storage.size`")
         .help(format!("raise it to {ample}, or lower `storage.size`"));
     } else if limit < memory::needed(quota, in_memory) && f.right(&["etcd.quota", "storage.size"]) {
-        let smaller = memory::largest_quota(limit, in_memory);
-        let or = smaller.map(|quota| {
-            format!(", or set `etcd.quota` to \"{quota}\" if the database is smaller than that")
-        });
+        let help = match memory::largest_quota(limit, in_memory) {
+            Some(quota) => format!(
+                "set `etcd.quota` to \"{quota}\" if the database stays smaller than that, or raise the limit to {ample}"
+            ),
+            None => format!("raise it to {ample}"),
+        };
         f.warning(
             "stack::small_memory",
             key,
             format!("`{key}` is {limit}, too little for the quota of {}", Quantity::from_bytes(quota)),
         )
         .label("members can be killed for memory before the database is full")
-        .help(format!("raise it to {ample}{}", or.unwrap_or_default()));
+        .help(help);
     }
 }
 

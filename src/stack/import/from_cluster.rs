@@ -80,6 +80,7 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
     }
     draft.add("etcd", etcd_rows(&mut options));
     options.extend(unknown);
+    let of_scripts = left_out::take_script_settings(&mut options);
     let (mut extra, left) = other_options(options, version);
     draft.add("pod", files::volumes(etcd, &body["spec"]["template"], &mut extra));
     let as_before = |extra: Row| row(extra.key, extra.value, "as before");
@@ -90,6 +91,7 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
     draft.left = [
         left_out::log_elsewhere(etcd, theirs.stateful_set.claim_template()),
         left,
+        of_scripts,
         secret,
         unseen,
         theirs

@@ -58,6 +58,8 @@ pub struct Chart {
     /// for one without a place, this is what need not be listed. Whatever `others` read has to be
     /// here, even if it is empty: that makes it a known value.
     defaults: &'static str,
+    /// How comments in the stack file refer to those defaults. It names the chart's version if versions differ.
+    default_label: &'static str,
 }
 
 impl Chart {

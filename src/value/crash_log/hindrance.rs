@@ -65,8 +65,8 @@ impl Hindrance {
             Hindrance::CertificatesUnreadable => "it is not allowed to read its certificates: check `[pod]`",
             Hindrance::VolumeUnwritable => {
                 "its volume must be writable by its user, which is 65532 unless `[pod]` says otherwise. If the \
-                 storage ignores fsGroup, as NFS and hostPath do, chown the volume and all files on it, or set \
-                 `pod.run_as_user = 0`"
+                 storage ignores fsGroup, as NFS and hostPath do, set `pod.run_as_user` to the user that owns the \
+                 files (0 for root), or chown the volume and all files on it"
             }
         }
     }

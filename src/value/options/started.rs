@@ -28,6 +28,9 @@ pub struct Started {
     /// because the template may have changed since the pod was created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data_mounts: Option<Vec<Value>>,
+    /// The user ID of the process, which the image may have chosen. `None` if it was not read. It is never stored.
+    #[serde(skip)]
+    pub user: Option<i64>,
 }
 
 impl Started {
@@ -45,6 +48,9 @@ impl Started {
         if let Some((path, mounts)) = self.options.get("data-dir").zip(self.data_mounts.as_ref()) {
             let others = items(&declared["volumeMounts"]).filter(|mount| !is_below(path, mount));
             container.insert("volumeMounts".to_owned(), mounts.iter().chain(others).cloned().collect());
+        }
+        if let Some(user) = self.user {
+            container.entry("securityContext").or_insert(Value::Null)["runAsUser"] = json!(user);
         }
         container.into()
     }

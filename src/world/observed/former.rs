@@ -29,6 +29,16 @@ pub struct Former {
     /// The peer URL that etcd really lists for each member that a plan takes to be at its pod's address.
     #[serde(skip)]
     pub listed_elsewhere: BTreeMap<String, String>,
+    /// The charts that may have installed etcd as a subchart, such as `apisix-2.14.0`. It is never stored.
+    #[serde(skip)]
+    pub charts: BTreeSet<String>,
+    /// The NetworkPolicies that select the members, and that Argo CD or Flux applies along with the StatefulSet. `None`
+    /// if they were not read. It is never stored.
+    #[serde(skip)]
+    pub policies: Option<BTreeSet<String>>,
+    /// The PVCs in the namespace whose volumes are known to ignore `fsGroup`. It is never stored.
+    #[serde(skip)]
+    pub pvcs_without_fs_group: BTreeSet<String>,
 }
 
 /// Whether Argo CD or Flux still applies a StatefulSet.

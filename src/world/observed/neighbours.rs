@@ -20,6 +20,10 @@ pub struct Neighbours {
     /// read for every plan.
     #[serde(default)]
     pub stacks: BTreeMap<String, usize>,
+    /// Those of the other stacks that are known to have adopted their cluster. They are only read for a new stack, and
+    /// never stored.
+    #[serde(skip)]
+    pub adopted: BTreeSet<String>,
 }
 
 impl Neighbours {

@@ -12,6 +12,14 @@ use crate::value::{certificate::Side, quantity::Quantity};
 /// How many seconds a start or a restart usually takes at most.
 const SETTLES: i64 = 30;
 
+/// What is known about a member's pod that an adoption has not restarted yet.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ForeignPod {
+    /// The `--initial-advertise-peer-urls` that etcd was started with, if they could be read.
+    pub peer_urls: Option<String>,
+}
+
 /// A member's pod.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pod {
@@ -52,6 +60,9 @@ pub struct Pod {
     /// What it runs before it stops, if another tool made it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stop_hook: Option<StopHook>,
+    /// Set if another tool is known to have created the pod. It is never stored.
+    #[serde(skip)]
+    pub foreign: Option<ForeignPod>,
     /// Whether it runs without a claim of its own, even if one exists: the StatefulSet's
     /// controller creates an empty one for a pod that it adopts.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -29,6 +29,16 @@ pub enum Needs {
 }
 
 impl Needs {
+    /// Returns the shell script that re-arms the hook of the member with this ID.
+    pub(crate) fn rearm_script(self, id: crate::value::member::Id) -> String {
+        match self {
+            Needs::Etcdctl => {
+                r#"at=$(command -v etcdctl); [ ! -e "$at.real" ] || mv "$at.real" "$at""#.to_owned()
+            }
+            Needs::MemberId => format!(r#"echo {id} > "$ETCD_DATA_DIR/member_id""#),
+        }
+    }
+
     /// The script that takes it away, and fails unless it is gone. Probes may use `etcdctl` as
     /// well, so that only refuses to change or list members.
     pub fn taken_away(self) -> &'static str {

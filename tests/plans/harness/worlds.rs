@@ -393,6 +393,7 @@ pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
         counted: [].into(),
         readiness_changed: None,
         exited_at: None,
+        foreign: None,
         missing_labels: Vec::new(),
         finalizers: Vec::new(),
         restarts: 0,

@@ -246,7 +246,9 @@ fn a_learner_that_refuses_this_tool_is_pointed_out() {
     world.pods()[2].ready = false;
     let warnings = world.plan().warnings;
     assert!(
-        warnings.iter().any(|one| one.contains("`etcdctl-stack apply FILE --replace orders-2` lets it rejoin")),
+        warnings
+            .iter()
+            .any(|one| one.contains("`etcdctl-stack apply FILE --replace orders-2` lets it rejoin")),
         "{warnings:?}"
     );
 }

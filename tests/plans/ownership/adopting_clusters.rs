@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 use crate::harness::worlds::{World, codes, reasons, stack, titles, uid};
 
 mod addresses;
+mod bitnami;
 mod former_owners;
 mod helm;
 mod options;

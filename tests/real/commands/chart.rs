@@ -15,6 +15,7 @@ use crate::harness::{
     typing::{after, quoted},
 };
 
+mod expect;
 mod git_ops;
 mod safety;
 

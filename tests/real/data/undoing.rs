@@ -47,7 +47,15 @@ fn a_deleted_prefix_is_found_and_put_back_while_clients_write() {
     let changes = place.tool("changes", &["--deleted"]).expect(0);
     says(&changes, &["5 deleted: /app/a and 4 more"]);
     let plan = place.follows(&changes, "To put back").expect(0);
-    says(&plan, &["put back 3 keys", "skipping 1 key written after", "1 key with a current or former lease", "--planned-at"]);
+    says(
+        &plan,
+        &[
+            "put back 3 keys",
+            "skipping 1 key written after",
+            "1 key with a current or former lease",
+            "--planned-at",
+        ],
+    );
     let listed = place.tool("plan", &["--restore", &format!("@{before}"), "--prefix", "/app/", "-v"]);
     says(&listed, &[r"/app/b\x20c\x1b[31m"]);
     // The approval holds, and what a client does after the plan stays.

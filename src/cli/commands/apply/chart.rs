@@ -32,6 +32,8 @@ use crate::{
     world::observed::Lookup,
 };
 
+mod expect;
+
 /// The release, if this process is one of its Jobs.
 pub fn release_in(file: &Path) -> Option<Release> {
     let text = (file == Path::new(IN_JOBS)).then(|| input::peek(file, limit::STACK_FILE))??;
@@ -59,13 +61,19 @@ pub async fn apply(
                 errors.flat_map(|one| [&one["summary"], &one["detail"]]).filter_map(|text| text.as_str());
             (Exit::Error, Some(Vec::from_iter(words).join("; ")))
         }
-        Ok(loaded) => match Box::pin(apply_loaded(loaded.clone(), None, &arguments, global, output))
+        Ok(loaded) => match Box::pin(expect::apply(&loaded, &mut arguments, &cluster, global, output))
             .await
             .unwrap_or_else(|exit| exit)
         {
             Exit::Success => (Exit::Success, None),
-            exit @ (Exit::Signal(_) | Exit::Locked | Exit::Mismatch) => return Ok(exit),
-            exit => (exit, Some(why(&loaded, &arguments, &settings.values, &cluster, global).await)),
+            exit @ (Exit::Signal(_) | Exit::Locked) => return Ok(exit),
+            // Without `tool.expect`, the Job's next attempt takes the new plan.
+            Exit::Mismatch if arguments.how.expect.is_none() => return Ok(Exit::Mismatch),
+            exit => {
+                let reason = why(&loaded, &arguments, &settings.values, &cluster, global).await;
+                // Kubernetes does not retry a Job that exits as blocked.
+                (if exit == Exit::Mismatch { Exit::Blocked } else { exit }, Some(reason))
+            }
         },
     };
     let Some((namespace, stack)) = release.stack() else { return Ok(exit) };
@@ -128,6 +136,9 @@ async fn why(
             helm::to_allow(&loaded.checked.stack, &plan, live)
                 .map(|allow| helm::how_to_allow(&allow, values)),
         );
+    }
+    if let Some(expected) = &arguments.how.expect {
+        all.extend(helm::unexpected_plan(expected, &loaded.text, &plan, live));
     }
     if all.is_empty() {
         all.push(format!("its Job has failed, although the plan is not blocked. Upgrade again, or see `etcdctl-stack history {IN_JOBS}`"));

@@ -264,8 +264,14 @@ impl<'a> Asked<'a> {
         let hint = (self.hints && !made.loaded.is_rendered()).then_some(hint);
         let (about, detail) = (self.about(made), Detail::asked(self.global.verbose));
         let advice = made.advice.as_ref().map(|one| render::advice(one, &target, style));
-        render::plan(&made.whole(), View { about, detail, made_namespace: false, hint }, style)
-            + &advice.unwrap_or_default()
+        let plan = made.whole();
+        let mut text = render::plan(&plan, View { about, detail, made_namespace: false, hint }, style);
+        if made.loaded.is_rendered()
+            && let Some(flag) = helm::expect_flag(&made.loaded.text, &plan)
+        {
+            text += &format!("{}\n  {flag}\n", helm::HOW_TO_EXPECT);
+        }
+        text + &advice.unwrap_or_default()
     }
 
     /// The plan as JSON, with the warnings of its file, or why there is none.

@@ -119,6 +119,13 @@ impl<'a> Manifest<'a> {
         self.documents.iter().find(|document| self.is_etcd(document))
     }
 
+    /// Names the release's chart as the label `helm.sh/chart` does.
+    pub fn chart_and_version(&self) -> String {
+        ["name", "version"]
+            .map(|field| self.release["chart"]["metadata"][field].as_str().unwrap_or_default())
+            .join("-")
+    }
+
     /// Whether it lists the StatefulSet.
     pub fn lists_etcd(&self) -> bool {
         self.etcd().is_some()

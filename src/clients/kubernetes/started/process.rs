@@ -20,7 +20,7 @@ pub const SCRIPT: &str = r#"for process in /proc/[0-9]*; do
   done
   printf '\n-- etcdctl-stack --\n'
   QUOTING_STYLE=literal ls -l "$process/cwd" "$process/fd" 2> /dev/null || :
-  cat "$process/mounts" 2> /dev/null || :
+  cat "$process/mounts" "$process/status" 2> /dev/null || :
 done"#;
 
 const SEPARATOR: &str = "\n-- etcdctl-stack --\n";
@@ -31,7 +31,8 @@ pub struct Process {
     /// Its arguments, without the name of the program.
     pub arguments: Vec<String>,
     pub variables: BTreeMap<String, String>,
-    /// Its working folder and its open files, as `ls -l` prints them, and its mounts. Empty if no shell has listed them.
+    /// Its working folder and its open files, as `ls -l` prints them, its mounts and its status. Empty if no
+    /// shell has listed them.
     pub links: String,
 }
 
@@ -79,6 +80,12 @@ impl Process {
             }
         }
         last
+    }
+
+    /// Returns the effective user ID, if a shell could read the process's status.
+    pub fn user(&self) -> Option<i64> {
+        let ids = self.links.lines().find_map(|line| line.strip_prefix("Uid:"))?;
+        ids.split_whitespace().nth(1)?.parse().ok()
     }
 
     /// The options that are set. Arguments come before variables, and the last one counts.

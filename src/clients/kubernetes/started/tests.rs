@@ -181,3 +181,10 @@ fn the_keys_of_a_configuration_file_become_flags() {
     );
     assert_eq!(config_file::options("name: [a"), None);
 }
+
+#[test]
+fn the_effective_user_is_read_from_the_process_status() {
+    let process =
+        Process { links: "Name:\tetcd\nUid:\t0\t1001\t1001\t1001\n".to_owned(), ..Process::default() };
+    assert_eq!((process.user(), Process::default().user()), (Some(1001), None));
+}

@@ -11,7 +11,7 @@ use crate::{
         render::{flags::asked, plan::command, style::quoted},
     },
     plan::{Against, Confidence, Plan},
-    report::{helm::is_of_release, needed},
+    report::{helm, needed},
 };
 
 /// Characters of a commit.
@@ -70,7 +70,14 @@ fn sure(plan: &Plan) -> String {
 /// reliably.
 fn to_apply(file: &str, made: &Made) -> Option<String> {
     let Made { plan, intent, .. } = made;
-    let digest = plan.digest.as_ref().filter(|_| !plan.is_empty() && !is_of_release(file))?;
+    if helm::is_of_release(file) {
+        let flag = helm::expect_flag(&made.stack, plan)?;
+        return Some(format!("{}\n\n{}\n", helm::HOW_TO_EXPECT, fence("sh", &[flag])));
+    }
+    if plan.is_empty() {
+        return None;
+    }
+    let digest = plan.digest.as_ref()?;
     let needs = needed(plan).flags();
     let by_hand =
         if needs.is_empty() { "" } else { "An approval is not enough: this plan needs `--allow` flags. " };

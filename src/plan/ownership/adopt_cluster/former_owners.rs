@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{is_new, theirs};
+use super::{is_new, parent_charts, theirs};
 use crate::{
     desired::{Desired, KEPT_FROM_HELM, PROTECTION},
     plan::{Action, Blocked, Code, Fact, Step, model::given::Given},
@@ -15,7 +15,7 @@ use crate::{
         references,
         shell::{backquoted, inert, quoted},
     },
-    world::observed::{GitOps, HelmRelease, Live},
+    world::observed::{GitOps, HelmRelease, Live, Observed},
 };
 
 fn release(live: &Live) -> Option<&HelmRelease> {
@@ -76,42 +76,27 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     unfound
         .into_iter()
         .chain(from_git)
-        .chain(release(live).into_iter().flat_map(|it| of_parent(desired, live, it)))
+        .chain(release(live).into_iter().flat_map(|release| of_parent(desired, observed, release)))
         .collect()
 }
 
-/// The Service that clients use. The one with an address may be new.
-fn old_address(desired: &Desired, live: &Live) -> String {
-    let names = &desired.names;
-    live.object(&names.client_service())
-        .map_or_else(|| names.peer_service().name, |found| found.key.name.clone())
+/// Returns true if the release is etcd's own chart, whose only other workloads are its Jobs and CronJobs.
+fn has_no_application(release: &HelmRelease) -> bool {
+    let is_job = |name: &String| name.split('/').next().is_some_and(|kind| kind.ends_with("Job"));
+    release.part.as_ref().is_none_or(|part| part.switch.is_none()) && release.runs.iter().all(is_job)
 }
 
-fn of_parent(
-    desired: &Desired,
-    live: &Live,
-    HelmRelease { name, namespace, part, .. }: &HelmRelease,
-) -> Vec<String> {
-    let Some(part) = part else { return Vec::new() };
-    let how = match &part.switch {
-        Some(key) => {
-            format!(
-                "`helm --namespace {} upgrade {} CHART --reuse-values --set {}=false`",
-                quoted(namespace),
-                quoted(name),
-                quoted(key)
-            )
-        }
-        None => "with a value of its chart, or by removing etcd from the chart".to_owned(),
-    };
+fn of_parent(desired: &Desired, observed: &Observed, release: &HelmRelease) -> Vec<String> {
+    let HelmRelease { name, part: Some(part), .. } = release else { return Vec::new() };
     let upgrade = part.is_current.then(|| {
-        format!(
-            "from now on, upgrade Helm release `{name}` only with etcd switched off: {how}. Helm refuses any other \
-             upgrade, but Flux does not. If the chart then asks for an external etcd, it is still Service `{}` on port {}, with the \
-             same credentials",
-            old_address(desired, live),
-            desired.names.ports.client
-        )
+        if has_no_application(release) {
+            format!(
+                "after the adoption, Helm refuses any upgrade of release {} that includes etcd",
+                backquoted(name)
+            )
+        } else {
+            parent_charts::with_helm(desired, observed, release, part.switch.as_deref())
+        }
     });
     let shared = (!part.shared.is_empty()).then(|| {
         format!(
@@ -134,7 +119,8 @@ fn of_parent(
 }
 
 /// Why Argo CD or Flux would undo the plan, with everything that makes it let go.
-pub fn still_applied(desired: &Desired, live: &Live, set: &Object) -> Option<Blocked> {
+pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Option<Blocked> {
+    let live = &observed.live;
     let mark = Mark::of(set)?;
     let part = release(live).and_then(|release| release.part.as_ref());
     let answer = live.former.found().and_then(|former| former.git_ops.as_ref());
@@ -157,7 +143,7 @@ pub fn still_applied(desired: &Desired, live: &Live, set: &Object) -> Option<Blo
         }
         Some(_) => None,
     };
-    let mut steps = letting_go(desired, live, set, &mark);
+    let mut steps = letting_go(desired, observed, set, &mark);
     steps.extend(unknown.map(|why| {
         let what = format!(
             "this tool cannot see whether that is done, because {why}. Confirm it by removing the marks"
@@ -193,7 +179,13 @@ fn is_kept(set: &Object, applier: Applier) -> bool {
 }
 
 /// What to do, each with its commands.
-fn letting_go(desired: &Desired, live: &Live, set: &Object, mark: &Mark) -> Vec<(String, Vec<String>)> {
+fn letting_go(
+    desired: &Desired,
+    observed: &Observed,
+    set: &Object,
+    mark: &Mark,
+) -> Vec<(String, Vec<String>)> {
+    let live = &observed.live;
     let marks = match mark.applier {
         Applier::Application => PROTECTION.map(|(name, value)| format!("{name}={value}")).join(" "),
         // Flux removes what any other manager of kubectl has set.
@@ -203,34 +195,37 @@ fn letting_go(desired: &Desired, live: &Live, set: &Object, mark: &Mark) -> Vec<
     let objects = to_keep(desired, live, set, mark.applier).join(" ");
     let keep =
         format!("kubectl --namespace {} annotate --overwrite {objects} {marks}", desired.names.namespace);
-    let first = "keep these objects from being pruned, and any other that etcd needs, such as a NetworkPolicy. If Git sets \
-                 the same annotation, change it there";
-    let say = |text: &str| vec![(text.to_owned(), Vec::new())];
-    let rest = match mark.applier {
-        Applier::Application => say(
-            "remove these objects from Git, or switch etcd off in the chart's values, and wait until Argo CD has synced \
-             that commit. If nothing else is left, delete the application",
-        ),
-        Applier::Kustomization => {
-            say("remove these objects from Git, and wait until Flux has applied that commit")
-        }
-        Applier::HelmRelease => leaving_a_helm_release(desired, release(live), mark),
+    let policies = match live.former.found().and_then(|former| former.policies.as_ref()) {
+        Some(_) => "",
+        None => " NetworkPolicies could not be listed, so add those that select the members.",
     };
-    [vec![(first.to_owned(), vec![keep])], rest].concat()
+    let first = format!(
+        "keep these objects from being pruned, and any other that etcd needs, such as a Certificate.{policies} If Git \
+         sets the same annotation, change it there"
+    );
+    let say = |text: &str| (text.to_owned(), Vec::new());
+    let rest = match mark.applier {
+        Applier::Application => vec![
+            say(&parent_charts::with_git_ops(desired, observed, None)),
+            say(
+                "wait until Argo CD has synced that commit. If the Application has no other objects, delete it",
+            ),
+        ],
+        Applier::Kustomization => vec![
+            say(&parent_charts::with_git_ops(desired, observed, None)),
+            say("wait until Flux has applied that commit"),
+        ],
+        Applier::HelmRelease => leaving_a_helm_release(desired, observed, mark),
+    };
+    [vec![(first, vec![keep])], rest].concat()
 }
 
 /// Deleting a HelmRelease uninstalls it, whatever the live objects say, unless it is suspended.
-fn leaving_a_helm_release(
-    desired: &Desired,
-    release: Option<&HelmRelease>,
-    mark: &Mark,
-) -> Vec<(String, Vec<String>)> {
+fn leaving_a_helm_release(desired: &Desired, observed: &Observed, mark: &Mark) -> Vec<(String, Vec<String>)> {
+    let release = release(&observed.live);
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
-    let switch_off = format!(
-        "switch etcd off in the values of the HelmRelease, as with {}, give it the old address as an external \
-         etcd, and wait for the upgrade",
-        backquoted(&format!("{}: false", key.unwrap_or("etcd.enabled")))
-    );
+    let switch_off = parent_charts::with_git_ops(desired, observed, key);
+    let wait = "wait until Flux has upgraded the release, and don't delete the HelmRelease before that";
     let suspend = format!(
         "kubectl --namespace {} patch helmrelease {} --type=merge --patch '{{\"spec\":{{\"suspend\":true}}}}'",
         mark.namespace.as_ref().unwrap_or(&desired.names.namespace),
@@ -239,16 +234,16 @@ fn leaving_a_helm_release(
     let alone =
         "suspend the HelmRelease, so that deleting it uninstalls nothing; in Git too, if it comes from there";
     let delete = "delete the HelmRelease, in Git if it comes from there, and wait until it is gone";
-    let is_job = |name: &String| name.split('/').next().is_some_and(|kind| kind.ends_with("Job"));
     match release {
-        Some(release) if key.is_none() && release.runs.iter().all(is_job) => {
+        Some(release) if has_no_application(release) => {
             vec![(alone.to_owned(), vec![suspend]), (delete.to_owned(), Vec::new())]
         }
-        Some(_) => vec![(format!("{switch_off}. Don't delete the HelmRelease before that"), Vec::new())],
-        None => vec![(
-            format!("{switch_off}. Or, if it installs nothing but etcd, {alone}. Then {delete}"),
-            vec![suspend],
-        )],
+        Some(_) => vec![(switch_off, Vec::new()), (wait.to_owned(), Vec::new())],
+        None => vec![
+            (format!("if the chart also installs an application, {switch_off}"), Vec::new()),
+            (format!("in that case, {wait}"), Vec::new()),
+            (format!("if the chart installs only etcd, {alone}. Then {delete}"), vec![suspend]),
+        ],
     }
 }
 
@@ -259,6 +254,8 @@ fn to_keep(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Ve
     let existing = keys.iter().filter(|key| live.object(key).is_some());
     let mut all: Vec<String> = existing.map(|key| format!("{}/{}", key.kind, key.name)).collect();
     all.extend(references::of_pod(&set.body["spec"]["template"]["spec"]));
+    let policies = live.former.found().and_then(|former| former.policies.as_ref());
+    all.extend(policies.into_iter().flatten().map(|name| format!("networkpolicy/{name}")));
     let namespace = live.object(&desired.namespace.key).filter(|namespace| Mark::of(namespace).is_some());
     all.extend(namespace.map(|_| format!("namespace/{}", names.namespace)));
     // Argo CD may take them for its own while the StatefulSet is recreated.

@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use super::{
-    INTO_A_NEW_STACK, addresses, data_location, folder_of, former_owners, is_self_signed, running_options,
-    theirs,
+    INTO_A_NEW_STACK, addresses, data_location, folder_of, former_owners, is_self_signed, process_user,
+    running_options, theirs,
 };
 use crate::{
     desired::Desired,
@@ -50,7 +50,9 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
         all.push(blocked(one));
     }
     all.extend(other_port(desired, &observed.live).map(|one| blocked(one).about("inherited.client_service")));
-    all.extend(former_owners::still_applied(desired, &observed.live, found));
+    let other_user = process_user::refusal(desired, &observed.live, found);
+    all.extend(other_user.map(|refusal| blocked(refusal).about("pod.run_as_user")));
+    all.extend(former_owners::still_applied(desired, observed, found));
     all.extend(
         against_surroundings(&desired.names.namespace, &observed.live.former).into_iter().map(blocked),
     );

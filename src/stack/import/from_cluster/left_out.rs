@@ -2,9 +2,10 @@
 
 use serde_json::Value;
 
+use crate::stack::draft::Options;
 use crate::value::{
     object::{items, other_containers},
-    options::{log_folder, runs_etcd_directly, separate_log, sources_elsewhere},
+    options::{log_folder, runs_etcd_directly, separate_log, sources_elsewhere, variable_name},
 };
 
 /// Fields of a pod that are carried over, or that make no difference to a member. Any other is
@@ -54,6 +55,47 @@ pub fn unseen(etcd: &Value) -> Vec<String> {
     .collect()
 }
 
+/// Variables of the scripts in Bitnami's image. They start with `ETCD_`, but are not options of etcd.
+const SCRIPT_SETTINGS: [&str; 18] = [
+    "base-dir",
+    "bin-dir",
+    "cluster-domain",
+    "conf-dir",
+    "conf-file",
+    "daemon-group",
+    "daemon-user",
+    "default-conf-dir",
+    "disable-prestop",
+    "disable-store-member-id",
+    "init-snapshot-filename",
+    "init-snapshots-dir",
+    "new-members-env-file",
+    "on-k8s",
+    "snapshot-history-limit",
+    "snapshots-dir",
+    "tmp-dir",
+    "volume-dir",
+];
+
+/// Features of those scripts that the adoption ends, each with its replacement.
+const SCRIPT_FEATURES: [(&str, &str); 2] = [
+    ("disaster-recovery", "members no longer restore a snapshot by themselves; see `[backup]`"),
+    ("start-from-snapshot", "to start from a snapshot, use `apply --restore SNAPSHOT`"),
+];
+
+/// Removes the variables of Bitnami's scripts from the options. Returns a line for each feature that was switched on.
+pub fn take_script_settings(options: &mut Options) -> Vec<String> {
+    options.retain(|name, _| !SCRIPT_SETTINGS.contains(&name.as_str()));
+    let mut lost = Vec::new();
+    for (name, replacement) in SCRIPT_FEATURES {
+        let Some((value, _)) = options.remove(name) else { continue };
+        if !["no", "false", "0"].contains(&value.to_lowercase().as_str()) {
+            lost.push(format!("{}: {replacement}", variable_name(name)));
+        }
+    }
+    lost
+}
+
 /// An option whose value must not get into the file.
 pub fn from_a_secret(name: String) -> String {
     format!("--{name}: its value comes from a Secret; unless it is secret, copy it here")
@@ -64,4 +106,23 @@ pub fn log_elsewhere(etcd: &Value, claim: Option<&str>) -> Vec<String> {
     let why = "--wal-dir: the cluster cannot be adopted while its write-ahead log is on another volume";
     let is_kept = claim.and_then(|claim| log_folder(etcd, claim)).is_some();
     separate_log(etcd).filter(|_| !is_kept).map(|_| why.to_owned()).into_iter().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn variables_of_the_start_script_are_only_listed_if_a_feature_is_lost() {
+        let given =
+            [("on-k8s", "yes"), ("disaster-recovery", "yes"), ("start-from-snapshot", "no"), ("cors", "*")];
+        let mut options: Options =
+            given.map(|(name, value)| (name.to_owned(), (value.to_owned(), String::new()))).into();
+        let lost = take_script_settings(&mut options);
+        assert!(
+            matches!(lost.as_slice(), [only] if only.starts_with("ETCD_DISASTER_RECOVERY: ")),
+            "{lost:?}"
+        );
+        assert_eq!(Vec::from_iter(options.keys()), ["cors"]);
+    }
 }

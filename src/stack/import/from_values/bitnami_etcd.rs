@@ -4,7 +4,7 @@ mod carry;
 
 use carry::{
     access, annotations, defragment, domain, ids, memory, metrics_port, network, options, placement,
-    pull_secrets, snapshots, storage, version,
+    pull_secrets, service_account, snapshots, storage, version,
 };
 
 use super::{
@@ -43,7 +43,6 @@ pub const CHART: Chart = Chart {
         ("priorityClassName", "placement.priority_class", same),
         ("topologySpreadConstraints", "placement.topology_spread", same),
         ("podLabels", "pod.labels", same),
-        ("serviceAccount.name", "pod.service_account", same),
         ("terminationGracePeriodSeconds", "pod.termination_grace", seconds),
         ("extraVolumes", "pod.extra_volumes", same),
         ("extraVolumeMounts", "pod.extra_volume_mounts", same),
@@ -55,7 +54,7 @@ pub const CHART: Chart = Chart {
         ("metrics.prometheusRule.enabled", "monitoring.rules", same),
         ("metrics.prometheusRule.additionalLabels", "monitoring.labels", same),
     ],
-    others: &[version, domain, pull_secrets, memory, storage, access, peers, placement, ids, options, metrics_port, annotations, network, defragment, snapshots],
+    others: &[version, domain, pull_secrets, memory, storage, access, peers, placement, ids, service_account, options, metrics_port, annotations, network, defragment, snapshots],
     no_place: &[
         (&["auth.rbac", "usePasswordFiles", "auth.existingSecret"], "clients have a certificate instead of a password"),
         (&["auth.token"], "clients have a certificate, and need no token"),
@@ -63,7 +62,8 @@ pub const CHART: Chart = Chart {
         (&["containerPorts"], "members listen on the port of the Service"),
         (&["containerSecurityContext", "podSecurityContext", "securityContext"], "members always run without privileges"),
         (&["disasterRecovery"], "see `[backup]`; you create its PVC yourself"),
-        (&["extraDeploy", "serviceAccount"], "create these objects yourself"),
+        (&["extraDeploy"], "create these objects yourself"),
+        (&["serviceAccount"], "a stack does not manage a ServiceAccount; set this on your own"),
         (&["extraEnvVarsCM"], "write its variables under `[etcd.extra_env]`"),
         (&["extraEnvVarsSecret"], "a stack file holds no secrets; mount it with `pod.extra_volumes`"),
         (&["global.imageRegistry", "image"], "members run etcd's own image; set `image.repository` to a mirror"),
@@ -138,7 +138,7 @@ pub const CHART: Chart = Chart {
         "service.peerPort",
         "startFromSnapshot",
     ],
-    // Those of 12.0.
+    default_label: "assumed, as the default of chart 12.0",
     defaults: "
         replicaCount: 1
         clusterDomain: cluster.local
@@ -184,6 +184,7 @@ pub const CHART: Chart = Chart {
           repository: bitnami/etcd
           tag: 3.6.4-debian-12-r3
           pullPolicy: IfNotPresent
+          pullSecrets: []
           debug: false
         initialClusterToken: etcd-cluster-k8s
         persistence: { enabled: true, size: 8Gi, accessModes: [ReadWriteOnce] }
@@ -212,7 +213,7 @@ pub const CHART: Chart = Chart {
           externalTrafficPolicy: Cluster
           sessionAffinity: None
           ports: { client: 2379, peer: 2380, metrics: 9090 }
-        serviceAccount: { create: true }
+        serviceAccount: { create: true, name: '' }
         updateStrategy: { type: RollingUpdate }
         usePasswordFiles: true
     ",

@@ -34,6 +34,7 @@ pub const CHART: Chart = Chart {
     renamed: &[],
     retired: &[],
     marks: &["service.serverPort", "tls.certValidityDuration"],
+    default_label: "the chart's default",
     defaults: "
         replicaCount: 3
         baseDomain: '*.io'

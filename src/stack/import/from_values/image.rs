@@ -34,7 +34,13 @@ pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2
         values.set("image.repository", repository, from[0], &format!("it needs the tag v{version}"));
     }
     if !tag.is_empty() {
-        let note = if tag.contains(&version) { String::new() } else { format!("it was {tag}") };
+        let note = if tag.contains(&version) {
+            String::new()
+        } else if values.is_defaulted(from[1]) {
+            format!("that default is {tag}")
+        } else {
+            format!("it was {tag}")
+        };
         values.set("cluster.version", version, from[1], &note);
     }
 }

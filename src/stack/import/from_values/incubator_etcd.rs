@@ -52,6 +52,7 @@ pub const CHART: Chart = Chart {
     ],
     retired: &[],
     marks: &["peerPort", "PeerPort", "memoryMode", "auth.peer", "auth.client.secureTransport"],
+    default_label: "the chart's default",
     defaults: "
         replicas: 3
         clientPort: 2379

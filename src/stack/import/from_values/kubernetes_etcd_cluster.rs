@@ -27,6 +27,7 @@ pub const CHART: Chart = Chart {
     retired: &[],
     marks: &["cron.defragschedule", "storage.datasize", "args.quota-backend-bytes"],
     // It has none: each of its files is complete.
+    default_label: "the chart's default",
     defaults: "{ preamble: '', image: '', affinity_key: '', affinity_selector: '', args: {} }",
 };
 

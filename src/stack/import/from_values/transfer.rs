@@ -26,6 +26,7 @@ pub struct Transfer {
     options: Options,
     given: Values,
     defaults: Values,
+    default_label: &'static str,
     /// The paths that were not given, so that their default was taken.
     defaulted: BTreeSet<String>,
     /// The values that were given under an older path: that path, and the newest one.
@@ -62,6 +63,7 @@ impl Transfer {
             options: Options::new(),
             given,
             defaults: chart.default_values(),
+            default_label: chart.default_label,
             defaulted: BTreeSet::new(),
             renamed: Vec::new(),
         };
@@ -112,6 +114,19 @@ impl Transfer {
     /// Whether a value was given, and is still there.
     pub fn is_given(&self, path: &str) -> bool {
         self.given.get(path).is_some()
+    }
+
+    /// Returns the paths below `table` that were given, but that the chart's known defaults do not have.
+    pub fn unknown_below(&self, table: &str) -> Vec<String> {
+        let known = self.defaults.paths();
+        let mut paths = self.given.paths();
+        paths.retain(|path| is_within(path, table) && self.is_given(path) && !known.contains(path));
+        paths
+    }
+
+    /// Returns true if a value was not given, so that the chart's default was taken.
+    pub fn is_defaulted(&self, path: &str) -> bool {
+        self.defaulted.contains(path)
     }
 
     /// Whether a value was given as `null` or as an empty string.
@@ -184,7 +199,7 @@ impl Transfer {
                 self.leave(from, &why);
             }
             None => {
-                let notes = [if is_defaulted { "the chart's default" } else { "" }, note];
+                let notes = [if is_defaulted { self.default_label } else { "" }, note];
                 let note = notes.into_iter().filter(|note| !note.is_empty()).collect::<Vec<_>>().join("; ");
                 let older = self.renamed.iter().filter(|(_, newer)| is_within(newer, from));
                 let older: Vec<&str> = older.map(|(older, _)| *older).collect();
@@ -220,6 +235,13 @@ impl Transfer {
 
     /// Returns the stack file. Values that nobody took are listed.
     pub fn finish(mut self, chart: &Chart, has_parent: bool) -> Result<String, String> {
+        // The members ran with etcd's default quota. A larger one, derived from the volume, may not fit their limit.
+        let limits = self.draft.get("resources", "limits");
+        if limits.is_some_and(|row| row.value.contains("memory") && !row.value.contains("\"none\"")) {
+            let default =
+                ("2147483648".to_owned(), "etcd's default, kept because of the memory limit".to_owned());
+            self.options.entry("quota-backend-bytes".to_owned()).or_insert(default);
+        }
         self.draft.add("etcd", etcd_rows(&mut self.options));
         let (extra, left) = other_options(std::mem::take(&mut self.options), self.version);
         self.draft.add("etcd.extra_args", extra);

@@ -12,14 +12,14 @@ use serde_json::json;
 use super::theirs;
 use crate::harness::worlds::{World, reasons, titles};
 
-fn parent(is_current: bool) -> HelmRelease {
+pub fn parent(is_current: bool) -> HelmRelease {
     let objects = ["Secret/root", "StatefulSet/orders"].map(str::to_owned).into();
     let part = PartOfRelease { objects, is_current, switch: Some("kv.enabled".into()), ..Default::default() };
     let runs = ["Deployment/web".to_owned()].into();
     HelmRelease { name: "shop".into(), namespace: "etcd-orders".into(), runs, part: Some(part) }
 }
 
-fn owned_by(label: Option<&str>, git_ops: Option<GitOps>, release: Option<HelmRelease>) -> World {
+pub fn owned_by(label: Option<&str>, git_ops: Option<GitOps>, release: Option<HelmRelease>) -> World {
     let mut world = theirs();
     let set = world.desired.names.stateful_set();
     label.into_iter().for_each(|label| world.body(&set)["metadata"]["labels"][label] = json!("shop"));
@@ -39,7 +39,7 @@ fn kept(mut world: World) -> World {
 }
 
 /// The steps and commands that the plan asks people for.
-fn told(world: &World) -> String {
+pub fn told(world: &World) -> String {
     let plan = world.plan();
     plan.blocked.iter().flat_map(|stop| &stop.facts).map(|fact| format!("{}\n", fact.text)).collect()
 }
@@ -49,7 +49,7 @@ fn etcd_is_taken_out_of_a_larger_release_before_any_object_changes() {
     let plan = owned_by(None, None, Some(parent(true))).plan();
     assert_eq!(reasons(&plan), []);
     assert!(titles(&plan)[2].starts_with("take Secret/root, StatefulSet/orders out of every revision"));
-    let upgrade = "`helm --namespace etcd-orders upgrade shop CHART --reuse-values --set kv.enabled=false`";
+    let upgrade = "until you switch etcd off (with `kv.enabled`)";
     assert!(plan.warnings.concat().contains(upgrade), "{:?}", plan.warnings);
 }
 
@@ -89,7 +89,7 @@ fn the_manifest_says_whether_a_helm_release_of_flux_has_let_go() {
         owned_by(Some("helm.toolkit.fluxcd.io/name"), Some(GitOps::Applies("git/shop".into())), Some(release))
     };
     assert_eq!(reasons(&kept(with(parent(false))).plan()), []);
-    assert!(told(&with(parent(true))).contains("`kv.enabled: false`"));
+    assert!(told(&with(parent(true))).contains("`kv.enabled`"));
     let alone = HelmRelease { part: None, runs: Default::default(), ..parent(true) };
     let jobs = ["CronJob/snapshots".to_owned()].into();
     let with_jobs = HelmRelease {

@@ -19,7 +19,7 @@ pub fn types_the_steps(place: &Place, adoption: &Adoption<'_>) {
     }
 }
 
-fn commit(repository: &Path) {
+pub fn commit(repository: &Path) {
     let script =
         "git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm etcd";
     run(Command::new("sh").args(["-c", script]).current_dir(repository)).expect(0);

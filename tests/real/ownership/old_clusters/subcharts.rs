@@ -3,10 +3,7 @@
 use std::fs;
 
 use super::printed::{ALONE, Adoption, place, plain, serves};
-use crate::harness::{
-    kubernetes::{Place, says, wait_until},
-    typing::quoted,
-};
+use crate::harness::kubernetes::{Place, says, wait_until};
 
 const PASSWORD: &str = "valueFrom: { secretKeyRef: { name: kv-root, key: password } }";
 
@@ -65,10 +62,20 @@ pub fn parent(place: &Place, etcd: &[(&str, &str)]) -> String {
 
 /// A new pod of the parent's program writes a key.
 #[track_caller]
-fn the_parent_reaches_etcd(place: &Place) {
+pub fn the_parent_reaches_etcd(place: &Place) {
     place.kubectl(&["delete", "pod", "-l", "app=web"]).expect(0);
     let put = ["exec", "deployment/web", "--", "etcdctl", "put", "order", "new"];
     wait_until("the parent writes", 60, || place.kubectl(&put).code == 0);
+}
+
+pub fn enable_auth(place: &Place) {
+    for command in [
+        &["user", "add", "root:open-sesame"][..],
+        &["user", "grant-role", "root", "root"],
+        &["auth", "enable"],
+    ] {
+        place.etcdctl(command).expect(0);
+    }
 }
 
 fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) {
@@ -83,13 +90,7 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
     helm(&format!("install shop {chart}")).expect(0);
     helm(&format!("upgrade shop {chart} --set color=green")).expect(0);
     serves(&place, members);
-    for command in [
-        &["user", "add", "root:open-sesame"][..],
-        &["user", "grant-role", "root", "root"],
-        &["auth", "enable"],
-    ] {
-        place.etcdctl(command).expect(0);
-    }
+    enable_auth(&place);
 
     let adoption = Adoption::begin(&place);
     let plan = adoption.apply();
@@ -100,8 +101,7 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
     adoption.load.lap("etcd is adopted out of its parent");
 
     says(&helm(&format!("upgrade shop {chart} --reuse-values")).expect(1), &["cannot be imported"]);
-    let upgrade = quoted(&plan.stdout, "helm --namespace").remove(0).replace("CHART", &chart);
-    place.types(&format!("HELM_DRIVER={driver} {upgrade}")).expect(0);
+    helm(&format!("upgrade shop {chart} --reuse-values --set store.enabled=false")).expect(0);
     the_parent_reaches_etcd(&place);
     helm("rollback shop 1").expect(0);
     assert_eq!(place.get("deployment", "web")["metadata"]["annotations"]["color"], "red");

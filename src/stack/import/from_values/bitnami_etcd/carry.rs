@@ -12,6 +12,13 @@ use crate::stack::import::from_values::{
 
 /// Its image starts etcd by a script, so members can't run it. They get the same version.
 pub fn version(values: &mut Transfer) {
+    let unknown = values.unknown_below("image");
+    if !values.is_given("image.tag") && !unknown.is_empty() {
+        values.notes.push(format!(
+            "The values have no `image.tag`, and no version was read from {}. Set `cluster.version` to the version that you run.",
+            unknown.join(", ")
+        ));
+    }
     let tag = values.take("image.tag").map(|tag| text(&tag)).unwrap_or_default();
     image::choose(values, "", &tag, ["", "image.tag"]);
 }
@@ -55,6 +62,7 @@ pub fn defragment(values: &mut Transfer) {
 pub fn memory(values: &mut Transfer) {
     let has_amounts = ["requests", "limits"].iter().any(|key| values.draft.get("resources", key).is_some());
     match values.take("resourcesPreset").filter(|preset| !has_amounts && preset != "none") {
+        Some(_) if values.is_defaulted("resourcesPreset") => {}
         Some(_) => {
             values.leave("resourcesPreset", "a stack sets its own limit for memory; see `[resources]`")
         }
@@ -101,6 +109,16 @@ pub fn ids(values: &mut Transfer) {
                 &format!("switched off, but a stack sets `{key}` unless `pod.platform_ids` is true"),
             );
         }
+    }
+}
+
+/// Carries over the name of the ServiceAccount, which the chart may have created.
+pub fn service_account(values: &mut Transfer) {
+    let is_created_by_chart = values.take_switch("serviceAccount.create");
+    let note =
+        if is_created_by_chart { "create it yourself; unlike the chart, a stack does not" } else { "" };
+    if let Some(name) = values.take("serviceAccount.name") {
+        values.set("pod.service_account", name, "serviceAccount.name", note);
     }
 }
 

@@ -1,0 +1,92 @@
+//! Binds a Job of the Helm chart to the plan in `tool.expect`.
+//!
+//! Each upgrade starts two Jobs with the same digest, and a later sync repeats them. Only the first one finds the
+//! approved plan. The others wait for it, and succeed if nothing is left to do.
+
+use std::time::{Duration, Instant};
+
+use jiff::Timestamp;
+
+use crate::{
+    cli::{
+        arguments::{Apply, Global},
+        commands::apply::apply_loaded,
+        exit::Exit,
+        terminal::output::Output,
+    },
+    clients::kubernetes::Error,
+    engine::{handle::Handle, observe::Planned, stack_file::StackFile},
+    plan::Intent,
+};
+
+/// Runs `apply`. Unlike on the command line, `--expect` also accepts any empty plan.
+pub async fn apply(
+    loaded: &StackFile,
+    arguments: &mut Apply,
+    cluster: &Handle,
+    global: &Global,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    let Some(approved) = arguments.how.expect.clone() else {
+        return apply_loaded(loaded.clone(), None, arguments, global, output).await;
+    };
+    let deadline = Instant::now() + arguments.how.lock_timeout;
+    let mut refused = None;
+    loop {
+        let idle =
+            wait_until_idle(cluster, loaded, deadline).await.map_err(|error| output.cluster_error(&error))?;
+        let Some(idle) = idle else {
+            output.error(
+                "another run still holds the lock",
+                Some("nothing was changed; upgrade again when it has finished"),
+            );
+            return Err(Exit::Locked);
+        };
+        // A mismatch is only final if no other run has caused it.
+        if refused.as_ref() == Some(&idle) || Instant::now() >= deadline && refused.is_some() {
+            return Err(Exit::Mismatch);
+        }
+        arguments.how.expect = Some(idle.empty_plan.clone().unwrap_or_else(|| approved.clone()));
+        let result = apply_loaded(loaded.clone(), None, arguments, global, output).await;
+        arguments.how.expect = Some(approved.clone());
+        if result != Err(Exit::Mismatch) {
+            return result;
+        }
+        refused = Some(idle);
+    }
+}
+
+/// What a Job finds once no other run holds the lock.
+#[derive(PartialEq)]
+struct Idle {
+    /// The plan's digest, if the plan is empty and so needs no approval.
+    empty_plan: Option<String>,
+    /// The start and end of the latest run, which show whether another Job has run in the meantime.
+    last_run: Option<(Timestamp, Option<Timestamp>)>,
+}
+
+/// Waits until no other run holds the lock. Returns `None` if one still does at `deadline`.
+async fn wait_until_idle(
+    cluster: &Handle,
+    loaded: &StackFile,
+    deadline: Instant,
+) -> Result<Option<Idle>, Error> {
+    let mut was_locked = false;
+    loop {
+        let Planned { plan, observed, .. } = cluster.plan(loaded, &Intent::default()).await?;
+        let is_locked = observed.live.lease.found().is_some_and(|holder| holder.holds_at(cluster.now()));
+        if is_locked && Instant::now() >= deadline {
+            return Ok(None);
+        }
+        // The plan that first finds the lock free may have read the objects just before the run finished.
+        if !is_locked && !was_locked {
+            let run = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+            return Ok(Some(Idle {
+                empty_plan: if plan.is_empty() { plan.digest.map(|digest| digest.0) } else { None },
+                last_run: run.map(|run| (run.started_at, run.finished_at)),
+            }));
+        }
+        was_locked = is_locked;
+        tokio::time::sleep(Duration::from_secs(2)).await;
+    }
+}

@@ -1,0 +1,89 @@
+//! Undoes the first steps of an adoption when the stack is released, so that its chart can manage the cluster again.
+//!
+//! Before it restarts any member, an adoption changes the peer URLs and disarms the `preStop` hooks. The release
+//! restores the peer URLs. It only prints the commands that re-arm the hooks, because the chart may restart every
+//! pod when it takes the cluster back, and an armed hook would then remove its member.
+
+use crate::{
+    desired::{Desired, Names},
+    plan::{Action, Plan, Step},
+    value::{certificate::Side, member::same_address, shell::quoted},
+    world::{
+        observed::{Live, Observed, Pod},
+        roster::{Known, Roster},
+    },
+};
+
+/// Returns true if any member still runs in a pod that another tool created.
+pub fn has_foreign_pods(live: &Live) -> bool {
+    live.pods.found().into_iter().flatten().any(|pod| pod.foreign.is_some())
+}
+
+/// Adds the step that restores the peer URLs, and the warnings about what is left for the user to do.
+pub fn undo(plan: &mut Plan, desired: &Desired, observed: &Observed) {
+    let names = &desired.names;
+    let roster = Roster::of(names, observed);
+    // Old and new pods need both peer URLs to reach each other.
+    if let Some(pod) = roster.members().filter_map(|member| member.pod).find(|pod| pod.foreign.is_none()) {
+        plan.warnings.push(format!(
+            "the adoption has already restarted {}, so the previous chart cannot manage this cluster again, and the \
+             peer URLs stay as they are",
+            pod.name
+        ));
+        return;
+    }
+    let is_pod_missing = roster.members().any(|member| member.listed.is_some() && member.pod.is_none());
+    if roster.has_quorum() && !is_pod_missing {
+        let actions = Vec::from_iter(roster.members().filter_map(|member| restore_peer_urls(names, member)));
+        if !actions.is_empty() {
+            plan.steps.push(Step::new("restore the peer URLs that the adoption changed", actions));
+        }
+    } else {
+        plan.warnings.push(
+            "the peer URLs that the adoption may have changed are not restored, because that needs a quorum and a pod \
+             for every member. To return the cluster to its chart, release it once the members are back"
+                .to_owned(),
+        );
+    }
+    let commands = Vec::from_iter(roster.members().filter_map(|member| rearm_command(names, member)));
+    if !commands.is_empty() {
+        plan.warnings.push(format!(
+            "the `preStop` hooks stay disarmed. An armed hook removes its member when the pod stops, so first upgrade \
+             the chart and wait until it has finished restarting the members. Only then, re-arm the hooks:\n{}",
+            commands.join("\n")
+        ));
+    }
+}
+
+fn restore_peer_urls(names: &Names, member: &Known<'_>) -> Option<Action> {
+    let listed = &member.listed?.peer_urls;
+    let our_urls = names.both_peer_urls(member.ordinal);
+    let peer_urls = original_peer_urls(member.pod?, &our_urls);
+    let was_changed = listed.iter().all(|url| our_urls.contains(url)) && *listed != peer_urls;
+    was_changed.then(|| Action::SetPeerUrls { name: member.name.clone(), peer_urls })
+}
+
+/// Returns the peer URLs that the pod advertises, by which a chart's scripts look up their member.
+///
+/// An advertised `localhost` or IP address may never have worked. In that case, and if the URLs could not be read, the
+/// member keeps its pod's address, with the scheme on which the pod listens.
+fn original_peer_urls(pod: &Pod, [plain, tls]: &[String; 2]) -> Vec<String> {
+    let own = if pod.plain.contains(&Side::Peer) { plain } else { tls };
+    let is_equivalent =
+        |url: &str| same_address(url, own) && url.starts_with("https:") == own.starts_with("https:");
+    match pod.foreign.as_ref().and_then(|foreign| foreign.peer_urls.as_deref()) {
+        Some(urls) if urls.split(',').all(is_equivalent) => urls.split(',').map(str::to_owned).collect(),
+        _ => vec![own.clone()],
+    }
+}
+
+fn rearm_command(names: &Names, member: &Known<'_>) -> Option<String> {
+    let hook = member.pod?.stop_hook.as_ref()?;
+    Some(format!(
+        "`kubectl --namespace {} exec {} --container {} -- sh -c {}`",
+        names.namespace,
+        member.name,
+        quoted(&hook.container),
+        quoted(&hook.needs?.rearm_script(member.listed?.id))
+    ))
+}

@@ -1,0 +1,198 @@
+//! Explains how to switch the etcd subchart off without cutting off the application.
+//!
+//! A parent chart usually derives etcd's address from the subchart. Without the subchart, it renders a placeholder
+//! or a broken address, and reports no error. So the same change must also configure an external etcd, and each
+//! chart has its own values for that.
+
+use std::ops::RangeInclusive;
+
+use serde_json::{Value, json};
+
+use crate::{
+    desired::Desired,
+    value::{
+        certificate::Side,
+        shell::{backquoted, inert, quoted},
+    },
+    world::observed::{HelmRelease, Members, Observed},
+};
+
+/// The values that point one chart's application at an external etcd.
+struct KnownChart {
+    name: &'static str,
+    /// The major and minor versions that were rendered with these values.
+    checked: RangeInclusive<(u32, u32)>,
+    always: &'static [(&'static str, Setting)],
+    with_password: &'static [(&'static str, Setting)],
+    without_password: &'static [(&'static str, Setting)],
+}
+
+#[derive(Clone, Copy)]
+enum Setting {
+    Switch(bool),
+    Text(&'static str),
+    /// A list with the Service's URL.
+    Urls,
+    /// A list with the Service's `HOST:PORT`.
+    Endpoints,
+    /// The name of the Secret with the password of `root`.
+    PasswordSecret,
+    /// The key of the password in that Secret.
+    PasswordKey,
+}
+
+static KNOWN_CHARTS: [KnownChart; 2] = [
+    KnownChart {
+        name: "apisix",
+        checked: (2, 6)..=(2, 14),
+        always: &[("etcd.enabled", Setting::Switch(false)), ("externalEtcd.host", Setting::Urls)],
+        with_password: &[
+            ("externalEtcd.user", Setting::Text("root")),
+            ("externalEtcd.existingSecret", Setting::PasswordSecret),
+            ("externalEtcd.secretPasswordKey", Setting::PasswordKey),
+        ],
+        // The default is `root`, and etcd rejects a login while authentication is disabled.
+        without_password: &[("externalEtcd.user", Setting::Text(""))],
+    },
+    KnownChart {
+        name: "milvus",
+        checked: (4, 0)..=(5, 0),
+        always: &[
+            ("etcd.enabled", Setting::Switch(false)),
+            ("externalEtcd.enabled", Setting::Switch(true)),
+            ("externalEtcd.endpoints", Setting::Endpoints),
+        ],
+        // Milvus reads a password from `extraConfigFiles`, with or without the subchart.
+        with_password: &[],
+        without_password: &[],
+    },
+];
+
+/// The complete values for the parent chart of one cluster.
+struct ParentValues<'a> {
+    chart: &'static str,
+    version: &'a str,
+    values: Vec<(&'static str, Value)>,
+}
+
+impl<'a> ParentValues<'a> {
+    /// Returns `None` unless the chart and its version are known, and so is the way in which clients connect.
+    fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
+        let (chart, version) =
+            observed.live.former.found()?.charts.iter().find_map(|chart| known_chart(chart))?;
+        // With TLS, the address would also have to match the members' certificate.
+        if observed.live.pods.found()?.iter().any(|pod| !pod.plain.contains(&Side::Client)) {
+            return None;
+        }
+        let Members::Read(reading) = &observed.members else { return None };
+        let login = if reading.auth.found()?.enabled { chart.with_password } else { chart.without_password };
+        let address = address(desired, observed);
+        let mut values = Vec::new();
+        for (key, setting) in chart.always.iter().chain(login) {
+            let value = match setting {
+                Setting::Switch(is_on) => json!(is_on),
+                Setting::Text(text) => json!(text),
+                Setting::Urls => json!([format!("http://{address}")]),
+                Setting::Endpoints => json!([address]),
+                Setting::PasswordSecret => json!(desired.names.root_password()?.0.name),
+                Setting::PasswordKey => json!(desired.names.root_password()?.1),
+            };
+            values.push((*key, value));
+        }
+        Some(ParentValues { chart: chart.name, version, values })
+    }
+
+    /// Formats the values as one line of JSON, which is also a valid values file.
+    fn document(&self) -> String {
+        let mut document = json!({});
+        for (key, value) in &self.values {
+            *key.split('.').fold(&mut document, |table, name| &mut table[name]) = value.clone();
+        }
+        inert(&document.to_string())
+    }
+
+    fn helm_flags(&self) -> String {
+        let flag = |(key, value): &(&str, Value)| format!("--set-json {}", quoted(&format!("{key}={value}")));
+        Vec::from_iter(self.values.iter().map(flag)).join(" ")
+    }
+}
+
+/// Looks up a chart such as `apisix-2.14.0`, and also returns its version.
+fn known_chart(name_and_version: &str) -> Option<(&'static KnownChart, &str)> {
+    KNOWN_CHARTS.iter().find_map(|chart| {
+        let version = name_and_version.strip_prefix(chart.name)?.strip_prefix('-')?;
+        let mut numbers = version.split('.').map(|number| number.parse::<u32>().ok());
+        let major = numbers.next()??;
+        let minor = numbers.next()??;
+        chart.checked.contains(&(major, minor)).then_some((chart, version))
+    })
+}
+
+/// Returns the `HOST:PORT` of a Service that exists both before and after the adoption.
+fn address(desired: &Desired, observed: &Observed) -> String {
+    let names = &desired.names;
+    let has_client_service = observed.live.object(&names.client_service()).is_some();
+    let service = if has_client_service { names.client_service() } else { names.peer_service() };
+    format!("{}.{}.svc:{}", service.name, names.namespace, names.ports.client)
+}
+
+/// Explains how to upgrade a Helm release after the adoption. `switch` is the value that disables the subchart.
+pub fn with_helm(
+    desired: &Desired,
+    observed: &Observed,
+    release: &HelmRelease,
+    switch: Option<&str>,
+) -> String {
+    let helm = format!("helm --namespace {}", quoted(&release.namespace));
+    let name = quoted(&release.name);
+    let rule = format!(
+        "after the adoption, Helm refuses to upgrade release {} until you switch etcd off",
+        backquoted(&release.name)
+    );
+    match ParentValues::of(desired, observed) {
+        Some(parent) => format!(
+            "{rule}. This command does that, and keeps the application connected (replace CHART): `{helm} upgrade \
+             {name} CHART --version {} --reuse-values {}`\n\
+             For later upgrades, merge the same values into your values file: {}",
+            quoted(parent.version),
+            parent.helm_flags(),
+            parent.document()
+        ),
+        None => format!(
+            "{rule}{}. {} Before you upgrade, compare the application's settings in `{helm} get manifest {name}` with \
+             those in `{helm} template {name} CHART --values NEW-VALUES`",
+            switch_in_brackets(switch),
+            address_warning(desired, observed)
+        ),
+    }
+}
+
+/// Describes the commit that makes Argo CD or Flux stop applying etcd.
+pub fn with_git_ops(desired: &Desired, observed: &Observed, switch: Option<&str>) -> String {
+    match ParentValues::of(desired, observed) {
+        Some(parent) => format!(
+            "switch etcd off and give the application its address, in one commit. Merge this into the values of chart \
+             {0} (under the key `{0}`, if your own chart wraps it): {1}",
+            parent.chart,
+            parent.document()
+        ),
+        None => format!(
+            "remove etcd from Git, or switch it off in the chart's values{}. {} Before you commit, render the chart with \
+             the old and the new values, and compare the application's settings: `helm template RELEASE CHART --values VALUES`",
+            switch_in_brackets(switch),
+            address_warning(desired, observed)
+        ),
+    }
+}
+
+fn switch_in_brackets(switch: Option<&str>) -> String {
+    switch.map(|key| format!(" (with {})", backquoted(key))).unwrap_or_default()
+}
+
+fn address_warning(desired: &Desired, observed: &Observed) -> String {
+    format!(
+        "On its own, that usually gives the chart's application a wrong address, without an error. In the same change, \
+         set the application's external etcd to {}, with the credentials that it uses today.",
+        address(desired, observed)
+    )
+}

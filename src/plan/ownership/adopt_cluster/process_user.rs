@@ -1,0 +1,74 @@
+//! Checks whether an adoption changes the user that etcd runs as.
+//!
+//! Only the data directory's owner can read it. Kubernetes grants access to a new user through `fsGroup`, but
+//! `hostPath` and NFS volumes ignore that setting, so a member on such a volume would not start again.
+
+use super::theirs;
+use crate::{
+    desired::Desired,
+    plan::model::given::Given,
+    value::{object::Object, options::Refusal},
+    world::observed::Live,
+};
+
+/// Returns the user that etcd runs as, or `None` if neither its process nor its pod template shows that.
+fn current_user(live: &Live, set: &Object) -> Option<i64> {
+    let set = live.as_started(set);
+    let mut places = set.etcd().into_iter().chain([&set.body["spec"]["template"]["spec"]]);
+    places.find_map(|place| place["securityContext"]["runAsUser"].as_i64())
+}
+
+/// Describes the change of user. Returns `None` if the user stays the same, or if the platform chooses it.
+fn describe_change(desired: &Desired, live: &Live, set: &Object) -> Option<String> {
+    let wanted = desired.stack.pod.run_as_user;
+    match current_user(live, set) {
+        _ if desired.stack.pod.platform_ids => None,
+        Some(current) if current == wanted => None,
+        Some(0) => Some(format!("etcd runs as root, and will run as user {wanted}")),
+        Some(current) => Some(format!("etcd runs as user {current}, and will run as user {wanted}")),
+        None => Some(format!("etcd will run as user {wanted}, and its current user could not be read")),
+    }
+}
+
+fn how_to_keep_user(live: &Live, set: &Object) -> String {
+    match current_user(live, set) {
+        Some(user) => format!("set `run_as_user = {user}` under `[pod]`"),
+        None => "set `pod.run_as_user` to the owner of the data directory".to_owned(),
+    }
+}
+
+/// Warns that the adoption changes the user.
+pub fn warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
+    let live = &observed.live;
+    let set = theirs(desired, live, &intended.adopt)?;
+    let change = describe_change(desired, live, set)?;
+    // Root can read any data, and members without PVCs start on empty volumes.
+    if desired.stack.pod.run_as_user == 0 || set.claim_template().is_none() {
+        return Some(change);
+    }
+    Some(format!(
+        "{change}. If the volumes ignore `fsGroup`, as hostPath and NFS volumes do, a new user cannot read the data. \
+         To keep the user, {}",
+        how_to_keep_user(live, set)
+    ))
+}
+
+/// Refuses to change the user on a volume that is known to ignore `fsGroup`, unless the stack file chooses the user.
+pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> {
+    if desired.stack.pod.is_user_explicit {
+        return None;
+    }
+    let change = describe_change(desired, live, set)?;
+    let ignoring = &live.former.found()?.pvcs_without_fs_group;
+    let pvc = live.claims.found()?.iter().find(|pvc| ignoring.contains(&pvc.name))?;
+    Some(Refusal {
+        why: format!(
+            "{change}. PVC `{}` is on a hostPath or NFS volume, which ignores `fsGroup`, so a new user could not read the data",
+            pvc.name
+        ),
+        help: format!(
+            "{}. To use another user, give that user access to the data on each volume, and set the key to that user",
+            how_to_keep_user(live, set)
+        ),
+    })
+}

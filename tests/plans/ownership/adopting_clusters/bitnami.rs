@@ -1,0 +1,164 @@
+//! Leaving Bitnami's chart: the parent's values, the members' user, the NetworkPolicy, and going back.
+
+use etcdctl_stack::{
+    plan::{Action, Intent, Plan, settle},
+    value::{access::Auth, options::Started},
+    world::observed::{ForeignPod, Former, GitOps, Lookup, Needs, journal::Ending},
+};
+use serde_json::json;
+
+use super::{
+    INHERITED,
+    former_owners::{owned_by, parent, told},
+    hook, interrupted, theirs,
+};
+use crate::harness::worlds::{World, reasons, stack};
+
+fn former(world: &mut World) -> &mut Former {
+    let Lookup::Found(former) = &mut world.live.former else { panic!("the former owner was not read") };
+    former
+}
+
+fn subchart_of(chart: &str, mut world: World) -> World {
+    former(&mut world).charts = [chart.to_owned()].into();
+    world.reading().auth = Lookup::Found(Auth::default());
+    world
+}
+
+fn helm_release_of(chart: &str) -> World {
+    subchart_of(chart, owned_by(None, None, Some(parent(true))))
+}
+
+#[test]
+fn helm_argo_cd_and_flux_get_the_same_values_for_a_known_parent() {
+    for (chart, external) in [
+        ("apisix-2.14.0", r#"{"host":["http://orders.etcd-orders.svc:2379"],"user":""}"#),
+        ("milvus-5.0.19", r#"{"enabled":true,"endpoints":["orders.etcd-orders.svc:2379"]}"#),
+    ] {
+        let values = format!(r#"{{"etcd":{{"enabled":false}},"externalEtcd":{external}}}"#);
+        let warnings = helm_release_of(chart).plan().warnings.concat();
+        assert!(warnings.contains(&values) && warnings.contains("upgrade shop CHART"), "{warnings}");
+        for label in ["argocd.argoproj.io/instance", "helm.toolkit.fluxcd.io/name"] {
+            let world = owned_by(Some(label), Some(GitOps::Applies("git/shop".into())), Some(parent(true)));
+            let steps = told(&subchart_of(chart, world));
+            assert!(steps.contains(&values), "{steps}");
+        }
+    }
+}
+
+#[test]
+fn apisix_is_given_the_secret_with_the_root_password() {
+    let mut world = helm_release_of("apisix-2.14.0");
+    world.desired = settle(&stack(&format!("{INHERITED}root_password = 'login/key'\n")), &world.live);
+    world.reading().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
+    let plan = world.plan();
+    let login = r#""user":"root","existingSecret":"login","secretPasswordKey":"key""#;
+    assert!(plan.warnings.concat().contains(login), "{:?} {:?}", plan.warnings, reasons(&plan));
+}
+
+#[test]
+fn an_unknown_chart_or_version_gets_the_address_and_no_upgrade_command() {
+    for chart in ["shop-1.0.0", "apisix-1.3.0", "apisix-3.0.0", "apisix-dashboard-2.14.0"] {
+        let warnings = helm_release_of(chart).plan().warnings.concat();
+        assert!(warnings.contains("external etcd to orders.etcd-orders.svc:2379"), "{warnings}");
+        assert!(warnings.contains("get manifest shop") && !warnings.contains("upgrade shop"), "{warnings}");
+    }
+}
+
+#[test]
+fn network_policies_are_protected_from_pruning_or_reported_as_unread() {
+    let mut world =
+        owned_by(Some("argocd.argoproj.io/instance"), Some(GitOps::Applies("git/shop".into())), None);
+    assert!(told(&world).contains("NetworkPolicies could not be listed"));
+    former(&mut world).policies = Some(["members".to_owned()].into());
+    let steps = told(&world);
+    assert!(steps.contains(" networkpolicy/members ") && !steps.contains("could not be listed"), "{steps}");
+}
+
+#[test]
+fn the_policy_of_the_old_chart_is_explained_as_left_over() {
+    let mut world = World::applied(&format!("{INHERITED}[network]\npolicy = true\n"));
+    let key = world.desired.network_policy.as_ref().unwrap().key.clone();
+    world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
+    world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "etcd" } });
+    assert!(world.plan().blocked[0].reason.contains("left over from the adoption"));
+    world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "web" } });
+    assert!(world.plan().blocked[0].reason.contains("does not belong to this stack"));
+}
+
+/// Plans the adoption of members that run as `user`, with these keys under `[pod]`.
+fn adoption(user: Option<i64>, pod: &str, host_path_pvcs: &[&str]) -> Plan {
+    let mut world = theirs();
+    let options = [("data-dir".to_owned(), "/var/run/etcd/default.etcd".to_owned())].into();
+    let started = Started { options, user, ..Started::default() };
+    world.live.former = Lookup::Found(Former {
+        starts: (0..3).map(|ordinal| (format!("orders-{ordinal}"), Ok(started.clone()))).collect(),
+        pvcs_without_fs_group: host_path_pvcs.iter().map(|&name| name.to_owned()).collect(),
+        ..Former::default()
+    });
+    world.desired = settle(&stack(&format!("{INHERITED}[pod]\n{pod}\n")), &world.live);
+    world.plan()
+}
+
+#[test]
+fn a_change_of_user_is_announced() {
+    let plan = adoption(Some(1001), "", &["another-pvc"]);
+    assert_eq!(reasons(&plan), []);
+    assert!(plan.warnings.concat().contains("etcd runs as user 1001, and will run as user 65532"));
+    assert!(!adoption(Some(1001), "run_as_user = 1001", &[]).warnings.concat().contains("will run as"));
+}
+
+#[test]
+fn a_change_of_user_on_a_host_path_volume_is_blocked_until_the_file_sets_one() {
+    let pvcs = ["datadir-orders-1"];
+    for (user, fix) in [(Some(1001), "run_as_user = 1001"), (Some(0), "run_as_user = 0"), (None, "the owner")]
+    {
+        assert!(adoption(user, "", &pvcs).blocked[0].help.as_ref().unwrap().contains(fix));
+        assert_eq!(reasons(&adoption(user, "run_as_user = 65532", &pvcs)), []);
+    }
+    assert_eq!(reasons(&adoption(Some(65532), "", &pvcs)), []);
+}
+
+/// A release after an adoption has given each member two peer URLs. `POD` in `advertised` stands for the pod's name.
+fn going_back(advertised: &str) -> World {
+    let mut world = interrupted();
+    let names = world.desired.names.clone();
+    for (ordinal, member) in world.listed().iter_mut().enumerate() {
+        member.peer_urls = names.both_peer_urls(ordinal).to_vec();
+    }
+    for pod in world.pods() {
+        let mut foreign = ForeignPod::default();
+        foreign.peer_urls = Some(advertised.replace("POD", &pod.name));
+        pod.foreign = Some(foreign);
+        pod.stop_hook = Some(hook(Some(Needs::MemberId)));
+    }
+    world.intent = Intent { end: Some(Ending::Release), ..Intent::default() };
+    world
+}
+
+#[test]
+fn releasing_an_unfinished_adoption_restores_the_peer_urls_first() {
+    for (advertised, restored) in [
+        (
+            "http://POD.orders.etcd-orders.svc.cluster.local:2380",
+            "http://orders-0.orders.etcd-orders.svc.cluster.local:2380",
+        ),
+        ("http://localhost:2380", "http://orders-0.orders.etcd-orders.svc:2380"),
+    ] {
+        let plan = going_back(advertised).plan();
+        let expected =
+            Action::SetPeerUrls { name: "orders-0".to_owned(), peer_urls: vec![restored.to_owned()] };
+        assert_eq!((&plan.steps[0].actions[0], plan.steps[0].actions.len()), (&expected, 3));
+        assert_eq!(plan.warnings.concat().matches("$ETCD_DATA_DIR/member_id").count(), 3);
+    }
+}
+
+#[test]
+fn peer_urls_stay_once_the_adoption_has_restarted_a_member() {
+    let mut world = going_back("http://POD.orders:2380");
+    world.pods()[2].foreign = None;
+    let plan = world.plan();
+    let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
+    assert!(!actions.any(|action| matches!(action, Action::SetPeerUrls { .. })));
+    assert!(plan.warnings.concat().contains("has already restarted orders-2"));
+}
