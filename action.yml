@@ -68,6 +68,7 @@ runs:
         CREDENTIALS: ${{ inputs.kubeconfig }}
       run: |
         umask 077
+        trap 'rm -f "$RUNNER_TEMP/kubeconfig"' EXIT
         printf '%s' "$CREDENTIALS" > "$RUNNER_TEMP/kubeconfig"
         export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
         # The output contains text from the cluster, which must not be read as commands to the runner.
@@ -149,6 +150,7 @@ runs:
         STRICT: ${{ inputs.strict-snapshot == 'true' || '' }}
       run: |
         umask 077
+        trap 'rm -f "$RUNNER_TEMP/kubeconfig"' EXIT
         printf '%s' "$CREDENTIALS" > "$RUNNER_TEMP/kubeconfig"
         export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
@@ -174,6 +176,7 @@ runs:
         CREDENTIALS: ${{ inputs.kubeconfig }}
       run: |
         umask 077
+        trap 'rm -f "$RUNNER_TEMP/kubeconfig"' EXIT
         printf '%s' "$CREDENTIALS" > "$RUNNER_TEMP/kubeconfig"
         export KUBECONFIG="$RUNNER_TEMP/kubeconfig"
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')

@@ -83,6 +83,8 @@ rules:
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list] }
   # Optional: tells you in advance if the members would exceed a quota.
   - { apiGroups: [""], resources: [resourcequotas], verbs: [list] }
+  # Optional: raises the requests of the tool's small pods to the namespace's minimum.
+  - { apiGroups: [""], resources: [limitranges], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

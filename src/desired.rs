@@ -25,6 +25,7 @@ mod helm;
 mod jobs;
 mod keys;
 mod labels;
+pub(crate) mod limit_range;
 pub(crate) mod mesh;
 mod monitoring;
 mod names;
@@ -48,7 +49,7 @@ pub use helm::{KEPT_FROM_HELM, stay_kept_from_helm};
 pub use jobs::SHARED;
 pub use jobs::backup::SNAPSHOT;
 pub(crate) use jobs::backup::{
-    Saving, recording_pod, relay_pod, saver, saving_pod, scheduled_pod, storing_pod, testing_pod,
+    Saving, recording_pod, relay_pod, saver, saving_pod, storing_pod, testing_pod,
 };
 pub use jobs::disk::with_disk;
 pub(crate) use jobs::disk::{DISK, disk_of, reserve_nothing};
@@ -59,7 +60,7 @@ pub use jobs::receive::{RECEIVER, SNAPSHOT_LABEL, for_snapshot};
 pub(crate) use jobs::receive::{mark_file, received_file};
 pub(crate) use jobs::restore::{moving_pod, restore_pod_past};
 pub use jobs::restore::{restore_pod, restored_folder, restorer};
-pub(crate) use jobs::schedule::is_job_of;
+pub(crate) use jobs::schedule::{is_job_of, scheduled_pod};
 pub use jobs::stage::holder;
 pub(crate) use jobs::stage::{Staging, from_holder, holder_claim, staged};
 pub use jobs::tool::{BUCKET_SECRET, PROGRAM, SCHEDULED};

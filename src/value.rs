@@ -24,6 +24,7 @@ pub(crate) mod references;
 pub mod repair;
 pub(crate) mod service_ports;
 pub mod shell;
+pub(crate) mod snapshot_name;
 pub mod source;
 pub(crate) mod streamer;
 pub mod transfer;

@@ -34,6 +34,7 @@ const VALUES: &[&str] = &[
     "references",
     "repair",
     "shell",
+    "snapshot_name",
     "source",
     "streamer",
     "transfer",

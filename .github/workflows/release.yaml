@@ -38,6 +38,11 @@ jobs:
         env:
           TAG: ${{ github.ref_name }}
         run: grep -qx "version = \"${TAG#v}\"" Cargo.toml
+      - name: Install the Rust that the tests use
+        run: |
+          rust=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+          rustup toolchain install "$rust" --profile minimal
+          rustup default "$rust"
       - name: Install QEMU, to run the arm64 binary
         if: runner.os == 'Linux'
         run: sudo apt-get update -qq && sudo apt-get install -y -qq qemu-user-static

@@ -7,7 +7,7 @@
 - { apiGroups: [""], resources: [pods/portforward], verbs: [get, create] }
 - { apiGroups: [""], resources: [pods/log], verbs: [get] }
 - { apiGroups: [""], resources: [events], verbs: [list, create] }
-- { apiGroups: [""], resources: [resourcequotas], verbs: [list] }
+- { apiGroups: [""], resources: [resourcequotas, limitranges], verbs: [list] }
 - { apiGroups: [apps], resources: [statefulsets], verbs: [get, list, watch, create, patch, delete] }
 - { apiGroups: [apps], resources: [deployments], verbs: [get, create, patch, delete] }
 - { apiGroups: [apps], resources: [controllerrevisions], verbs: [list] }

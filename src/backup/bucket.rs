@@ -1,10 +1,12 @@
 //! Snapshots in a bucket: of S3 or anything that speaks its protocol, of Google, or of Azure. This is
 //! the only user of `object_store`.
 
+mod compression;
 mod connect;
 mod download;
 mod encryption;
 mod help;
+mod parts;
 mod relay;
 mod replies;
 mod serve;
@@ -26,10 +28,7 @@ use crate::{
     backup::snapshot,
     clients::new_pod::until_admitted,
     stack::{Address, Backup},
-    value::{
-        limit,
-        recipient::{ENCRYPTED, VARIABLE},
-    },
+    value::{limit, recipient::VARIABLE, snapshot_name::Encoding},
 };
 
 pub(crate) use connect::has_credentials;
@@ -95,6 +94,8 @@ pub struct Bucket {
     settings: Settings,
     store: Box<dyn Server>,
     keys: Keys,
+    /// Whether new snapshots are compressed.
+    compresses: bool,
     /// For a bucket that has asked for checksums.
     with_checksums: OnceLock<Box<dyn Server>>,
 }
@@ -112,8 +113,8 @@ impl Bucket {
         let given = given.map(|(name, value)| (name.to_owned(), value.to_owned()));
         let set = connect::environment();
         of.map(|backup| stored::may_get_credentials(backup, &set)).transpose()?;
-        let keys = of.map(|backup| backup.encrypt_to.as_slice()).unwrap_or_default();
-        Ok(Bucket::with(address, set.into_iter().chain(given), ca)?.encrypting_to(keys))
+        let encoding = of.map(Backup::encoding).unwrap_or_default();
+        Ok(Bucket::with(address, set.into_iter().chain(given), ca)?.with_encoding(encoding))
     }
 
     /// Uses these variables, and trusts this authority besides those of the machine.
@@ -134,6 +135,7 @@ impl Bucket {
             store: settings.connect(Purpose::Asking)?,
             settings,
             keys,
+            compresses: false,
             with_checksums: OnceLock::new(),
         })
     }
@@ -147,6 +149,7 @@ impl Bucket {
             settings,
             store: Box::new(relay),
             keys: Keys { public: Vec::new(), private },
+            compresses: false,
             with_checksums: OnceLock::new(),
         })
     }
@@ -156,16 +159,17 @@ impl Bucket {
         self.settings.relay.as_ref().filter(|_| is_encrypted(of) && self.keys.private.is_empty())
     }
 
-    /// The same bucket, in which new snapshots and segments are encrypted to these public keys, if any.
+    /// Sets how new snapshots and segments are stored.
     #[must_use]
-    pub(crate) fn encrypting_to(mut self, keys: &[String]) -> Self {
-        self.keys.public = keys.to_vec();
+    pub(crate) fn with_encoding(mut self, encoding: Encoding<'_>) -> Self {
+        self.keys.public = encoding.encrypt_to.to_vec();
+        self.compresses = encoding.compress;
         self
     }
 
     /// The name that a new object with data gets.
     pub(crate) fn name_for(&self, plain: &str) -> String {
-        format!("{plain}{}", if self.keys.public.is_empty() { "" } else { ENCRYPTED })
+        Encoding { compress: self.compresses, encrypt_to: &self.keys.public }.name_for(plain)
     }
 
     /// Fails unless what is stored here can be read again.

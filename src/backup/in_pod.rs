@@ -21,7 +21,7 @@ use crate::{
     clients::{input, kubernetes::Clock},
     desired::{PROGRESS_PORT, SHARED, SNAPSHOT, mark_file, received_file},
     stack::Address,
-    value::{canonical::hex, limit, member::DataHash, transfer::Mark},
+    value::{canonical::hex, limit, member::DataHash, snapshot_name::Encoding, transfer::Mark},
     world::{observed::ancestry::Choice, rules::way_back::Judge},
 };
 
@@ -133,9 +133,9 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
 pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
     let file = PathBuf::from(received_file());
     let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
-    match snapshot::receive(&file, bucket.get(from).await?).await {
-        Err(error) if error.is_damage() => return Err(Failure::Damaged(error)),
-        received => received.map_err(bucket::Error::from)?,
+    match bucket.download(from, &file).await {
+        Err(bucket::Error::Snapshot(error)) if error.is_damage() => return Err(Failure::Damaged(error)),
+        downloaded => downloaded?,
     }
     if !snapshot::tail(&file).is_ok_and(|tail| hex(&tail) == sha256) {
         return Err(Failure::Damaged(snapshot::Error::Another(from.to_string().into())));
@@ -144,13 +144,10 @@ pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
 }
 
 /// Verifies the snapshot that the receiver has, and stores it.
-pub async fn forward(to: &Address, encrypt_to: &[String]) -> Result<(), Failure> {
+pub async fn forward(to: &Address, encoding: Encoding<'_>) -> Result<(), Failure> {
     let file = PathBuf::from(received_file());
     snapshot::sha256(&file).map_err(bucket::Error::from)?;
-    Ok(Bucket::open(to, None, Some(&authority_in_pod()))?
-        .encrypting_to(encrypt_to)
-        .store_as(&file, to)
-        .await?)
+    Ok(Bucket::open(to, None, Some(&authority_in_pod()))?.with_encoding(encoding).store_as(&file, to).await?)
 }
 
 /// Records a choice for a machine that cannot, and that may not have seen what the bucket has.
@@ -172,8 +169,9 @@ pub async fn test(
     name: &str,
     encrypt_to: &[String],
 ) -> Result<(), Failure> {
-    let (bucket, address) =
-        (Bucket::open(below, None, Some(&authority_in_pod()))?.encrypting_to(encrypt_to), below.below(name));
+    let encoding = Encoding { encrypt_to, ..Encoding::default() };
+    let bucket = Bucket::open(below, None, Some(&authority_in_pod()))?.with_encoding(encoding);
+    let address = below.below(name);
     bucket.can_read_back(below)?;
     if let Some(members) = members {
         members.test().await?;

@@ -22,6 +22,7 @@ mod compare;
 pub mod names;
 pub mod notes;
 pub mod recipe;
+pub mod retention;
 mod rivals;
 pub mod segment;
 pub mod timeline;

@@ -141,7 +141,11 @@ pub enum Error {
 impl Error {
     /// Whether the snapshot itself is at fault, wherever it is read.
     pub fn is_damage(&self) -> bool {
-        matches!(self, Error::NoTrailer { .. } | Error::Damaged { .. } | Error::Another(_))
+        match self {
+            Error::NoTrailer { .. } | Error::Damaged { .. } | Error::Another(_) => true,
+            Error::File { reason, .. } => reason.kind() == io::ErrorKind::InvalidData,
+            _ => false,
+        }
     }
 
     /// What a person can do about it.
@@ -156,6 +160,7 @@ impl Error {
             }
             Error::Exists(_) => "try again in a second, or choose another folder with --snapshot-dir",
             Error::Folder { .. } => "choose another folder with --snapshot-dir",
+            Error::File { .. } if self.is_damage() => "choose another snapshot",
             Error::File { .. } => "run this where the file is",
             Error::Another(_) => "name a copy of it with `--restore SNAPSHOT`",
         }
@@ -232,8 +237,16 @@ pub async fn receive<E: ToString>(
     path: &Path,
     pieces: impl Stream<Item = Result<Bytes, E>> + Unpin,
 ) -> Result<(), Error> {
+    save_pieces(path, pieces.map_err(|error| Error::NotSent(error.to_string()))).await
+}
+
+/// Like [`receive`], but returns the errors of the stream unchanged.
+pub(crate) async fn save_pieces(
+    path: &Path,
+    pieces: impl Stream<Item = Result<Bytes, Error>> + Unpin,
+) -> Result<(), Error> {
     let file = open(path).map_err(|reason| Error::Folder { folder: folder(path).to_owned(), reason })?;
-    fill(file, pieces.map_err(|error| Error::NotSent(error.to_string())), path).await.map(drop)
+    fill(file, pieces, path).await.map(drop)
 }
 
 /// Saves a snapshot that is made here, once all of it is written.

@@ -16,7 +16,7 @@ use super::{
         self, Log,
         catalog::Catalog,
         recipe::{Found, On, Recipe},
-        upkeep,
+        retention::Retention,
     },
     snapshot::{self, Place, Saved},
 };
@@ -31,6 +31,7 @@ use crate::{
         point::{self, Point},
         quantity::count,
         shell::quoted,
+        snapshot_name::{Encoding, is_compressed},
     },
     world::observed::{KnownSnapshot, Snapshots, ancestry::Choice, journal::Snapshot},
 };
@@ -50,8 +51,8 @@ pub struct Store<'a> {
     settings: Option<&'a Backup>,
     /// An authority to trust besides those of the machine.
     authority: Option<PathBuf>,
-    /// The public keys that new snapshots in a bucket are encrypted to.
-    encrypt_to: &'a [String],
+    /// How new snapshots in a bucket are stored.
+    encoding: Encoding<'a>,
     /// Whether the answer is not worth a first pod.
     is_aside: bool,
 }
@@ -234,12 +235,12 @@ impl Location {
         of_stack(address, stack, async |bucket| bucket.store_proof(address, copy).await).await
     }
 
-    /// Its size; `None` if that cannot be found out soon.
+    /// The disk that it needs once it is downloaded; `None` if that cannot be found out soon.
     pub async fn size(&self, stack: &Stack) -> Option<u64> {
         match self {
             Location::Local(path) => Some(fs::metadata(path).ok()?.len()),
             Location::Bucket(address) => {
-                aside(address, stack, async |bucket| bucket.size(address).await).await?
+                aside(address, stack, async |bucket| bucket.size_on_disk(address).await).await
             }
             // The base and the result are on the disk at once.
             Location::Point(base, _) => {
@@ -365,16 +366,18 @@ pub fn own_bucket(backup: &Backup) -> Result<Bucket, bucket::Error> {
     Bucket::open(&backup.bucket, Some(backup), Some(&authority_in_pod()))
 }
 
-/// Whether an object is in gzip or zip. The names that this tool gives to its own snapshots save the request.
+/// Whether an object is another tool's archive. The names that this tool gives to its own snapshots save the request.
 pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, Error> {
-    if [".db", crate::value::recipient::ENCRYPTED].iter().any(|end| address.path.ends_with(end)) {
+    if [".db", crate::value::recipient::ENCRYPTED].iter().any(|end| address.path.ends_with(end))
+        || is_compressed(&address.path)
+    {
         return Ok(false);
     }
     let start = of_stack(address, stack, async |bucket| bucket.start(address, 2).await).await?;
     Ok(snapshot::foreign::is_packed(&start))
 }
 
-/// Copies an object as it is.
+/// Copies an object without verifying it.
 pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(), Error> {
     let in_file = |reason| bucket::Error::File { path: to.to_owned(), reason };
     of_stack(address, stack, async |bucket| {
@@ -432,14 +435,14 @@ pub fn authority_in_pod() -> PathBuf {
 impl<'a> Store<'a> {
     fn of(stack: &'a Stack, place: Location) -> Self {
         let Stack { namespace, name, backup, .. } = stack;
-        let encrypt_to = backup.as_ref().map(|backup| backup.encrypt_to.as_slice()).unwrap_or_default();
+        let encoding = backup.as_ref().map(Backup::encoding).unwrap_or_default();
         Store {
             namespace,
             stack: name,
             place,
             settings: backup.as_ref(),
             authority: None,
-            encrypt_to,
+            encoding,
             is_aside: false,
         }
     }
@@ -455,9 +458,9 @@ impl<'a> Store<'a> {
     }
 
     /// The same for a pod of the CronJob, which has no stack file.
-    pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encrypt_to: &'a [String]) -> Self {
+    pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encoding: Encoding<'a>) -> Self {
         let (place, authority) = (Location::Bucket(below), Some(authority_in_pod()));
-        Store { namespace, stack, place, settings: None, authority, encrypt_to, is_aside: false }
+        Store { namespace, stack, place, settings: None, authority, encoding, is_aside: false }
     }
 
     async fn ask<T>(
@@ -478,7 +481,7 @@ impl<'a> Store<'a> {
             Some(relay) => Bucket::through(address, relay),
             None => Bucket::open(address, self.settings, self.authority.as_deref()),
         });
-        Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.encrypting_to(self.encrypt_to))
+        Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.with_encoding(self.encoding))
     }
 
     /// Works with the change log beside the snapshots.
@@ -568,27 +571,23 @@ impl<'a> Store<'a> {
         Ok(Location::Bucket(stored))
     }
 
-    /// Deletes from a bucket all but this many of the snapshots that the newest contains, and the change
-    /// log before a time. What the points since then need stays. Nothing here is an error: a locked bucket may
-    /// keep all.
-    pub async fn prune(
-        &self,
-        newest: &Location,
-        keep: Option<usize>,
-        since: Option<Timestamp>,
-        mut say: impl FnMut(&str),
-    ) {
-        let (Location::Bucket(newest), true) = (newest, keep.is_some() || since.is_some()) else { return };
+    /// Deletes the snapshots and the parts of the change log that `retention` does not keep. Nothing here is an
+    /// error: a locked bucket may keep all.
+    pub async fn prune(&self, newest: &Location, retention: Retention, mut say: impl FnMut(&str)) {
+        let Location::Bucket(newest) = newest else { return };
+        if retention.keep.is_none() && retention.since.is_none() {
+            return;
+        }
         let pruned = self.with_log(async |log| {
-            for one in upkeep::outdated(&log.catalog().await?, newest.name(), keep.unwrap_or(0), since) {
-                let shown = one.path.display().to_string();
+            for snapshot in retention.outdated(&log.catalog().await?, newest.name()) {
+                let shown = snapshot.path.display().to_string();
                 let Ok(address) = shown.parse::<Address>() else { continue };
                 match log.bucket.delete_snapshot(&address).await {
                     Ok(()) => say(&format!("Deleted {shown}")),
                     Err(error) => say(&error.to_string()),
                 }
             }
-            match since {
+            match retention.since {
                 Some(since) => Ok(log.prune(since).await?),
                 None => Ok(0),
             }

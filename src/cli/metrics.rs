@@ -1,6 +1,7 @@
 //! Serves `/metrics` and `/readyz` for a guard or a streamer. Like the members' metrics port, it uses plain HTTP.
 
 use std::{
+    collections::VecDeque,
     convert::Infallible,
     io,
     net::{IpAddr, Ipv4Addr, Ipv6Addr},
@@ -10,7 +11,7 @@ use std::{
 use http::{Request, Response, StatusCode, header};
 use hyper::{body::Incoming, server::conn::http1, service::service_fn};
 use hyper_util::rt::TokioIo;
-use tokio::{net::TcpListener, time::timeout};
+use tokio::{net::TcpListener, task::AbortHandle, time::timeout};
 
 use crate::{
     output::render,
@@ -20,6 +21,11 @@ use crate::{
 
 /// The maximum lifetime of a connection, so that a vanished client cannot hold one open. Keep-alive is off.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How many connections may be open. Any pod can reach this port, and must not be able to use up our memory.
+const MAX_CONNECTIONS: usize = 64;
+/// The limit for a request's line and headers, with room for a scraper's bearer token.
+const MAX_HEADER_BYTES: usize = 16 << 10;
 
 /// The current state that the endpoints report.
 pub struct Served {
@@ -37,22 +43,34 @@ pub async fn serve(port: u16, current_state: impl Fn() -> Served + Clone + Send 
         Ok(listener) => listener,
         Err(_) => TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).await?,
     };
-    tokio::spawn(async move {
-        loop {
-            let Ok((stream, from)) = listener.accept().await else {
-                tokio::time::sleep(Duration::from_secs(1)).await;
-                continue;
-            };
-            let current_state = current_state.clone();
-            let service = service_fn(move |request| {
-                std::future::ready(Ok::<_, Infallible>(handle_request(&request, from.ip(), current_state())))
-            });
-            let connection =
-                http1::Builder::new().keep_alive(false).serve_connection(TokioIo::new(stream), service);
-            tokio::spawn(timeout(CONNECTION_TIMEOUT, connection));
-        }
-    });
+    tokio::spawn(accept(listener, current_state));
     Ok(())
+}
+
+async fn accept(listener: TcpListener, current_state: impl Fn() -> Served + Clone + Send + 'static) {
+    let mut open: VecDeque<AbortHandle> = VecDeque::new();
+    loop {
+        let Ok((stream, from)) = listener.accept().await else {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            continue;
+        };
+        open.retain(|task| !task.is_finished());
+        // If new connections had to wait instead, a few idle clients could fail the readiness probe.
+        if open.len() >= MAX_CONNECTIONS
+            && let Some(oldest) = open.pop_front()
+        {
+            oldest.abort();
+        }
+        let current_state = current_state.clone();
+        let service = service_fn(move |request| {
+            std::future::ready(Ok::<_, Infallible>(handle_request(&request, from.ip(), current_state())))
+        });
+        let connection = http1::Builder::new()
+            .keep_alive(false)
+            .max_buf_size(MAX_HEADER_BYTES)
+            .serve_connection(TokioIo::new(stream), service);
+        open.push_back(tokio::spawn(timeout(CONNECTION_TIMEOUT, connection)).abort_handle());
+    }
 }
 
 fn handle_request(
@@ -75,4 +93,42 @@ fn handle_request(
         .headers_mut()
         .insert(header::CONTENT_TYPE, header::HeaderValue::from_static("text/plain; version=0.0.4"));
     response
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::{
+        io::{AsyncReadExt as _, AsyncWriteExt as _},
+        net::TcpStream,
+    };
+
+    use super::*;
+
+    async fn is_served(mut stream: TcpStream, header_bytes: usize) -> bool {
+        let request = format!("GET /readyz HTTP/1.1\r\nx: {}\r\n\r\n", "a".repeat(header_bytes));
+        let mut status = [0; 12];
+        stream.write_all(request.as_bytes()).await.is_ok()
+            && stream.read_exact(&mut status).await.is_ok()
+            && status == *b"HTTP/1.1 200"
+    }
+
+    #[tokio::test]
+    async fn large_headers_are_refused_and_the_oldest_connection_makes_room() {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
+        let address = listener.local_addr().unwrap();
+        tokio::spawn(accept(listener, || Served {
+            samples: Vec::new(),
+            trouble: None,
+            obstacles: Vec::new(),
+        }));
+        let connect = async || TcpStream::connect(address).await.unwrap();
+        assert!(!is_served(connect().await, 4 * MAX_HEADER_BYTES).await);
+        let mut idle = Vec::new();
+        for _ in 0..MAX_CONNECTIONS {
+            idle.push(connect().await);
+        }
+        assert!(is_served(connect().await, MAX_HEADER_BYTES / 2).await);
+        assert!(!is_served(idle.remove(0), 1).await);
+        assert!(is_served(idle.remove(0), 1).await);
+    }
 }

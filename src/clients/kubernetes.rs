@@ -26,6 +26,7 @@ mod git_ops;
 mod helm;
 mod journal;
 mod lease;
+mod limit_range;
 mod list;
 mod member;
 mod neighbours;

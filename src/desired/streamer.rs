@@ -35,7 +35,7 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     let mut arguments = backup::members(stack, names, &[schedule::endpoint(stack, names, 0)]);
     arguments.push(format!("--service={}.{}.svc", names.peer_service().name, names.namespace));
     arguments.push(format!("--bucket={}", backup.bucket));
-    arguments.extend(tool::public_keys(backup));
+    arguments.extend(tool::encoding(backup));
     let mut container = tool::container(stack, &pods, "stream", arguments);
     append(&mut container["volumeMounts"], [schedule::operator_mount(stack)]);
     // A revision of 64 MiB is in memory several times.

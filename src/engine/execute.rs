@@ -78,6 +78,7 @@ mod same_data;
 mod save_snapshot;
 mod set_peer_urls;
 mod several_restarts;
+mod unanswered;
 mod until;
 mod wait;
 mod way_back;

@@ -14,17 +14,19 @@ use super::{
     },
     model::{admission_help, blocked::NOBODY_ASKED, facts::namespace_goes, given::Given},
     objects::{
-        dry_runs::{next_backup_pod, next_claim, next_pod},
+        dry_runs::{next_claim, next_pod},
         recreate::Recreated,
     },
 };
 use crate::{
-    desired::{DISK, ORDINALS},
+    desired::ORDINALS,
     value::{object::ObjectKey, quantity::count},
     world::observed::{Lookup, Observed, Proposal},
 };
 
+pub mod ambient;
 pub mod applications;
+mod cron_jobs;
 pub mod guard;
 mod permissions;
 pub mod placement;
@@ -79,7 +81,7 @@ pub fn checks(
         checks.push(check);
         blocked.extend(exceeded);
     }
-    blocked.extend(no_disk_for_backups(given));
+    blocked.extend(cron_jobs::check(given, warnings));
     (checks, blocked)
 }
 
@@ -112,19 +114,6 @@ fn room_for(
         all.push(room::for_replacement(given, ordinal, replicas_at_join(moves, ordinal), warnings));
     }
     all
-}
-
-/// A CronJob is accepted even if its pods are not.
-fn no_disk_for_backups(Given { desired, observed, .. }: Given<'_>) -> Option<Blocked> {
-    let pod = next_backup_pod(desired, &observed.live)?;
-    let Proposal::Rejected { message, .. } = observed.proposals.get(&pod.key)? else { return None };
-    message.contains(DISK).then(|| {
-        Blocked::because(
-            Code::PodRefused,
-            format!("the API server would reject the pods of `{}`: {message}", desired.names.backup()),
-            "set `backup.disk` to an amount that the namespace allows. A backup needs twice the database and 150Mi",
-        )
-    })
 }
 
 /// The voter that a step removes so that another takes its place.

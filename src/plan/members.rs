@@ -8,6 +8,7 @@ pub mod hibernate;
 pub mod member_state;
 pub mod membership;
 pub mod mixups;
+pub mod old_class;
 pub mod peer_urls;
 pub mod procedures;
 pub mod protect;

@@ -5,6 +5,7 @@ pub mod between_moves;
 pub mod changes_by_moves;
 pub mod dry_runs;
 pub mod immutable;
+mod limit_ranges;
 pub mod quantities;
 pub mod recreate;
 pub mod same_value;

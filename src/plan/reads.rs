@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use self::Read::*;
 use super::{
-    Ending, Intent, Plan, Restore, applications, deletes, new_defaults,
+    Ending, Intent, Plan, Restore, applications, check, deletes, new_defaults,
     ownership::{renamed_stack, restored},
     stops,
 };
@@ -29,6 +29,8 @@ pub(crate) enum Read {
     Bindings,
     /// Which of the stack's kinds this Kubernetes does not know.
     Kinds,
+    /// The LimitRanges, which the pods beside the members have to satisfy.
+    LimitRanges,
     /// Whether the guard may list nodes.
     GuardView,
     /// The pod templates of a StatefulSet that is gone. Only they say which defaults its pods have.
@@ -112,6 +114,7 @@ pub(crate) const PLAN: &[Read] = &[
     Passwords,
     Bindings,
     Kinds,
+    LimitRanges,
     GuardView,
     Revisions,
     Former,
@@ -145,7 +148,7 @@ pub(crate) fn due(
     let (live, names) = (&observed.live, &desired.names);
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
-        Passwords | Kinds | GuardView => Milestone::File,
+        Passwords | Kinds | LimitRanges | GuardView => Milestone::File,
         Auth | Evidence | Snapshots | Keys | RecoveringPod | Vitals => Milestone::Members,
         _ => Milestone::Objects,
     };
@@ -154,6 +157,7 @@ pub(crate) fn due(
         Former => {
             !names.inherited.is_nothing() && stateful_set.is_some_and(|set| set.label(STACK_LABEL).is_none())
         }
+        LimitRanges => intent.end.is_none() && (!desired.schedules.is_empty() || !desired.guard.is_empty()),
         Neighbours => intent.end == Some(Ending::Destroy),
         AdoptedStacks => intent.end.is_none() && renamed_stack::is_new(desired, live),
         Snapshots => {
@@ -209,6 +213,8 @@ pub(crate) fn lacking(
         with([(Vitals, is_unwell), (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded)]);
     let has_applications = !desired.application_namespaces().is_empty();
     reads.extend((has_applications && applications::are_due(plan, intent)).then_some(Policies));
+    reads.extend(check::ambient::meets_policy(desired, &observed.live).then_some(Policies));
+    reads.extend(check::guard::approves_limited_repair(desired, &observed.live).then_some(Volumes));
     let stops = stops::wanted(desired, observed, plan);
     reads.extend(stops.links.then_some(Vitals));
     reads.extend(stops.pod.map(Successor));

@@ -5,7 +5,7 @@ use std::{fmt, str::FromStr};
 use serde::{Serialize, Serializer};
 
 use super::Stack;
-use crate::value::{object::ENDPOINT_VARIABLES, quantity::Quantity, recipient::ENCRYPTED};
+use crate::value::{object::ENDPOINT_VARIABLES, quantity::Quantity, snapshot_name::Encoding};
 
 /// Where the snapshots of a stack are kept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -30,6 +30,9 @@ pub struct Backup {
     /// The public keys that everything in the bucket is encrypted to.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub encrypt_to: Vec<String>,
+    /// Whether new snapshots are compressed.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub compress: bool,
     /// Whether this was read from the cluster, where someone other than the user may have written it.
     #[serde(skip)]
     pub is_stored: bool,
@@ -58,6 +61,9 @@ pub struct ScheduledBackup {
     /// How many proven snapshots are kept; all if `None`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep: Option<u32>,
+    /// For how many days the last proven snapshot of each day is kept as well.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_daily: Option<u32>,
     /// The Secret with the keys to the bucket.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
@@ -85,7 +91,12 @@ impl Backup {
 
     /// Where a new snapshot with this name is kept.
     pub(crate) fn address_of(&self, name: &str) -> Address {
-        self.bucket.below(&format!("{name}{}", if self.encrypt_to.is_empty() { "" } else { ENCRYPTED }))
+        self.bucket.below(&self.encoding().name_for(name))
+    }
+
+    /// How new snapshots are stored.
+    pub(crate) fn encoding(&self) -> Encoding<'_> {
+        Encoding { compress: self.compress, encrypt_to: &self.encrypt_to }
     }
 
     /// The same place as the variables that other programs know.

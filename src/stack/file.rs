@@ -398,6 +398,14 @@ pub(super) struct BackupSection {
     /// default, all are kept.
     #[schemars(range(min = 1, max = 1000))]
     pub keep: Option<u32>,
+    /// Also keep the last proven snapshot of each of this many days, in UTC. Days without a proven
+    /// snapshot are not counted. Needs `keep`.
+    #[schemars(range(min = 1, max = 1000))]
+    pub keep_daily: Option<u32>,
+    /// Compress new snapshots in the bucket or on the PVC with zstd, before any encryption. Defaults
+    /// to `false`.
+    #[schemars(extend("default" = false))]
+    pub compress: Option<bool>,
     /// Disk that the CronJob's pod reserves and may use. It needs twice the database and 150Mi. By
     /// default it reserves none, and may use enough for a database that has reached `etcd.quota`.
     #[schemars(extend("examples" = ["2Gi"]))]

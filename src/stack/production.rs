@@ -169,6 +169,8 @@ secret = "change-me-secret" # has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
 image = "{image}" # `etcdctl-stack image` writes it
 schedule = "0 */6 * * *"
 keep = 28
+keep_daily = 30
+compress = true
 
 [monitoring]
 pod_monitor = true

@@ -37,7 +37,7 @@ limits! {
     /// A saved plan can contain several copies of each object's annotations, which may be large.
     SAVED_PLAN = 256 * MIB, None, "a saved plan";
     /// Four times the largest database that etcd recommends.
-    UNPACKED = 32 * 1024 * MIB, None, "a snapshot in gzip or zip";
+    UNPACKED = 32 * 1024 * MIB, None, "a snapshot in gzip, zstd or zip";
     /// A recording has the same limit as a saved plan.
     RECORDING = 256 * MIB, None, "a recording";
     /// Helm keeps a whole release, compressed, in a Secret of 1 MiB.

@@ -10,6 +10,10 @@ use std::time::Duration;
 /// How long a new pod retries failed connections.
 pub const POLICY_DELAY: Duration = Duration::from_secs(120);
 
+/// How old a pod must be before its connections prove anything. A network plugin only filters a new pod's traffic
+/// once it has learned of the pod, which takes kube-router about a second.
+pub const MINIMUM_AGE: Duration = Duration::from_secs(5);
+
 /// Substrings of the errors that a packet filter can cause. A server that is down causes the same errors.
 const PACKET_FILTER_ERRORS: [&str; 9] = [
     "connection refused",

@@ -104,6 +104,10 @@ impl fmt::Display for Repair {
 /// The key prefix for allowed repairs in the guard's mandate ConfigMap. Each value is a sentence for plans to show.
 pub(crate) const MAY: &str = "may.";
 
+/// Why `lost-volume` leaves some empty volumes alone, for the plan and the guard's Event.
+pub(crate) const EMPTY_VOLUME_RULE: &str = "with `cluster.data_folder`, an empty volume cannot be told from another \
+    member's, so `lost-volume` only repairs one that a provisioner has created for a new PVC";
+
 /// Returns the repairs that the guard's mandate ConfigMap allows.
 pub(crate) fn mandated(mandate: &serde_json::Value) -> Vec<Repair> {
     let is_allowed = |repair: &Repair| mandate["data"][format!("{MAY}{repair}")].is_string();

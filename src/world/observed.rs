@@ -196,6 +196,9 @@ pub struct Live {
     /// The Prometheus objects of the cluster; absent unless they were asked for. It is never stored.
     #[serde(skip, default = "absent")]
     pub prometheuses: Lookup<Vec<Prometheus>>,
+    /// The entries of the namespace's LimitRanges; absent unless they were asked for. It is never stored.
+    #[serde(skip, default = "absent")]
+    pub limit_ranges: Lookup<Vec<serde_json::Value>>,
     /// What another tool still has around a cluster that can be adopted.
     pub former: Lookup<Former>,
     /// Kinds of the stack that this Kubernetes does not know, because the program that defines
@@ -250,6 +253,7 @@ impl Live {
             guard_view: guard::ClusterView::default(),
             network: Network::default(),
             prometheuses: Lookup::Absent,
+            limit_ranges: Lookup::Absent,
             guard_obstacles: Lookup::Absent,
             former: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),

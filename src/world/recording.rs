@@ -268,6 +268,7 @@ impl Recording {
             guard_view: Default::default(),
             network: Default::default(),
             prometheuses: Lookup::Absent,
+            limit_ranges: Lookup::Absent,
             guard_obstacles: Lookup::Absent,
             evidence: Default::default(),
             has_snapshot: true,

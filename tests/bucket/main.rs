@@ -5,11 +5,12 @@
 //! S3_BIN=/path/to/versitygw cargo test --test bucket -- --ignored
 //! ```
 //!
-//! Tests of the streamer also need `age`, and in `ETCD_FOLDERS` the folders of some versions of etcd,
+//! Tests of the streamer also need `age` and `zstd`, and in `ETCD_FOLDERS` the folders of some versions of etcd,
 //! separated by colons.
 
 mod branches;
 mod clouds;
+mod compressed;
 mod failing;
 mod port;
 mod rig;
@@ -208,4 +209,18 @@ async fn soak_a_download_may_take_minutes() {
         tokio::time::sleep(Duration::from_secs(100).mul_f64(piece.len() as f64 / SIZE as f64)).await;
     }
     assert_eq!(read, SIZE);
+}
+
+#[test]
+fn the_backup_test_opens_no_connection_before_its_delay_is_over() {
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+    listener.set_nonblocking(true).expect("a socket");
+    let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
+    tool.args(["scheduled", "test", "--namespace=a", "--stack=b", "--bucket=s3://backups", "--delay=2"]);
+    tool.envs([("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)]);
+    tool.env("AWS_ENDPOINT_URL", format!("http://{}", listener.local_addr().expect("an address")));
+    let began = std::time::Instant::now();
+    let _process = rig::Process(tool.spawn().expect("it starts"));
+    rig::eventually(|| "no connection".to_owned(), || listener.accept().is_ok());
+    assert!(began.elapsed() >= Duration::from_secs(2));
 }

@@ -151,6 +151,8 @@ pub struct Rig {
     pub server: Server,
     /// The private and the public key, or nothing.
     pub keys: Option<(String, String)>,
+    /// Whether streamers compress their snapshots.
+    pub compresses: bool,
 }
 
 impl Rig {
@@ -159,7 +161,7 @@ impl Rig {
         let mut members = Member::cluster(programs, server.folder.path(), count);
         members.iter_mut().for_each(Member::start);
         members.iter().for_each(Member::serves);
-        let rig = Rig { members, server, keys: None };
+        let rig = Rig { members, server, keys: None, compresses: false };
         let stack = fs::read_to_string("stacks/quickstart.toml").expect("a stack file");
         let backup = format!("[backup]\nbucket = \"s3://backups\"\nendpoint = \"{}\"\n", rig.server.url());
         fs::write(rig.path("stack.toml"), stack + &backup).expect("room for it");
@@ -191,6 +193,7 @@ impl Rig {
         tool.args(["--bucket=s3://backups", "--port=0", "--folder"]).arg(self.path(name));
         tool.args(members.iter().map(|member| format!("--endpoint={}", member.url)));
         tool.args(self.keys.iter().map(|(_, public)| format!("--encrypt-to={public}")));
+        tool.args(self.compresses.then_some("--compress"));
         let log = File::options().create(true).append(true).open(self.path("log")).expect("room for it");
         Process(tool.stdout(log.try_clone().expect("a file")).stderr(log).spawn().expect("it starts"))
     }

@@ -137,7 +137,7 @@ fn a_secret_in_another_namespace_is_only_mounted_if_it_is_known_to_name_this_sta
 
 #[test]
 fn the_pod_mounts_only_the_keys_of_the_certificate() {
-    let pod = from_shop(&planned(APP), |probing| pod(probing.desired, probing.sender, &[0], "a"));
+    let pod = from_shop(&planned(APP), |probing| pod(probing.desired, probing.sender, &[0], "a", &[]));
     let items = pod.body["spec"]["volumes"][0]["secret"]["items"].as_array().unwrap();
     let keys: BTreeSet<&str> = items.iter().filter_map(|item| item["key"].as_str()).collect();
     assert_eq!(keys, ["ca.crt", "tls.crt", "tls.key"].into());

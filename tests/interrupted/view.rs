@@ -111,6 +111,7 @@ impl Simulator {
             guard_view: Default::default(),
             network: Default::default(),
             prometheuses: Lookup::Absent,
+            limit_ranges: Lookup::Absent,
             guard_obstacles: Lookup::Absent,
             evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), state.evidence(*ordinal)))

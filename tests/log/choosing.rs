@@ -8,8 +8,9 @@ use crate::{
             catalog::Catalog,
             names::{SegmentName, TimelineName, hour},
             notes::Note,
+            retention::Retention,
             timeline::{Listed, Timeline, chain},
-            upkeep::{outdated, outdated_hours},
+            upkeep::outdated_hours,
         },
         snapshot::Kept,
     },
@@ -174,7 +175,8 @@ fn the_window_keeps_the_proven_snapshot_before_it_and_the_log_since() {
     all[2].proven_at = None;
     all.push(snapshot(2, 0));
     let gone = |keep, since: Option<i64>| -> Vec<i64> {
-        outdated(&catalog(&all, &[]), "1-9", keep, since.map(at)).iter().map(|one| one.revision).collect()
+        let retention = Retention { keep: Some(keep), keep_daily: None, since: since.map(at) };
+        retention.outdated(&catalog(&all, &[]), "1-9").iter().map(|snapshot| snapshot.revision).collect()
     };
     assert_eq!((gone(1, Some(6)), gone(1, Some(0)), gone(9, Some(6))), (vec![100], vec![], vec![]));
     assert!(gone(1, None).contains(&700));

@@ -18,8 +18,9 @@ use crate::{
             catalog::{Catalog, name},
             names::{SegmentName, TimelineName, hour},
             notes::Note,
+            retention::Retention,
             timeline::Timeline,
-            upkeep::{outdated, outdated_hours},
+            upkeep::outdated_hours,
         },
         snapshot::Kept,
     },
@@ -244,7 +245,8 @@ impl History {
         self.bucket.insert(0, saved.clone());
         let catalog = self.catalog();
         let before = writes(&self.copies(&catalog));
-        let gone = outdated(&catalog, name(&saved), 1, Some(since));
+        let retention = Retention { keep: Some(1), keep_daily: None, since: Some(since) };
+        let gone = retention.outdated(&catalog, name(&saved));
         self.bucket.retain(|kept| !gone.contains(kept));
         let catalog = self.catalog();
         self.timelines.clone_from(&catalog.timelines);

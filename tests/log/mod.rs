@@ -3,3 +3,4 @@
 mod choosing;
 mod histories;
 mod reading;
+mod retention;

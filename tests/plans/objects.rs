@@ -11,4 +11,5 @@ pub mod pruned;
 pub mod quotas;
 pub mod remade;
 pub mod selected;
+pub mod small_pods;
 pub mod user_ids;

@@ -5,6 +5,7 @@ pub mod disagreeing;
 pub mod ending;
 pub mod giving_up;
 pub mod late;
+pub mod months;
 pub mod moving_in;
 pub mod restoring;
 pub mod scheduled;

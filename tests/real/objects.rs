@@ -7,3 +7,4 @@ pub mod outside;
 pub mod platforms;
 pub mod remade;
 pub mod root_volumes;
+pub mod strict_namespace;

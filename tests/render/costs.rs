@@ -320,6 +320,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
         guard_view: Default::default(),
         network: Default::default(),
         prometheuses: Lookup::Absent,
+        limit_ranges: Lookup::Absent,
         guard_obstacles: Lookup::Absent,
         evidence: Default::default(),
         target: plan.target.clone(),

@@ -45,6 +45,7 @@ fn empty() -> Observed {
         guard_view: Default::default(),
         network: Default::default(),
         prometheuses: Lookup::Absent,
+        limit_ranges: Lookup::Absent,
         guard_obstacles: Lookup::Absent,
         evidence: Default::default(),
         kubernetes: None,

@@ -113,6 +113,7 @@ pub struct Ran {
 /// Writes its arguments down and ends as `CODE_<command>` says. A plan leaves its folder.
 const TOOL: &str = r#"#!/bin/bash
 printf '%s\0' "$@" end-of-call >> "$CALLS"
+if [ -f "${KUBECONFIG:-}" ]; then ls -l "$KUBECONFIG" > "$RUNNER_TEMP/kubeconfig-mode"; fi
 code="CODE_$1"; code="${!code:-0}"
 while [ $# -gt 0 ]; do
   if [ "$1" = --out ]; then mkdir -p "$2"; fi

@@ -248,13 +248,15 @@ fn commands_to_the_runner_are_off_while_a_cluster_is_printed() {
 }
 
 #[test]
-fn a_kubeconfig_is_for_nobody_else_to_read() {
-    use std::os::unix::fs::PermissionsExt;
+fn a_kubeconfig_is_private_and_is_removed_when_its_step_ends() {
     for name in WITH_A_CLUSTER {
-        let runner = Runner::new(&["a.toml"]);
-        run(&runner, name, &[]);
-        let mode = fs::metadata(runner.path("temp/kubeconfig")).expect("written").permissions().mode();
-        assert_eq!(mode & 0o777, 0o600, "{name}");
+        for code in ["0", "1"] {
+            let runner = Runner::new(&["a.toml"]);
+            run(&runner, name, &[("CODE_plan", code), ("CODE_apply", code)]);
+            let mode = fs::read_to_string(runner.path("temp/kubeconfig-mode")).expect("the tool had one");
+            assert!(mode.starts_with("-rw-------"), "{name}: {mode}");
+            assert!(!runner.path("temp/kubeconfig").exists(), "{name}");
+        }
     }
 }
 

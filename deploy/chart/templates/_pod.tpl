@@ -42,7 +42,12 @@ containers:
   - name: etcdctl-stack
     image: {{ include "etcdctl-stack.image" .chart | quote }}
     args: {{ toJson .arguments }}
-    resources: {{ toJson $values.tool.resources }}
+    {{- $resources := deepCopy ($values.tool.resources | default dict) }}
+    {{- /* A quota may require a CPU limit of every container. The members' limit could be below a request that the user has set. */}}
+    {{- if eq (dig "requests" "cpu" "" $resources | toString) "50m" }}
+    {{- with dig "resources" "limits" "cpu" "" $values }}{{ $_ := merge $resources (dict "limits" (dict "cpu" .)) }}{{ end }}
+    {{- end }}
+    resources: {{ toJson $resources }}
     terminationMessagePolicy: FallbackToLogsOnError
     securityContext:
       allowPrivilegeEscalation: false

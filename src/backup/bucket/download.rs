@@ -10,15 +10,15 @@ use futures::{
 use object_store::{GetOptions, GetRange, GetResult};
 use tokio::time::Instant;
 
-use super::{Bucket, Error, is_encrypted, key, not_read, replies};
+use super::{Bucket, Error, compression, is_encrypted, key, not_read, replies};
 use crate::{
     clients::progress::Meter,
     stack::Address,
-    value::{limit, transfer::SILENCE},
+    value::{limit, snapshot_name::is_compressed, transfer::SILENCE},
 };
 
 impl Bucket {
-    /// Reads an object piece by piece.
+    /// Reads an object piece by piece, decrypted and decompressed as its name says.
     ///
     /// # Errors
     ///
@@ -27,6 +27,15 @@ impl Bucket {
         &self,
         from: &Address,
     ) -> Result<impl Stream<Item = Result<Bytes, Error>> + Unpin, Error> {
+        let pieces = self.decrypted(from).await?;
+        if is_compressed(&from.path) { compression::decompress(from, pieces) } else { Ok(pieces) }
+    }
+
+    /// Like `get`, but leaves a compressed snapshot compressed.
+    pub(super) async fn decrypted(
+        &self,
+        from: &Address,
+    ) -> Result<BoxStream<'_, Result<Bytes, Error>>, Error> {
         if let Some(pod) = self.decrypter(from) {
             return Ok(pod.decrypted(from).await?.boxed());
         }

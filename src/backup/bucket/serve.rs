@@ -84,7 +84,7 @@ impl Bucket {
                 reply.objects.push((address.path.clone(), found.meta.size));
                 pieces = found.into_stream().map_err(|error| not_read(address, &error)).boxed_local();
             }
-            Ask::Decrypt => pieces = self.get(address).await.map_err(why)?.boxed_local(),
+            Ask::Decrypt => pieces = self.decrypted(address).await.map_err(why)?.boxed_local(),
             Ask::Describe => reply.described = Some(self.describe(address).await.map_err(why)?),
             Ask::List => reply.objects.extend(
                 self.list(address).await.map_err(why)?.into_iter().map(|(one, size)| (one.path, size)),

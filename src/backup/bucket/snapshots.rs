@@ -6,14 +6,19 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use futures::{StreamExt as _, stream};
+use futures::{StreamExt as _, TryStreamExt as _, stream};
 use serde::{Deserialize, Serialize};
 
-use super::{Bucket, Error, is_encrypted};
+use super::{Bucket, Error, compression, is_encrypted};
 use crate::{
     backup::snapshot::{self, Kept, PROOF, Proof, TRAILER},
     stack::{Address, Cloud},
-    value::{canonical::hex, member::Contents, recipient::ENCRYPTED},
+    value::{
+        canonical::hex,
+        member::Contents,
+        recipient::ENCRYPTED,
+        snapshot_name::{self, is_compressed},
+    },
 };
 
 /// How the name of the file ends that describes an encrypted snapshot.
@@ -24,12 +29,13 @@ const AT_ONCE: usize = 8;
 const BLOCK: u64 = 64 << 10;
 const BLOCKS: usize = 64;
 
-/// What a snapshot in a bucket says about itself. An encrypted one has this beside it, as JSON.
+/// What a snapshot in a bucket says about itself. An encrypted one has this beside it as JSON, and a
+/// compressed one ends with it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Described {
     /// The SHA-256 that it ends with. Only reading all of it shows that it is right.
     pub sha256: String,
-    /// Its size.
+    /// Its size as etcd sent it.
     pub bytes: u64,
     /// What it says about its cluster.
     pub contents: Contents,
@@ -59,6 +65,11 @@ impl Bucket {
             // Without a key that fits, nothing is to begin.
             self.keys.decrypt(snapshot, &self.range(snapshot, 0..bytes.min(4 * BLOCK)).await?, 1)?;
             return self.about(snapshot).await;
+        }
+        if is_compressed(&snapshot.path) {
+            let why = "it does not end with its description. If another tool compressed it, download it and name the file";
+            let described = self.description_at_end(snapshot, bytes).await?;
+            return described.ok_or_else(|| compression::damaged(snapshot, why));
         }
         snapshot::has_trailer(bytes)?;
         let sha256 = hex(&self.end(snapshot, bytes, TRAILER).await?);
@@ -93,11 +104,33 @@ impl Bucket {
             .ok_or_else(|| Error::Refused { what: format!("reading {about}"), reason: reason.to_owned() })
     }
 
-    /// The SHA-256 that a snapshot of this size ends with.
+    /// Reads the description that a compressed snapshot of this size ends with; `None` if it is truncated.
+    async fn description_at_end(&self, snapshot: &Address, size: u64) -> Result<Option<Described>, Error> {
+        Ok(compression::description_in(&self.end(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?))
+    }
+
+    /// The SHA-256 that a snapshot of this size ends with. If an unencrypted snapshot is truncated, the result
+    /// matches no proof.
     pub(crate) async fn sha256(&self, snapshot: &Address, size: u64) -> Result<String, Error> {
-        match is_encrypted(snapshot) {
-            true => Ok(self.about(snapshot).await?.sha256),
-            false => Ok(hex(&self.end(snapshot, size, TRAILER).await?)),
+        if is_encrypted(snapshot) {
+            return Ok(self.about(snapshot).await?.sha256);
+        }
+        if is_compressed(&snapshot.path)
+            && let Some(described) = self.description_at_end(snapshot, size).await?
+        {
+            return Ok(described.sha256);
+        }
+        Ok(hex(&self.end(snapshot, size, TRAILER).await?))
+    }
+
+    /// Returns how much disk a snapshot needs once it is downloaded. This needs no private key.
+    pub(crate) async fn size_on_disk(&self, snapshot: &Address) -> Result<u64, Error> {
+        if !is_compressed(&snapshot.path) {
+            Ok(self.head(snapshot).await?.size)
+        } else if is_encrypted(snapshot) {
+            Ok(self.about(snapshot).await?.bytes)
+        } else {
+            Ok(self.describe(snapshot).await?.bytes)
         }
     }
 
@@ -200,14 +233,23 @@ impl Bucket {
         if is_here.is_some() && is_here == Some(self.sha256(from, self.head(from).await?.size).await?) {
             return Ok(file);
         }
-        snapshot::receive(&file, self.get(from).await?).await?;
+        self.download(from, &file).await?;
         Ok(file)
+    }
+
+    /// Downloads a snapshot to a new file, and verifies it.
+    pub(crate) async fn download(&self, from: &Address, file: &Path) -> Result<(), Error> {
+        let pieces = self.get(from).await?.map_err(|error| match error {
+            Error::Snapshot(error) => error,
+            other => snapshot::Error::NotSent(other.to_string()),
+        });
+        Ok(snapshot::save_pieces(file, pieces).await?)
     }
 }
 
-/// The name of an object once it is decrypted.
+/// The name of an object once it is decrypted and decompressed.
 pub(crate) fn plain_name(address: &Address) -> &str {
-    address.name().trim_end_matches(ENCRYPTED)
+    snapshot_name::plain(address.name())
 }
 
 /// The address of a small file about a snapshot.

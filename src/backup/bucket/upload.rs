@@ -5,23 +5,20 @@ use std::{fs, path::Path, thread, time::Duration};
 
 use futures::{StreamExt as _, stream::FuturesUnordered};
 use object_store::{MultipartUpload, ObjectStoreExt as _, PutPayload};
-use tokio::{
-    fs::File,
-    io::AsyncReadExt as _,
-    runtime::{Handle, RuntimeFlavor},
-};
+use tokio::runtime::{Handle, RuntimeFlavor};
 
-use super::{Bucket, Error, Purpose, key, refused};
+use super::{
+    Bucket, Error, Purpose, key,
+    parts::{Part, Parts},
+    refused,
+};
 use crate::{
     clients::progress::Meter,
     stack::{Address, Cloud},
 };
 
-/// The size of a part, and how many are in memory at once.
-const PART: usize = 8 << 20;
+/// How many parts are in memory at once.
 const AT_ONCE: usize = 2;
-/// How much of a file is read at a time.
-const PIECE: usize = 1 << 20;
 /// How long the server has to delete the parts.
 const ABORTING: Duration = Duration::from_secs(5);
 
@@ -84,18 +81,7 @@ impl Bucket {
     async fn put_with(&self, checksums: bool, file: &Path, to: &Address) -> Result<(), Error> {
         let in_file = |reason| Error::File { path: file.to_owned(), reason };
         let refused = |error: object_store::Error| refused(format!("writing {to}"), &error);
-        let mut from = File::open(file).await.map_err(in_file)?;
-        let size = from.metadata().await.map_err(in_file)?.len();
-        let (mut left, mut outgoing) = (Some(size), self.keys.outgoing(to)?);
-        let mut next = async || {
-            while let Some(unread) = left.filter(|_| outgoing.ready() < PART) {
-                let mut piece = vec![0; PIECE.min(usize::try_from(unread).unwrap_or(PIECE))];
-                left = Some(unread - piece.len() as u64).filter(|left| *left > 0);
-                from.read_exact(&mut piece).await.map_err(in_file)?;
-                outgoing.add(&piece, left.is_none()).map_err(in_file)?;
-            }
-            Ok::<_, Error>(outgoing.take(PART))
-        };
+        let mut source = Parts::open(file, to, &self.keys).await?;
         // The patient connection would take minutes to report a server that is not there at all.
         if let Err(error @ object_store::Error::Generic { .. }) = self.store.head(&key(to)).await
             && !error.to_string().contains("status code")
@@ -104,26 +90,23 @@ impl Bucket {
         }
         let store = self.settings.connect(Purpose::Uploading(checksums))?;
         let is_snapshot = file.extension().is_some_and(|extension| extension == "db");
-        let meter =
-            is_snapshot.then(|| Meter::begin(format!("writing the snapshot to {}", to.holder()), size));
+        let meter = is_snapshot
+            .then(|| Meter::begin(format!("writing the snapshot to {}", to.holder()), source.size));
         let count = |bytes: usize| meter.iter().for_each(|meter| meter.add(bytes));
-        // Encryption adds a little.
-        if size <= (PART - PIECE) as u64 {
-            let all = next().await?;
-            let bytes = all.len();
-            store.put(&key(to), all.into()).await.map_err(refused)?;
-            count(bytes);
+        if source.is_single() {
+            let Part { bytes, bytes_read } = source.next().await.map_err(in_file)?;
+            store.put(&key(to), bytes.into()).await.map_err(refused)?;
+            count(bytes_read);
         } else {
             let mut upload = Unfinished(Some(store.put_multipart(&key(to)).await.map_err(refused)?));
             let mut sending = FuturesUnordered::new();
             let mut is_read = false;
             while let Some(parts) = upload.0.as_mut() {
                 if !is_read && sending.len() < AT_ONCE {
-                    let part = next().await?;
-                    let bytes = part.len();
-                    is_read = bytes == 0;
-                    let sent = (!is_read).then(|| parts.put_part(part.into()));
-                    sending.extend(sent.map(|sent| async move { sent.await.map(|()| bytes) }));
+                    let Part { bytes, bytes_read } = source.next().await.map_err(in_file)?;
+                    is_read = bytes.is_empty();
+                    let sent = (!is_read).then(|| parts.put_part(bytes.into()));
+                    sending.extend(sent.map(|sent| async move { sent.await.map(|()| bytes_read) }));
                 } else if let Some(sent) = sending.next().await {
                     count(sent.map_err(refused)?);
                 } else {

@@ -1,26 +1,19 @@
 //! Maintenance after each scheduled snapshot: verifies the change log, and prunes expired data.
 
-use std::{collections::BTreeSet, path::Path, time::Duration};
+use std::{path::Path, time::Duration};
 
 use futures::{TryStreamExt as _, stream};
 use jiff::{SignedDuration, Timestamp};
 
 use super::{
-    Error, Log,
-    catalog::{Catalog, name},
-    names::hour,
-    notes::Note,
-    recipe::Recipe,
-    timeline::Timeline,
+    Error, Log, catalog::Catalog, names::hour, notes::Note, recipe::Recipe,
+    retention::oldest_needed_snapshot, timeline::Timeline,
 };
 use crate::{
-    backup::{
-        bucket,
-        snapshot::{self, Kept},
-    },
+    backup::{bucket, snapshot::Kept},
     stack::Address,
     value::member::DataHash,
-    world::rules::way_back::{Lineage, name_of},
+    world::rules::way_back::Lineage,
 };
 
 /// How many times to check, a second apart, whether the log has caught up with a new snapshot.
@@ -140,42 +133,6 @@ impl Log<'_> {
         }
         Ok(deleted)
     }
-}
-
-/// Returns the snapshots that can be deleted now that `newest` exists.
-///
-/// Only snapshots in the history of `newest` qualify. They must be older than the last `keep` verified snapshots, and
-/// not needed to restore any point from `since` on.
-pub fn outdated(catalog: &Catalog, newest: &str, keep: usize, since: Option<Timestamp>) -> Vec<Kept> {
-    let lineage = Lineage::of(&catalog.known, None);
-    let Some(newest) = lineage.named(name_of(newest)) else { return Vec::new() };
-    let within = lineage.within(newest, i64::MAX);
-    let newest = &lineage.copies[newest];
-    // Keep the bases of other branches' timelines, even those saved before the branches diverged.
-    let is_own = |timeline: &usize| within[*timeline] || newest.continued_by.contains(timeline);
-    let own = lineage.copies.iter().zip(&within).filter(|(copy, is_within)| {
-        **is_within && copy.cluster_id == newest.cluster_id && copy.continued_by.iter().all(is_own)
-    });
-    let own: BTreeSet<&str> = own.map(|(copy, _)| copy.name).collect();
-    let own: Vec<Kept> =
-        catalog.snapshots.iter().filter(|snapshot| own.contains(name(snapshot))).cloned().collect();
-    let mut outdated = snapshot::outdated(&own, &newest.cluster_id.to_string(), keep);
-    if let Some(oldest_needed) = since.map(|since| oldest_needed_snapshot(&own, since)) {
-        outdated.retain(|snapshot| {
-            oldest_needed.is_some_and(|oldest_needed| snapshot.saved_at < oldest_needed.saved_at)
-        });
-    }
-    outdated.into_iter().cloned().collect()
-}
-
-/// Returns the newest verified snapshot at or before `since`. Points from `since` on need no older snapshot.
-fn oldest_needed_snapshot<'a>(
-    snapshots: impl IntoIterator<Item = &'a Kept>,
-    since: Timestamp,
-) -> Option<&'a Kept> {
-    let before =
-        snapshots.into_iter().filter(|snapshot| snapshot.proven_at.is_some() && snapshot.saved_at <= since);
-    before.max_by_key(|snapshot| snapshot.saved_at)
 }
 
 /// Returns the hourly folders that are not needed to restore any point from `since` on.

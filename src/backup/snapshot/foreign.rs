@@ -1,4 +1,4 @@
-//! Snapshots as other tools save them: in gzip or zip, or as a database without its checksum. Each becomes a
+//! Snapshots as other tools save them: in gzip, zstd or zip, or as a database without its checksum. Each becomes a
 //! snapshot as etcd sends it, so nothing else has to know of them.
 
 use std::{
@@ -44,11 +44,12 @@ impl Unfit {
 }
 
 const GZIP: [u8; 2] = [0x1f, 0x8b];
+const ZSTD: [u8; 2] = [0x28, 0xb5];
 const ZIP: [u8; 2] = *b"PK";
 
 /// Whether a file that starts with these bytes has to be unpacked.
 pub(crate) fn is_packed(start: &[u8]) -> bool {
-    start.starts_with(&GZIP) || start.starts_with(&ZIP)
+    [GZIP, ZSTD, ZIP].iter().any(|magic| start.starts_with(magic))
 }
 
 /// The file itself if it is none of these, or else a snapshot that is made of it in `folder`.
@@ -60,6 +61,7 @@ pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<Path
     let mut start = [0; 2];
     match file.read_exact_at(&mut start, 0).map(|()| start) {
         Ok(GZIP) => save(flate2::read::MultiGzDecoder::new(file), folder, allows_bare),
+        Ok(ZSTD) => save(zstd::Decoder::new(file)?, folder, allows_bare),
         Ok(ZIP) => {
             let mut archive = zip::ZipArchive::new(file).map_err(broken)?;
             // RKE adds the state of its cluster, and macOS its own files.
@@ -159,7 +161,8 @@ mod tests {
             fs::write(&path, bytes).unwrap();
             as_snapshot(&path, folder.path(), allows_bare).map(|made| fs::read(made).unwrap() == whole)
         };
-        for good in [whole.clone(), gzip(&whole), zip(&["backup/x", "x.rkestate"], &whole)] {
+        let zstd = zstd::encode_all(&whole[..], 1).unwrap();
+        for good in [whole.clone(), gzip(&whole), zstd.clone(), zip(&["backup/x", "x.rkestate"], &whole)] {
             assert!(read(&good, false).unwrap());
         }
         for bare in [bare.to_vec(), gzip(bare)] {
@@ -169,6 +172,7 @@ mod tests {
             (&whole[..30_000], "cut short"),
             (&whole[..16_384], "cut short"),
             (&whole[..whole.len() - 1], "cut short"),
+            (&zstd[..zstd.len() - 1], "cut short"),
             (&gzip(&whole)[..99], "cut short"),
             (&zip(&["x"], &whole)[..99], "cut short"),
             (&zip(&["x", "y"], &whole), "has 2 files"),

@@ -146,6 +146,7 @@ impl Pods {
             endpoint: None,
             schedule: None,
             encrypt_to: Vec::new(),
+            compress: false,
             is_stored: false,
         }
     }

@@ -10,7 +10,7 @@ use crate::{
     backup::asked::Data,
     desired::{SHARED, guard::PORT},
     stack::Address,
-    value::{key::Key, point::Point},
+    value::{key::Key, point::Point, snapshot_name::Encoding},
     world::observed::ancestry::Choice,
 };
 
@@ -135,13 +135,16 @@ pub enum Scheduled {
         /// Build this revision from it and the change log; the SHA-256 then stands for all of that
         #[arg(long)]
         revision: Option<i64>,
+        /// The snapshot is compressed. An earlier image refuses this flag, instead of calling the snapshot damaged
+        #[arg(long)]
+        compressed: bool,
     },
     /// Store the snapshot that the pod has received.
     Forward {
         #[arg(long)]
         to: Address,
-        #[arg(long)]
-        encrypt_to: Vec<String>,
+        #[command(flatten)]
+        storing: Storing,
     },
     /// Compare the copy, and store the snapshot.
     Store {
@@ -149,10 +152,13 @@ pub enum Scheduled {
         of: OfMembers,
         #[arg(long)]
         bucket: Address,
-        #[arg(long)]
-        encrypt_to: Vec<String>,
+        #[command(flatten)]
+        storing: Storing,
         #[arg(long)]
         keep: Option<usize>,
+        /// An earlier image refuses this flag, instead of deleting the daily snapshots
+        #[arg(long)]
+        keep_daily: Option<usize>,
         /// There is no copy to compare
         #[arg(long)]
         no_drill: bool,
@@ -172,6 +178,9 @@ pub enum Scheduled {
         /// Also ask a member for a snapshot. An earlier image refuses this flag, instead of passing half a test
         #[arg(long)]
         ask_members: bool,
+        /// Seconds to wait before the first connection. An earlier image refuses this flag too
+        #[arg(long, default_value_t = 0)]
+        delay: u64,
     },
     /// Record which data a person has chosen.
     Record {
@@ -218,14 +227,29 @@ pub struct Stream {
     pub service: Option<String>,
     #[arg(long)]
     pub bucket: Address,
-    #[arg(long)]
-    pub encrypt_to: Vec<String>,
+    #[command(flatten)]
+    pub storing: Storing,
     /// Where segments wait
     #[arg(long, default_value = SHARED)]
     pub folder: PathBuf,
     /// For /metrics and /readyz
     #[arg(long, default_value_t = PORT)]
     pub port: u16,
+}
+
+/// How new snapshots are stored.
+#[derive(Debug, Args)]
+pub struct Storing {
+    #[arg(long)]
+    encrypt_to: Vec<String>,
+    #[arg(long)]
+    compress: bool,
+}
+
+impl Storing {
+    pub fn encoding(&self) -> Encoding<'_> {
+        Encoding { compress: self.compress, encrypt_to: &self.encrypt_to }
+    }
 }
 
 /// Which members, and of which stack.

@@ -1,6 +1,6 @@
 //! `backups`: the snapshots of a stack, and the timelines of its change log.
 
-use std::fmt::Write as _;
+use std::{fmt::Write as _, time::Duration};
 
 use jiff::{SignedDuration, Timestamp};
 use serde::Serialize;
@@ -8,7 +8,11 @@ use serde_json::json;
 
 use crate::{
     backup::{
-        log::{catalog::Catalog, timeline::Timeline},
+        log::{
+            catalog::{Catalog, name},
+            retention::{Reason, Retention},
+            timeline::Timeline,
+        },
         snapshot::Kept,
     },
     cli::{
@@ -18,7 +22,7 @@ use crate::{
         terminal::output::Output,
     },
     output::render::{Style, count, size, when},
-    stack::Cloud,
+    stack::{Cloud, Stack},
     value::{member::Id, point::to_the_second},
     world::{
         observed::ancestry::{KnownTimeline, Origin},
@@ -30,9 +34,17 @@ use crate::{
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let all = snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
-    let (Catalog { snapshots: all, timelines, known }, place) =
-        snapshots::with_pod(&loaded, global, snapshots::Reads::Names, all).await?;
+    let (catalog, place) = snapshots::with_pod(&loaded, global, snapshots::Reads::Names, all).await?;
     let now = output.now();
+    // Nothing is ever deleted from a folder on this machine.
+    let reasons = if Cloud::of(&place).is_some() {
+        reasons_to_keep(&loaded.checked.stack, &catalog, now)
+    } else {
+        None
+    };
+    let mut reasons = reasons.into_iter().flatten();
+    let Catalog { snapshots, timelines, known } = catalog;
+    let all = Vec::from_iter(snapshots.iter().map(|snapshot| Row { snapshot, kept_for: reasons.next() }));
     let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
     let timelines: Vec<Span> =
         judged.map(|((one, known), abandoned)| Span::of(one, known, abandoned)).collect();
@@ -50,8 +62,44 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
             SignedDuration::try_from(arguments.max_age.unwrap_or_default()).unwrap_or(SignedDuration::MAX);
         one.proven_at.is_some() && now.duration_since(one.saved_at) <= age
     };
-    let is_late = arguments.max_age.is_some() && !all.iter().any(is_young);
+    let is_late = arguments.max_age.is_some() && !snapshots.iter().any(is_young);
     Ok(if is_late { Exit::Changes } else { Exit::Success }.worse(printed))
+}
+
+/// One snapshot in the list.
+#[derive(Serialize)]
+struct Row<'a> {
+    #[serde(flatten)]
+    snapshot: &'a Kept,
+    /// Empty if the snapshot is due to be deleted; `None` if no snapshots are deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kept_for: Option<Vec<Reason>>,
+}
+
+/// Returns why each snapshot is kept; `None` without `backup.keep`, or until a snapshot is proven.
+fn reasons_to_keep(stack: &Stack, catalog: &Catalog, now: Timestamp) -> Option<Vec<Vec<Reason>>> {
+    let schedule = stack.backup.as_ref()?.schedule.as_ref()?;
+    let retention = Retention {
+        keep: Some(schedule.keep? as usize),
+        keep_daily: schedule.keep_daily.map(|days| days as usize),
+        since: schedule.continuous.map(|seconds| now - Duration::from_secs(seconds)),
+    };
+    let newest = catalog.snapshots.iter().find(|snapshot| snapshot.proven_at.is_some())?;
+    Some(retention.reasons(catalog, name(newest)))
+}
+
+fn describe_reasons(reasons: &[Reason]) -> String {
+    if reasons.is_empty() {
+        return "expired: the next scheduled backup deletes it".to_owned();
+    }
+    let described = reasons.iter().map(|reason| match reason {
+        Reason::Keep => "among the newest (`keep`)",
+        Reason::KeepDaily => "the last of its day (`keep_daily`)",
+        Reason::Continuous => "needed by the change log (`continuous`)",
+        Reason::OtherHistory => "it may have writes that the newest proven snapshot lacks",
+        Reason::Unreadable => "it cannot be read",
+    });
+    format!("kept: {}", Vec::from_iter(described).join(", "))
 }
 
 /// What a timeline can restore.
@@ -128,24 +176,27 @@ fn spans(all: &[Span], style: Style) -> String {
 }
 
 /// A paragraph for each.
-fn listed(all: &[Kept], folder: &str, now: Timestamp, style: Style) -> String {
+fn listed(all: &[Row<'_>], folder: &str, now: Timestamp, style: Style) -> String {
     let parts = [style.bold(&count(all.len(), "snapshot")), folder.to_owned()];
     let mut text = format!("{}\n", style.join(2, &parts));
-    for one in all {
-        let proven = match one.proven_at {
+    for Row { snapshot, kept_for } in all {
+        let proven = match snapshot.proven_at {
             Some(at) => style.good(&format!("restore tested {}", when(at))),
-            None if one.unreadable.is_some() => style.bad("cannot be read"),
+            None if snapshot.unreadable.is_some() => style.bad("cannot be read"),
             None => style.mind("no drill has tested it"),
         };
         let first = [
-            style.bold(&when(one.saved_at)),
-            age(now.duration_since(one.saved_at)),
-            format!("revision {}", one.revision),
-            size(one.bytes),
+            style.bold(&when(snapshot.saved_at)),
+            age(now.duration_since(snapshot.saved_at)),
+            format!("revision {}", snapshot.revision),
+            size(snapshot.bytes),
             proven,
         ];
-        let path = one.path.display().to_string();
+        let path = snapshot.path.display().to_string();
         let _infallible = writeln!(text, "\n{}\n{}", style.join(2, &first), style.wrap("  ", 4, &path));
+        if let Some(reasons) = kept_for {
+            let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &describe_reasons(reasons)));
+        }
     }
     if all.is_empty() && Cloud::of(folder).is_none() {
         let help = "Snapshots stay on the machine that saved them: look there, or choose another folder with \

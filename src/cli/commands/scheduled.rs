@@ -4,7 +4,7 @@
 mod reporting;
 mod streaming;
 
-use std::{path::Path, process::ExitCode};
+use std::{path::Path, process::ExitCode, time::Duration};
 
 use clap::Parser as _;
 use jiff::SignedDuration;
@@ -12,6 +12,7 @@ use jiff::SignedDuration;
 use crate::{
     backup::{
         Failure, Members, Reported, certificate_in, in_pod,
+        log::retention::Retention,
         snapshot::{Confirmed, Place},
         store::Store,
     },
@@ -24,7 +25,7 @@ use crate::{
     clients::kubernetes::Clock,
     desired::SHARED,
     output::render,
-    value::certificate::Credentials,
+    value::{certificate::Credentials, snapshot_name::Encoding},
     world::rules::restorer::DAMAGED,
 };
 
@@ -73,13 +74,16 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
         let exit = output.error(&failure.to_string(), None);
         if failure.is_damage() { Exit::Command(DAMAGED) } else { exit }
     };
+    if let Scheduled::Test { delay, .. } = part {
+        tokio::time::sleep(Duration::from_secs(*delay)).await;
+    }
     if let Some(bucket) = part.bucket() {
         in_pod::await_bucket(bucket, say).await.map_err(failed)?;
     }
     match part {
         Scheduled::Stream(_) => {}
         Scheduled::Relay { bucket, hash } => in_pod::relay(bucket, hash).await.map_err(failed)?,
-        Scheduled::Test { of, bucket, encrypt_to, ask_members } => {
+        Scheduled::Test { of, bucket, encrypt_to, ask_members, delay: _ } => {
             let credentials = if *ask_members { credentials(of, output)? } else { None };
             let members =
                 ask_members.then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
@@ -90,17 +94,19 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
             in_pod::test(members.as_ref(), bucket, &name, encrypt_to).await.map_err(failed)?;
         }
         Scheduled::Record { of, bucket, choice } => {
-            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), &[]);
+            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), Encoding::default());
             in_pod::record(&store, choice.clone()).await.map_err(failed)?;
         }
-        Scheduled::Fetch { from, sha256, revision: None } => {
+        Scheduled::Fetch { from, sha256, revision: None, .. } => {
             in_pod::fetch(from, sha256).await.map_err(failed)?
         }
-        Scheduled::Fetch { from, sha256, revision: Some(revision) } => {
+        Scheduled::Fetch { from, sha256, revision: Some(revision), .. } => {
             let built = Some(in_pod::build(from, *revision, sha256).await.map_err(failed)?);
             return Ok(Reported { built, ..Reported::default() });
         }
-        Scheduled::Forward { to, encrypt_to } => in_pod::forward(to, encrypt_to).await.map_err(failed)?,
+        Scheduled::Forward { to, storing } => {
+            in_pod::forward(to, storing.encoding()).await.map_err(failed)?
+        }
         Scheduled::Save { of, no_quorum } => {
             let credentials = credentials(of, output)?;
             let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
@@ -110,11 +116,11 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
             let made = in_pod::save(&members, confirmed, place, clock.now()).await.map_err(failed)?;
             say(&format!("Saved a snapshot of {} ({})", made.member, render::size(made.saved.bytes)));
         }
-        Scheduled::Store { of, bucket, encrypt_to, keep, no_drill, continuous } => {
+        Scheduled::Store { of, bucket, storing, keep, keep_daily, no_drill, continuous } => {
             let credentials = if *no_drill { None } else { credentials(of, output)? };
             let members =
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
-            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), encrypt_to);
+            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), storing.encoding());
             let stored = in_pod::store(&store, members.as_ref(), clock, say).await.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; a restored copy was read" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));
@@ -122,7 +128,8 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
             if since.is_some() {
                 say(&in_pod::prove_log(&store, &stored).await.map_err(failed)?);
             }
-            store.prune(&stored.location, *keep, since, say).await;
+            let retention = Retention { keep: *keep, keep_daily: *keep_daily, since };
+            store.prune(&stored.location, retention, say).await;
             return Ok(Reported { stored: Some(stored), ..Reported::default() });
         }
     }

@@ -27,7 +27,12 @@ impl Reader {
         let answer = match key.kind {
             // These are created by controllers, and never applied.
             Kind::Pod | Kind::PersistentVolumeClaim => {
-                let answer = self.ask_to_create(object).await;
+                let mut answer = self.ask_to_create(object).await;
+                if let Err(refusal) = &answer
+                    && let Some(body) = self.http.fit_refused_pod(object, refusal).await
+                {
+                    answer = self.ask_to_create(&Object { key: key.clone(), body }).await;
+                }
                 // A quota is checked before the name, so one that exists would count twice.
                 let is_over_quota =
                     answer.as_ref().is_err_and(|error| error.to_string().contains("exceeded quota: "));

@@ -96,7 +96,11 @@ impl Reader {
         let (uid, node) =
             pod.found().and_then(|pod| Some((&pod.uid, pod.node.as_ref()?))).ok_or("the pod has no node")?;
         if !may(&self.http, "get", "nodes/proxy", None, node).await {
-            return Err("that needs permission to get `nodes/proxy`".to_owned());
+            return Err(
+                "that needs permission to get `nodes/proxy`, which is optional, and dangerous: it allows \
+                        running commands in any pod on the node"
+                    .to_owned(),
+            );
         }
         let summary = self
             .http

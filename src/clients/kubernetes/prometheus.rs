@@ -1,26 +1,42 @@
-//! The Prometheus objects of the cluster, as far as they choose rules and monitors.
+//! The Prometheus, ThanosRuler and PrometheusAgent objects of the cluster, as far as they choose rules and monitors.
 
+use futures::future::try_join3;
 use serde_json::Value;
 
-use super::{Error, Reader, parse};
+use super::{Error, Reader, content::Content, parse};
 use crate::world::observed::{Lookup, Prometheus, Selection};
 
-const PROMETHEUSES: &str = "/apis/monitoring.coreos.com/v1/prometheuses";
-
 impl Reader {
-    /// Those of all namespaces, if we are allowed to list them.
-    pub(crate) async fn prometheuses(&self) -> Result<Lookup<Vec<Prometheus>>, Error> {
-        let listed = self.http.optional(PROMETHEUSES, "Prometheus objects", |one| Some(prometheus(one)));
-        self.http.once(PROMETHEUSES, listed).await
+    /// Lists those of all namespaces. If one kind cannot be listed, the whole result is unknown.
+    pub(crate) async fn prometheuses(&self) -> Lookup<Vec<Prometheus>> {
+        let list = async |kind: &'static str, resource: &str| {
+            let path = format!("/apis/monitoring.coreos.com/{resource}");
+            let listed = self.http.pages(&path, Content::None, |body| Some(prometheus(kind, &body)));
+            match self.http.once(&path, listed).await {
+                // These two CRDs are optional. Without that of Prometheus, another operator reads the rules.
+                Err(Error::NotFound(_)) if kind != "Prometheus" => Ok(Vec::new()),
+                listed => listed,
+            }
+        };
+        let all = try_join3(
+            list("Prometheus", "v1/prometheuses"),
+            list("ThanosRuler", "v1/thanosrulers"),
+            list("PrometheusAgent", "v1alpha1/prometheusagents"),
+        );
+        match all.await {
+            Ok((servers, rulers, agents)) => Lookup::Found([servers, rulers, agents].concat()),
+            Err(error) => Lookup::Failed(error.to_string()),
+        }
     }
 }
 
-fn prometheus(body: &Value) -> Prometheus {
+fn prometheus(kind: &'static str, body: &Value) -> Prometheus {
     let selection = |of: &str| Selection {
         objects: body["spec"][format!("{of}Selector")].clone(),
         namespaces: body["spec"][format!("{of}NamespaceSelector")].clone(),
     };
     Prometheus {
+        kind,
         namespace: parse::metadata(body, "namespace").to_owned(),
         name: parse::metadata(body, "name").to_owned(),
         rules: selection("rule"),

@@ -54,8 +54,13 @@ impl Writer {
             "{}?fieldManager={FIELD_MANAGER}&fieldValidation=Strict",
             path::collection(key.kind, key.namespace.as_deref())
         );
-        let answer = self.http.send(Method::POST, &path, Content::Json(&object.body)).await?;
-        Ok(secret::object(key, answer.body, &object.body))
+        let mut answer = self.http.send(Method::POST, &path, Content::Json(&object.body)).await;
+        if let Err(refusal) = &answer
+            && let Some(fitted) = self.http.fit_refused_pod(object, refusal).await
+        {
+            answer = self.http.send(Method::POST, &path, Content::Json(&fitted)).await;
+        }
+        Ok(secret::object(key, answer?.body, &object.body))
     }
 
     /// Applies our fields of an object, without force. A Secret keeps its

@@ -10,7 +10,7 @@
 //!
 //! The pod has no rights in Kubernetes. The CronJob's image may be of an earlier release, so its
 //! containers get a newer flag only if the stack file needs it: such an image then fails, instead of storing
-//! plain data.
+//! plain data or deleting daily snapshots.
 
 use serde_json::{Value, json};
 
@@ -26,6 +26,7 @@ use crate::{
     stack::{Backup, BucketPods, ClientTls, Stack},
     value::{
         object::{Object, ObjectKey},
+        policy_delay::MINIMUM_AGE,
         transfer::DAMAGED,
     },
 };
@@ -53,9 +54,13 @@ pub struct Saving {
 pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     let (schedule, pods) = (backup.schedule.as_ref()?, backup.pods()?);
     let of_members = members(stack, names, &endpoints(stack, names));
-    let keep = schedule.keep.map(|keep| format!("--keep={keep}"));
-    let more = keep.into_iter().chain(schedule.continuous.map(|seconds| format!("--continuous={seconds}")));
-    let parts = Parts { save: of_members.clone(), store: of_members, more: more.collect(), is_proven: true };
+    let retention = [
+        schedule.keep.map(|keep| format!("--keep={keep}")),
+        schedule.keep_daily.map(|days| format!("--keep-daily={days}")),
+        schedule.continuous.map(|seconds| format!("--continuous={seconds}")),
+    ];
+    let more = retention.into_iter().flatten().collect();
+    let parts = Parts { save: of_members.clone(), store: of_members, more, is_proven: true };
     let mut job = schedule::cron_job(stack, names, names.backup(), &schedule.at, json!({}));
     let spec = &mut job.body["spec"]["jobTemplate"]["spec"];
     spec["backoffLimit"] = json!(2);
@@ -108,8 +113,7 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
 pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let (mut pod, pods) = (receive::pod(stack, names, SAVER), backup.pods()?);
-    let arguments =
-        [format!("--to={}", backup.address_of(name))].into_iter().chain(tool::public_keys(backup));
+    let arguments = [format!("--to={}", backup.address_of(name))].into_iter().chain(tool::encoding(backup));
     let mut store = tool::container(stack, &pods, "forward", arguments.collect());
     store["name"] = json!("store");
     tool::open_bucket(&mut pod.body, &mut store, backup, &pods);
@@ -128,6 +132,7 @@ pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let mut arguments = members(stack, names, &endpoints(stack, names));
     arguments.extend((!stack.hibernate).then(|| "--ask-members".to_owned()));
+    arguments.push(format!("--delay={}", MINIMUM_AGE.as_secs()));
     // Only a streamer has to decrypt.
     let is_streamed = backup.schedule.as_ref().is_some_and(|schedule| schedule.continuous.is_some());
     arguments.extend(tool::public_keys(backup).filter(|_| is_streamed));
@@ -206,22 +211,9 @@ impl Parts {
             append(&mut spec["initContainers"], [restore, serve]);
             append(&mut spec["volumes"], volumes);
         }
-        let to = [format!("--bucket={}", backup.bucket)].into_iter().chain(tool::public_keys(backup));
+        let to = [format!("--bucket={}", backup.bucket)].into_iter().chain(tool::encoding(backup));
         let mut store = ours("store", self.store.into_iter().chain(to).chain(self.more).collect());
         tool::open_bucket(pod, &mut store, backup, pods);
         pod["spec"]["containers"] = json!([store]);
     }
-}
-
-/// A pod as the CronJob would create it, to ask the API server about its disk. Its ServiceAccount may
-/// not exist yet.
-pub fn scheduled_pod(job: &Object, names: &Names) -> Object {
-    let (key, mut body) = (key(names, "backup"), job.body["spec"]["jobTemplate"]["spec"]["template"].clone());
-    (body["apiVersion"], body["kind"], body["metadata"]["name"]) =
-        (json!("v1"), json!("Pod"), json!(key.name));
-    body["spec"]
-        .as_object_mut()
-        .into_iter()
-        .for_each(|spec| spec.retain(|name, _| !name.starts_with("serviceAccount")));
-    Object { key, body }
 }

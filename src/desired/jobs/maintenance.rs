@@ -10,8 +10,11 @@ use super::schedule::{self, CLIENT_TLS, endpoints};
 use crate::{
     desired::{Names, stateful_set},
     stack::{ClientTls, Maintenance, Stack},
-    value::{object::Object, policy_delay::POLICY_DELAY},
+    value::{object::Object, policy_delay::POLICY_DELAY, quantity::Quantity},
 };
+
+/// The CPU limit of etcdctl, which mostly waits. It is small, because the members may use most of a quota.
+pub(super) const CPU_LIMIT: Quantity = Quantity::milli(250);
 
 /// The CronJob that does it.
 pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Object {
@@ -50,13 +53,18 @@ pub(super) fn etcdctl(stack: &Stack, name: &str, command: &[&str], endpoints: &s
         let files = [("cacert", "ca.crt"), ("cert", "tls.crt"), ("key", "tls.key")];
         arguments.extend(files.map(|(flag, file)| format!("--{flag}={CLIENT_TLS}/{file}")));
     }
+    let mut limits = json!({ "memory": "128Mi" });
+    // If the members have a CPU limit, a quota may require one of every container.
+    if let Some(limit) = stack.resources.limits.get("cpu") {
+        limits["cpu"] = json!(CPU_LIMIT.min(*limit));
+    }
     json!({
         "name": name,
         "image": stateful_set::image(stack),
         "imagePullPolicy": stack.image.pull_policy,
         "command": ["/usr/local/bin/etcdctl"],
         "args": arguments,
-        "resources": { "requests": { "cpu": "10m", "memory": "32Mi" }, "limits": { "memory": "128Mi" } },
+        "resources": { "requests": { "cpu": "10m", "memory": "32Mi" }, "limits": limits },
         "securityContext": stateful_set::locked_down(),
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": [schedule::operator_mount(stack)],

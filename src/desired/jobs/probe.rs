@@ -23,6 +23,7 @@ use crate::{
         binding::OF_CERTIFICATE,
         key::Key,
         object::{Kind, Object, ObjectKey},
+        policy_delay::MINIMUM_AGE,
         shell::quoted,
     },
 };
@@ -36,11 +37,7 @@ pub const DEADLINE: Duration = Duration::from_secs(120);
 /// gRPC tries a connection for 20 s. Before that, dropped packets give an error that names no link.
 const PATIENCE: Duration = Duration::from_secs(25);
 
-/// How old the pod is at least when it connects. A network plugin only filters a new pod's traffic once it has learned
-/// of the pod, which takes kube-router about a second.
-const MINIMUM_AGE: Duration = Duration::from_secs(5);
-
-/// The name of the container that holds the others back until then.
+/// The name of the container that holds the others back until the pod has reached `MINIMUM_AGE`.
 pub const DELAY: &str = "delay";
 
 /// What is read by a user who may read everything. It need not exist.
@@ -142,8 +139,15 @@ pub fn to_member(ordinal: usize) -> String {
     format!("member-{ordinal}")
 }
 
-/// The pod that tries the Service and these members. `unique` ends its name.
-pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &str) -> Object {
+/// The pod that tries the Service and these members. `unique` ends its name. `pull_secrets` are those of the
+/// stack's pull Secrets that exist in the sender's namespace.
+pub fn pod(
+    desired: &Desired,
+    sender: &Sender<'_>,
+    ordinals: &[usize],
+    unique: &str,
+    pull_secrets: &[&str],
+) -> Object {
     let Desired { stack, names, .. } = desired;
     // The application finds the address in its Secret, and so does this pod.
     let service = if sender.mounted().is_some() { "$(ADDRESS)".to_owned() } else { desired.address() };
@@ -161,6 +165,7 @@ pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &
     );
     let containers: Vec<Value> =
         targets.map(|(name, url)| container(desired, sender, &name, &url, &mounts)).collect();
+    let pull_secrets: Value = pull_secrets.iter().map(|name| json!({ "name": name })).collect();
     let spec = json!({
         "restartPolicy": "Never",
         "activeDeadlineSeconds": DEADLINE.as_secs(),
@@ -168,7 +173,9 @@ pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &
         "automountServiceAccountToken": false,
         "enableServiceLinks": false,
         "securityContext": stateful_set::security(stack),
-        "imagePullSecrets": stateful_set::pull_secrets(stack),
+        "imagePullSecrets": pull_secrets,
+        "nodeSelector": { "kubernetes.io/os": "linux" },
+        "tolerations": stack.placement.tolerations,
         // Nobody sets this condition, so no Service sends clients here, whatever labels the pod has.
         "readinessGates": [{ "conditionType": "etcdctl-stack/never" }],
         "initContainers": [delay(desired)],
@@ -186,7 +193,7 @@ pub fn pod(desired: &Desired, sender: &Sender<'_>, ordinals: &[usize], unique: &
 /// <https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#sidecar-containers-and-pod-lifecycle>
 fn delay(desired: &Desired) -> Value {
     let [dial, command] = timeouts(DEADLINE);
-    let mut container = maintenance::etcdctl(&desired.stack, DELAY, &[], "");
+    let mut container = etcdctl(desired, DELAY, &[], "");
     container["args"] = json!(["get", ANY_KEY, "--endpoints=unix:///nowhere", dial, command]);
     container["env"] = json!(Vec::from_iter(api_version(desired)));
     container["volumeMounts"] = json!([]);
@@ -197,6 +204,16 @@ fn delay(desired: &Desired) -> Value {
         "periodSeconds": 1,
         "timeoutSeconds": PATIENCE.as_secs(),
     });
+    container
+}
+
+/// A container that always has a CPU limit: the application's namespace may have a quota that the stack's has not.
+fn etcdctl(desired: &Desired, name: &str, command: &[&str], url: &str) -> Value {
+    let mut container = maintenance::etcdctl(&desired.stack, name, command, url);
+    let limit = &mut container["resources"]["limits"]["cpu"];
+    if limit.is_null() {
+        *limit = json!(maintenance::CPU_LIMIT);
+    }
     container
 }
 
@@ -219,7 +236,7 @@ pub fn image(desired: &Desired) -> String {
 fn container(desired: &Desired, sender: &Sender<'_>, name: &str, url: &str, mounts: &[Value]) -> Value {
     let [dial, command] = timeouts(PATIENCE);
     let get = ["get", "--keys-only", "--write-out=json", &dial, &command];
-    let mut container = maintenance::etcdctl(&desired.stack, name, &get, url);
+    let mut container = etcdctl(desired, name, &get, url);
     // The kubelet would expand `$(NAME)` in a key.
     let key = sender.readable_key(desired).unwrap_or_else(|| ANY_KEY.to_owned()).replace('$', "$$");
     append(&mut container["args"], [json!("--"), json!(key)]);

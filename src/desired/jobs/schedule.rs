@@ -105,3 +105,16 @@ fn volume(stack: &Stack) -> &'static str {
 pub fn operator_mount(stack: &Stack) -> Value {
     json!({ "name": volume(stack), "mountPath": CLIENT_TLS, "readOnly": true })
 }
+
+/// A pod as a CronJob would create it, for a dry run. Its ServiceAccount is left out, because it may not exist yet.
+pub fn scheduled_pod(job: &Object) -> Object {
+    let key = ObjectKey { kind: Kind::Pod, ..job.key.clone() };
+    let mut body = job.body["spec"]["jobTemplate"]["spec"]["template"].clone();
+    (body["apiVersion"], body["kind"], body["metadata"]["name"]) =
+        (json!("v1"), json!("Pod"), json!(key.name));
+    body["spec"]
+        .as_object_mut()
+        .into_iter()
+        .for_each(|spec| spec.retain(|name, _| !name.starts_with("serviceAccount")));
+    Object { key, body }
+}

@@ -10,6 +10,7 @@ use crate::{
         object::{Object, items},
         point,
         quantity::Quantity,
+        snapshot_name::is_compressed,
     },
 };
 
@@ -60,6 +61,11 @@ pub fn public_keys(backup: &Backup) -> impl Iterator<Item = String> {
     backup.encrypt_to.iter().map(|key| format!("--encrypt-to={key}"))
 }
 
+/// The arguments that make a container compress and encrypt snapshots, as far as the stack file asks for that.
+pub fn encoding(backup: &Backup) -> impl Iterator<Item = String> {
+    public_keys(backup).chain(backup.compress.then(|| "--compress".to_owned()))
+}
+
 /// Lets a container use the bucket. `pod` has the metadata and the spec of the pod that it is for.
 pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
     if let Some(claim) = backup.bucket.claim() {
@@ -103,6 +109,7 @@ pub fn fetching(pod: &Object, stack: &Stack, snapshot: &str, sha256: &str) -> Op
     let (mut pod, pods) = (pod.clone(), backup.pods()?);
     let mut arguments = vec![format!("--from={from}"), format!("--sha256={sha256}")];
     arguments.extend(revision.map(|revision| format!("--revision={revision}")));
+    arguments.extend(is_compressed(&from.path).then(|| "--compressed".to_owned()));
     let mut fetch = container(stack, &pods, "fetch", arguments);
     if revision.is_some() {
         with_memory_for_all_keys(&mut fetch, stack);

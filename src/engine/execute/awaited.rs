@@ -7,7 +7,7 @@
 //! "orders-1 to catch up: entry 900 of 1000", "orders-1 to be Ready", and finally `None`. If orders-1 comes back with
 //! a different member ID, it no longer has its original data, and the run fails.
 
-use super::{Failure, Halt, Run, World};
+use super::{Failure, Halt, Run, World, unanswered};
 use crate::{
     clients::etcd::NO_USER,
     plan::Wait,
@@ -17,6 +17,11 @@ use crate::{
 
 /// The ordinal of the member to wait for, and a phrase that completes "waiting for ...". `None` if the wait is over.
 pub(super) type Missing = Option<(usize, String)>;
+
+enum Contact {
+    Made(Member),
+    Failed { waiting_for: String },
+}
 
 impl<W: World> Run<'_, W> {
     /// Checks a wait's condition once. Returns what to keep waiting for, or `None` if the condition is met.
@@ -59,7 +64,7 @@ impl<W: World> Run<'_, W> {
             Err(Failure::Refused(reason)) if reason.contains(NO_USER) => {
                 return self.handle_auth_rejection(ordinal).await;
             }
-            Err(_) => return Ok(Some(format!("{name} to answer"))),
+            Err(failure) => return Ok(Some(unanswered::describe(&name, &failure))),
         };
         if status.repeats_alarms() && Box::pin(self.lift_inherited_fence()).await? {
             return Ok(Some(format!("{name} to accept writes")));
@@ -103,28 +108,31 @@ impl<W: World> Run<'_, W> {
     /// Checks that a new member has joined. etcd lists a member without a name until it has started.
     async fn why_not_joined(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
-        Ok(match self.member_if_responsive(ordinal, peer_url).await? {
-            None => Some(format!("{name} to answer")),
-            Some(member) if member.name.is_empty() => Some(format!("{name} to publish its name")),
-            Some(_) => None,
+        Ok(match self.contact_member(ordinal, peer_url).await? {
+            Contact::Failed { waiting_for } => Some(waiting_for),
+            Contact::Made(member) if member.name.is_empty() => Some(format!("{name} to publish its name")),
+            Contact::Made(_) => None,
         })
     }
 
     async fn why_not_voting(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
-        Ok(match self.member_if_responsive(ordinal, peer_url).await? {
-            None => Some(format!("{name} to answer")),
-            Some(member) if member.role != Role::Voter => Some(format!("{name} to become a voter")),
-            Some(_) => self.why_not_ready(ordinal).await?,
+        Ok(match self.contact_member(ordinal, peer_url).await? {
+            Contact::Failed { waiting_for } => Some(waiting_for),
+            Contact::Made(member) if member.role != Role::Voter => Some(format!("{name} to become a voter")),
+            Contact::Made(_) => self.why_not_ready(ordinal).await?,
         })
     }
 
-    /// Returns a member's entry in the member list, or `None` if it is unresponsive. Fails if it belongs to another
+    /// Asks a member for its status, and looks it up in the member list. Fails if the member belongs to another
     /// cluster, or if etcd no longer lists it.
-    async fn member_if_responsive(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<Member>, Halt> {
+    async fn contact_member(&mut self, ordinal: usize, peer_url: &str) -> Result<Contact, Halt> {
         let name = self.names.member(ordinal);
-        let Ok(status) = self.world.status(ordinal).await else {
-            return Ok(None);
+        let status = match self.world.status(ordinal).await {
+            Ok(status) => status,
+            Err(failure) => {
+                return Ok(Contact::Failed { waiting_for: unanswered::describe(&name, &failure) });
+            }
         };
         if let Some(id) = self.journal.cluster_id
             && id != status.cluster_id
@@ -135,7 +143,7 @@ impl<W: World> Run<'_, W> {
             )));
         }
         match self.list().await?.at(peer_url) {
-            Some(member) => Ok(Some(member.clone())),
+            Some(member) => Ok(Contact::Made(member.clone())),
             None => Err(Halt::because(format!("etcd no longer lists {name}"))),
         }
     }
@@ -192,8 +200,8 @@ impl<W: World> Run<'_, W> {
         if template.is_some() && pod.revision.is_some() && pod.revision != template {
             return Ok(Some(format!("{name} to start from the new template")));
         }
-        if self.world.status(ordinal).await.is_err() {
-            return Ok(Some(format!("{name} to answer")));
+        if let Err(failure) = self.world.status(ordinal).await {
+            return Ok(Some(unanswered::describe(&name, &failure)));
         }
         let membership = match self.try_list(None).await? {
             Ok(membership) => membership,
@@ -258,7 +266,10 @@ impl<W: World> Run<'_, W> {
         {
             let name = self.names.member(*ordinal);
             let missing = |what: &str| Ok(Some((*ordinal, format!("{name} {what}"))));
-            let Ok(status) = self.world.status(*ordinal).await else { return missing("to answer") };
+            let status = match self.world.status(*ordinal).await {
+                Ok(status) => status,
+                Err(failure) => return Ok(Some((*ordinal, unanswered::describe(&name, &failure)))),
+            };
             if status.leader.0 == 0 || status.leader != *leader.get_or_insert(status.leader) {
                 return missing("to agree on a leader");
             }

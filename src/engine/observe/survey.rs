@@ -186,6 +186,9 @@ impl<'a> Survey<'a> {
                 answer(try_join_all(read).await?, |to, it| to.live.bound = it.into_iter().collect())
             }
             Read::Kinds => answer(reader.unknown_kinds(desired).await?, |to, it| to.live.unknown_kinds = it),
+            Read::LimitRanges => answer(reader.limit_ranges(&names.namespace).await?, |to, ranges| {
+                to.live.limit_ranges = ranges
+            }),
             Read::GuardView => answer(reader.view_of_guard(desired).await, |to, it| to.live.guard_view = it),
             Read::WholeGuardView => {
                 answer(reader.whole_view_of_guard(desired).await, |to, it| to.live.guard_view = it)
@@ -193,7 +196,7 @@ impl<'a> Survey<'a> {
             Read::GuardObstacles => {
                 answer(super::guard::obstacles(reader, names).await, |to, it| to.live.guard_obstacles = it)
             }
-            Read::Prometheuses => answer(reader.prometheuses().await?, |to, it| to.live.prometheuses = it),
+            Read::Prometheuses => answer(reader.prometheuses().await, |to, it| to.live.prometheuses = it),
             Read::Slices => answer(reader.slices(names).await?, |to, it| to.live.network.slices = it),
             Read::Policies => {
                 let policies = reader.policies(&names.namespace).await?;

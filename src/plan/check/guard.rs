@@ -2,6 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 
+use super::placement::are_limited;
 use crate::{
     desired::{
         Desired,
@@ -9,7 +10,7 @@ use crate::{
     },
     value::{
         object::{Kind, items},
-        repair::mandated,
+        repair::{EMPTY_VOLUME_RULE, Repair, mandated},
         shell::inert,
     },
     world::observed::{Live, guard::ClusterView},
@@ -43,6 +44,29 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
         .chain(not_ready(desired, live, now))
         .chain(without_view(desired, live))
         .collect()
+}
+
+/// Whether the plan writes a mandate with `lost-volume`, although `cluster.data_folder` limits that repair.
+pub fn approves_limited_repair(desired: &Desired, live: &Live) -> bool {
+    let key = desired.names.guard(Kind::ConfigMap);
+    let Some(mandate) = desired.guard.iter().find(|object| object.key == key) else { return false };
+    desired.names.own_folder.is_some()
+        && desired.claim.is_some()
+        && mandated(&mandate.body).contains(&Repair::LostVolume)
+        && live.object(&key).is_none_or(|found| found.body["data"] != mandate.body["data"])
+}
+
+/// Tells the user who approves such a mandate which empty volumes the guard will not repair.
+pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
+    if !approves_limited_repair(desired, live) {
+        return None;
+    }
+    let consequence = if live.volumes.found().is_some_and(|volumes| are_limited(volumes)) {
+        "This stack's volumes have no provisioner, so the guard will never repair an empty one"
+    } else {
+        "The guard only reports any other empty volume"
+    };
+    Some(format!("{EMPTY_VOLUME_RULE}. {consequence}; `status` then shows how to replace the member"))
 }
 
 /// Repairs that would be blocked on the night that they are needed.

@@ -4,17 +4,21 @@
 //! next `apply` tests again. Once the CronJob has saved a backup at 11:00, `status` no longer reports it.
 
 use jiff::Timestamp;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::{
     desired::{Desired, applied_stack},
     plan::{Command, Intent, Plan},
     value::{
-        object::{Kind, items},
+        object::{Kind, Object, items},
         point::to_the_second,
+        policy_delay::may_be_filtered,
         streamer::is_rolled_out,
     },
-    world::observed::{FailedTest, Live},
+    world::{
+        observed::{FailedTest, Live},
+        rules::{policies::isolates, restorer::OLDER_IMAGE},
+    },
 };
 
 /// Returns true if the backup should be tested after this plan, because `[backup]` has changed since the last run or
@@ -40,6 +44,12 @@ pub fn failure<'a>(
     live: &'a Live,
     last_backup: Option<Timestamp>,
 ) -> Option<&'a FailedTest> {
+    let failed = live.failed_backup_test.as_ref()?;
+    if failed.why.starts_with(OLDER_IMAGE) {
+        // A streamer of that image may well become Ready, because it knows nothing of `keep_daily`.
+        let persists = older_image_failure(desired).is_some() && last_backup < Some(failed.at);
+        return persists.then_some(failed);
+    }
     let streamer = live.object(&desired.names.streamer(Kind::Deployment)).map(|deployment| &deployment.body);
     let conditions =
         streamer.filter(|body| is_rolled_out(body)).map(|body| items(&body["status"]["conditions"]));
@@ -48,7 +58,7 @@ pub fn failure<'a>(
         .flatten()
         .filter_map(|condition| condition["lastUpdateTime"].as_str()?.parse().ok());
     let last_worked = changes.chain(last_backup).max();
-    live.failed_backup_test.as_ref().filter(|failed| last_worked < Some(failed.at))
+    (last_worked < Some(failed.at)).then_some(failed)
 }
 
 /// Describes when and why the backup test failed, and how to repeat it.
@@ -59,4 +69,101 @@ pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
         to_the_second(*at),
         why.trim_end_matches('.')
     )
+}
+
+/// Says that backups fail with an image of an earlier release; `None` if the stack file has no key that such an
+/// image is sure to refuse.
+pub fn older_image_failure(desired: &Desired) -> Option<String> {
+    let backup = desired.stack.backup.as_ref()?;
+    let key = if backup.compress {
+        "backup.compress"
+    } else {
+        backup.schedule.as_ref()?.keep_daily.and(Some("backup.keep_daily"))?
+    };
+    Some(format!(
+        "{OLDER_IMAGE}, which does not know `{key}`, so its backups fail, and delete nothing. Update \
+         `backup.image` to an image of this release"
+    ))
+}
+
+/// The failure of a test that was interrupted, or ran out of time.
+pub const UNFINISHED: &str = "the test did not finish";
+
+/// Names the NetworkPolicies that may have kept the test's pod from the bucket. `None` if the failure `why` has
+/// another cause, or if no policy restricts the pod's egress.
+pub fn egress_hint(desired: &Desired, pod: &Object, policies: &[Value], why: &str) -> Option<String> {
+    let backup = desired.stack.backup.as_ref().filter(|backup| backup.bucket.claim().is_none())?;
+    let may_be_blocked =
+        why == UNFINISHED || why.contains(&backup.bucket.to_string()) && may_be_filtered(why);
+    let selecting =
+        policies.iter().filter(|policy| isolates(policy, "Egress", &pod.body["metadata"]["labels"]));
+    let names = Vec::from_iter(selecting.filter_map(|policy| policy["metadata"]["name"].as_str()));
+    if !may_be_blocked || names.is_empty() {
+        return None;
+    }
+    let server = backup.endpoint.as_deref().map_or("usually on port 443".to_owned(), host_and_port);
+    Some(format!(
+        "The pod's egress is restricted by NetworkPolicy `{}`: check that a rule allows the bucket's server, {server}",
+        names.join("`, `")
+    ))
+}
+
+fn host_and_port(url: &str) -> String {
+    let authority = url.split('/').nth(2).unwrap_or(url);
+    if authority.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok()) {
+        return authority.to_owned();
+    }
+    format!("{authority}:{}", if url.starts_with("https:") { 443 } else { 80 })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        desired::{desired, testing_pod},
+        world::observed::Lookup,
+    };
+
+    fn with_backup(keys: &str) -> Desired {
+        let file = format!(
+            "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 's3://c'\nimage = 'd:1'\nschedule = '@daily'\n\
+             keep = 2\n{keys}"
+        );
+        desired(&applied_stack(&file).unwrap())
+    }
+
+    #[test]
+    fn a_refused_bucket_names_the_egress_policy_and_the_port() {
+        let desired = with_backup("endpoint = 'https://minio.invalid/'");
+        let pod = testing_pod(&desired.stack, &desired.names).unwrap();
+        let hint = |direction: &str, why: &str| {
+            let spec = json!({ "podSelector": {}, "policyTypes": [direction] });
+            egress_hint(&desired, &pod, &[json!({ "metadata": { "name": "deny" }, "spec": spec })], why)
+        };
+        let refused = "listing s3://c failed: Connection refused";
+        let expected = "`deny`: check that a rule allows the bucket's server, minio.invalid:443";
+        assert!(hint("Egress", refused).unwrap().ends_with(expected));
+        assert_eq!(hint("Ingress", refused), None);
+        assert_eq!(hint("Egress", "listing s3://c failed: AccessDenied"), None);
+        assert_eq!(hint("Egress", "a-0: cannot be reached: Connection refused"), None);
+    }
+
+    #[test]
+    fn an_older_image_is_reported_until_a_backup_works_or_the_key_is_removed() {
+        let desired = with_backup("keep_daily = 3\ncontinuous = '1h'");
+        let mut live = Live::unread();
+        let mut streamer = desired.streamer.clone().unwrap();
+        streamer.body["metadata"]["generation"] = json!(1);
+        streamer.body["status"] = json!({
+            "observedGeneration": 1, "replicas": 1, "updatedReplicas": 1, "readyReplicas": 1, "availableReplicas": 1,
+            "conditions": [{ "lastUpdateTime": "2027-01-01T00:00:00Z" }],
+        });
+        assert!(is_rolled_out(&streamer.body));
+        live.objects.insert(streamer.key.clone(), Lookup::Found(streamer));
+        live.failed_backup_test =
+            older_image_failure(&desired).map(|why| FailedTest { at: Timestamp::UNIX_EPOCH, why });
+        assert!(failure(&desired, &live, None).is_some());
+        assert!(failure(&desired, &live, Some(Timestamp::MAX)).is_none());
+        assert!(failure(&with_backup(""), &live, None).is_none());
+    }
 }

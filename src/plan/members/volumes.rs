@@ -9,7 +9,10 @@ use std::collections::BTreeSet;
 
 use serde_json::json;
 
-use super::procedures::{Moved, State};
+use super::{
+    old_class,
+    procedures::{Moved, State},
+};
 use crate::{
     desired::Desired,
     plan::{
@@ -144,17 +147,8 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<String> {
             Command::replace(&desired.names.member(ordinal))
         )
     };
-    let mut all = Vec::new();
+    let mut all = Vec::from_iter(old_class::note(desired, retained_pvcs(given, state)));
     for (ordinal, claim) in retained_pvcs(given, state) {
-        if let (Some(wanted), Some(has)) = (&storage.class, &claim.class)
-            && wanted != has
-        {
-            all.push(format!(
-                "PVC `{}` keeps its StorageClass `{has}`, but the stack file says `{wanted}`: {}",
-                claim.name,
-                replace(ordinal)
-            ));
-        }
         if is_smaller_than(claim, storage.size) && !may_grow(live, claim) && !is_size_changing(given) {
             all.push(format!(
                 "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",

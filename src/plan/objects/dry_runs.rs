@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use super::{between_moves::settled, immutable, same_value::is_still_wanted};
 use crate::{
-    desired::{Desired, disk_of, scheduled_pod},
+    desired::Desired,
     plan::model::{change, facts::replicas},
     value::{
         field::{self, Owner, Path},
@@ -86,13 +86,15 @@ pub fn next_claim(desired: &Desired, live: &Live) -> Option<Object> {
     }
 }
 
-/// Returns a backup pod to dry-run, if the backup CronJob is new or its disk request or limit changes.
-pub fn next_backup_pod(desired: &Desired, live: &Live) -> Option<Object> {
-    live.object(&desired.namespace.key)?;
-    let key = desired.names.backup();
-    let wanted = desired.objects().into_iter().find(|object| object.key == key)?;
-    let disk = |job: &Object| disk_of(&job.body["spec"]["jobTemplate"]["spec"]["template"]["spec"]);
-    (live.object(&key).map(disk) != Some(disk(wanted))).then(|| scheduled_pod(wanted, &desired.names))
+/// Returns the CronJobs whose pods need a dry run: those that are new, or whose pod template changes.
+pub fn changed_cron_jobs<'a>(desired: &'a Desired, live: &Live) -> Vec<&'a Object> {
+    if live.object(&desired.namespace.key).is_none() {
+        return Vec::new();
+    }
+    let template = ["spec", "jobTemplate", "spec", "template"];
+    let has_changed =
+        |job: &&Object| live.object(&job.key).is_none_or(|found| has_changes_at(&template, job, found));
+    desired.schedules.iter().filter(has_changed).collect()
 }
 
 fn member_ordinals(desired: &Desired) -> Range<usize> {
@@ -104,11 +106,16 @@ fn is_scaling_up(desired: &Desired, set: &Object) -> bool {
 }
 
 fn has_template_changes(desired: &Desired, set: &Object) -> bool {
-    let wanted = &desired.stateful_set;
-    let template_path = Path::of(&["spec", "template"]);
-    let owners = field::owners(&set.body);
+    has_changes_at(&["spec", "template"], &desired.stateful_set, set)
+}
+
+fn has_changes_at(fields: &[&str], wanted: &Object, live: &Object) -> bool {
+    let root = Path::of(fields);
+    let [wanted_part, live_part] =
+        [wanted, live].map(|object| fields.iter().fold(&object.body, |value, field| &value[field]));
+    let owners = field::owners(&live.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
     // The first condition finds added and changed fields. The second also finds removed fields.
-    !change::is_kept(&wanted.body["spec"]["template"], &set.body["spec"]["template"])
-        || ours.any(|path| path.is_within(&template_path) && !is_still_wanted(path, wanted, set))
+    !change::is_kept(wanted_part, live_part)
+        || ours.any(|path| path.is_within(&root) && !is_still_wanted(path, wanted, live))
 }

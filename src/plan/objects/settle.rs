@@ -4,7 +4,7 @@ use std::{cell::LazyCell, collections::BTreeSet};
 
 use serde_json::Value;
 
-use super::{quantities, size::with_live_size, versions};
+use super::{limit_ranges, quantities, size::with_live_size, versions};
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, with_defaults_of, without_go_memory_limit},
     plan::model::facts::{certificate_in, running_version},
@@ -20,6 +20,7 @@ use crate::{
 ///
 /// - The pod template keeps its current defaults, because a changed default must never restart a running cluster.
 /// - The etcd version and the member count follow the live cluster, unless the stack file pins them.
+/// - Pods beside the members request at least what the namespace's LimitRanges demand.
 /// - Fields that are left to other managers are removed.
 /// - Quantities use the same notation as in the live objects.
 /// - Monitoring objects are dropped if the API server does not know their kind.
@@ -72,6 +73,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     }
     let tolerate = settled.stack.ownership.tolerate.clone();
     for object in settled.objects_mut() {
+        limit_ranges::fit(object, live);
         if let Some(found) = live.object(&object.key) {
             desired::stay_kept_from_helm(object, found);
             remove_tolerated_fields(&tolerate, object, found);

@@ -58,6 +58,11 @@ fn about_members(status: &mut ClusterStatus, desired: &Desired, observed: &Obser
     status.attention.extend(disks::attention(desired, &roster));
     status.notes.extend(rejected::notes(desired, live));
     status.notes.extend(plan::applications::notes(desired, live));
+    let staying = roster.members().filter(|known| known.ordinal < desired.stack.members.into());
+    status.notes.extend(plan::old_class::note(
+        desired,
+        staying.filter_map(|known| Some((known.ordinal, known.claim?))),
+    ));
     differences::add(status, &roster);
     slowness::add(status, &roster, &desired.stack, now);
 }

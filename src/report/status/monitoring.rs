@@ -11,6 +11,10 @@ use crate::{
     },
 };
 
+/// On OpenShift, rules with this label value cannot read the platform's metrics, which the alerts on backups and
+/// volumes need.
+const LEAF_PROMETHEUS: &str = "leaf-prometheus";
+
 /// A note for each object that no Prometheus selects. None if they cannot be listed.
 pub fn notes(names: &Names, live: &Live) -> Vec<String> {
     let Some(all) = live.prometheuses.found() else { return Vec::new() };
@@ -23,8 +27,8 @@ pub fn notes(names: &Names, live: &Live) -> Vec<String> {
         let help = match near.iter().find_map(|one| Some((one, wanted_labels(&of(one).objects)?))) {
             Some((one, labels)) => {
                 format!(
-                    "for Prometheus {}/{}, set `labels = {{ {labels} }}` under `[monitoring]`",
-                    one.namespace, one.name
+                    "for {} {}/{}, set `labels = {{ {labels} }}` under `[monitoring]`",
+                    one.kind, one.namespace, one.name
                 )
             }
             None if all.is_empty() => "this Kubernetes cluster has none".to_owned(),
@@ -50,11 +54,14 @@ fn may_look_here(
     may_select_namespace(namespaces, &names.namespace, labels)
 }
 
-/// The labels that satisfy a selector, as TOML; `None` if it does not name them all.
+/// The labels that satisfy a selector, as TOML; `None` if it does not name them all, or needs a harmful one.
 fn wanted_labels(selector: &Value) -> Option<String> {
     let mut labels = selector["matchLabels"].as_object().cloned().unwrap_or_default();
     for one in items(&selector["matchExpressions"]).filter(|one| one["operator"] == "In") {
         labels.entry(one["key"].as_str()?).or_insert_with(|| one["values"][0].clone());
+    }
+    if labels.values().any(|value| value == LEAF_PROMETHEUS) {
+        return None;
     }
     let each = Vec::from_iter(labels.iter().map(|(name, value)| format!("{} = {value}", json!(name))));
     (!each.is_empty() && selects_labels(selector, &Value::Object(labels))).then(|| each.join(", "))

@@ -30,6 +30,8 @@ pub(super) fn backup(
         schedule,
         image,
         keep,
+        keep_daily,
+        compress,
         disk,
         continuous,
         encrypt_to,
@@ -68,6 +70,11 @@ pub(super) fn backup(
             .label("only used by scheduled backups")
             .help("set `backup.schedule` as well, or remove this");
     }
+    if keep_daily.is_some() && !f.given("backup.keep") {
+        f.misplaced("backup.keep_daily", "`backup.keep_daily` has no effect without `backup.keep`")
+            .label("all snapshots are kept")
+            .help("set `backup.keep` as well, or remove this");
+    }
     if keep.is_some() && has_token {
         f.misplaced("backup.keep", "`backup.keep` cannot be combined with `cluster.token`")
             .label("would delete snapshots of an earlier cluster")
@@ -96,7 +103,8 @@ pub(super) fn backup(
                 .label("the CronJob runs etcdctl-stack")
                 .help("write an image with `etcdctl-stack image image.tar`, push it to your registry and name it here");
         }
-        ScheduledBackup { at, image: image.unwrap_or_default(), keep, secret, service_account, disk, continuous }
+        let image = image.unwrap_or_default();
+        ScheduledBackup { at, image, keep, keep_daily, secret, service_account, disk, continuous }
     });
     let encrypt_to = encrypt_to.map(|keys| public_keys(f, keys)).unwrap_or_default();
     let bucket = bucket?;
@@ -111,6 +119,7 @@ pub(super) fn backup(
         schedule,
         unscheduled,
         encrypt_to,
+        compress: compress.unwrap_or(false),
         is_stored: false,
     })
 }

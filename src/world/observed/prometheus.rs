@@ -2,9 +2,11 @@
 
 use serde_json::Value;
 
-/// One `Prometheus` object.
+/// A `Prometheus`, or an object that does part of its work.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prometheus {
+    /// `Prometheus`, `ThanosRuler`, which only loads rules, or `PrometheusAgent`, which only scrapes.
+    pub kind: &'static str,
     /// Its namespace.
     pub namespace: String,
     /// Its name.

@@ -11,7 +11,7 @@ use super::{EMPTY, Guard, LOST_VOLUME, file, wiped};
 use crate::{
     harness::{
         faults::dies,
-        worlds::{Change, NOW, World, node},
+        worlds::{Change, NOW, World, node, stack},
     },
     members::in_pods::founded_with,
 };
@@ -190,6 +190,24 @@ fn with_folders_of_their_own_only_a_volume_that_was_created_for_a_new_claim_is_g
     assert_eq!(on(None, "pvc-UID"), [].into());
     assert_eq!(on(Some("another"), "local-7"), [].into());
     assert_eq!(on(Some("another"), "pvc-UID"), [Repair::LostVolume].into());
+}
+
+#[test]
+fn the_plan_and_the_event_say_why_an_empty_volume_is_not_repaired() {
+    let settings = format!("{LOST_VOLUME}\n[cluster]\ndata_folder = 'ours'");
+    let rule = "an empty volume cannot be told from another member's";
+    wiped(&settings).is_blocked(rule);
+    let warnings = |settings: &str, volumes| {
+        let mut world = World::with_namespace();
+        world.desired = stack(&file(settings));
+        world.live.volumes = volumes;
+        world.plan().warnings.concat()
+    };
+    let provisioned = warnings(&settings, Lookup::Absent);
+    assert!(provisioned.contains(rule) && !provisioned.contains("no provisioner"), "{provisioned}");
+    assert!(warnings(&settings, Lookup::Found(Vec::new())).contains("no provisioner"));
+    assert!(!warnings(LOST_VOLUME, Lookup::Absent).contains(rule));
+    assert!(!World::applied(&file(&settings)).plan().warnings.concat().contains(rule));
 }
 
 #[test]

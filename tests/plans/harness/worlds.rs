@@ -290,6 +290,7 @@ pub fn empty(desired: &Desired) -> Observed {
         guard_view: Default::default(),
         network: Default::default(),
         prometheuses: Lookup::Absent,
+        limit_ranges: Lookup::Absent,
         guard_obstacles: Lookup::Absent,
         evidence: Default::default(),
         target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },

@@ -1,9 +1,13 @@
 //! Members and the tool's own pods in a service mesh.
 
-use etcdctl_stack::{desired::restore_pod, world::observed::Proposal};
+use etcdctl_stack::{
+    desired::restore_pod,
+    plan::plan,
+    world::observed::{Lookup, Proposal},
+};
 use serde_json::json;
 
-use crate::harness::worlds::{World, codes, stack};
+use crate::harness::worlds::{NOW, World, codes, stack};
 
 const CHECKS: &str = "[tls.peer]\ncheck_addresses = true\n";
 
@@ -106,4 +110,21 @@ fn a_cron_job_that_runs_outside_the_mesh_is_warned_of() {
         injected(&file, "containers", "istio-proxy").plan().warnings.concat().contains("outside the mesh")
     };
     assert_eq!(["", "[pod]\nsidecars_in_jobs = true"].map(warns), [true, false]);
+}
+
+#[test]
+fn a_policy_in_an_ambient_namespace_is_a_warning_until_either_fix_is_made() {
+    let warns = |file: &str, open_port: u16| {
+        let mut world = World::applied(file);
+        let namespace = world.desired.namespace.key.clone();
+        world.body(&namespace)["metadata"]["labels"]["istio.io/dataplane-mode"] = json!("ambient");
+        let ingress = json!([{ "ports": [{ "port": open_port }] }]);
+        let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
+        world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
+        plan(&world.desired, &world.observed(), &world.intent, NOW).warnings.concat().contains("port 15008")
+    };
+    let policy = "[network]\npolicy = true\n";
+    assert!(warns(policy, 80));
+    assert!(!warns("", 80) && !warns(policy, 15008));
+    assert!(!warns(&format!("{policy}[pod.labels]\n'istio.io/dataplane-mode' = 'none'"), 80));
 }

@@ -4,12 +4,13 @@
 use etcdctl_stack::{
     desired::CLUSTER_ID,
     plan::{Action, Change, Expects, Plan, Precondition, Verb, deletes},
+    report::status,
     value::object::Kind,
     world::observed::{Lookup, Members, Trouble},
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{CLUSTER, World, codes, reasons, stops, titles};
+use crate::harness::worlds::{CLUSTER, NOW, World, codes, reasons, stops, titles};
 
 /// A larger volume and the quota that the members have.
 const LARGER: &str = "[storage]\nsize = \"16Gi\"\n[etcd]\nquota = \"3686Mi\"\n";
@@ -143,9 +144,25 @@ fn another_class_is_for_new_volumes_and_the_plan_says_so() {
     assert_eq!(titles(&plan), [anew]);
     assert_eq!(
         plan.warnings[0],
-        "PVC `data-orders-0` keeps its StorageClass `slow`, but the stack file says `local`: \
-         `etcdctl-stack apply FILE --replace orders-0` deletes the PVC and its data, and lets the member rejoin on a new one"
+        "PVC `data-orders-0` keeps its StorageClass `slow`, PVC `data-orders-1` keeps its StorageClass `slow`, \
+         PVC `data-orders-2` keeps its StorageClass `slow`, but the stack file says `local`: \
+         `etcdctl-stack apply FILE --replace orders-0 --replace orders-1 --replace orders-2` deletes these PVCs and \
+         their data one at a time, and lets each member rejoin on a new one"
     );
+}
+
+#[test]
+fn status_notes_an_old_class_without_asking_for_attention() {
+    let mut world = World::applied(CLASS);
+    for (claim, class) in world.claims().iter_mut().zip(["slow", "local", "slow"]) {
+        claim.class = Some(class.into());
+    }
+    let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+    assert!(
+        status.notes.concat().contains("apply FILE --replace orders-0 --replace orders-2`"),
+        "{status:?}"
+    );
+    assert!(!status.needs_attention() && status.next.is_none() && status.remedy.is_none());
 }
 
 #[test]

@@ -10,7 +10,13 @@ use crate::harness::worlds::{NOW, World};
 
 fn prometheus(objects: Value, namespaces: Value) -> Prometheus {
     let both = Selection { objects, namespaces };
-    Prometheus { namespace: "monitoring".into(), name: "main".into(), rules: both.clone(), monitors: both }
+    Prometheus {
+        kind: "Prometheus",
+        namespace: "monitoring".into(),
+        name: "main".into(),
+        rules: both.clone(),
+        monitors: both,
+    }
 }
 
 fn notes(labels: &str, listed: Lookup<Vec<Prometheus>>) -> Vec<String> {
@@ -56,4 +62,19 @@ fn absent_selectors_choose_nothing_and_empty_ones_everything() {
 fn nothing_is_said_about_what_cannot_be_listed() {
     assert_eq!(notes("", Lookup::Failed("not allowed".into())), [""; 0]);
     assert!(notes("", Lookup::Found(Vec::new()))[0].ends_with("this Kubernetes cluster has none"));
+}
+
+#[test]
+fn on_openshift_a_thanos_ruler_counts_and_the_leaf_label_is_never_advised() {
+    let scope = |operator: &str| {
+        let key = "openshift.io/prometheus-rule-evaluation-scope";
+        let expression = json!({ "key": key, "operator": operator, "values": ["leaf-prometheus"] });
+        Selection { objects: json!({ "matchExpressions": [expression] }), namespaces: json!({}) }
+    };
+    let leaf = Prometheus { rules: scope("In"), ..prometheus(json!({}), json!({})) };
+    let ruler =
+        Prometheus { kind: "ThanosRuler", rules: scope("NotIn"), ..prometheus(Value::Null, Value::Null) };
+    assert_eq!(notes("", Lookup::Found(vec![leaf.clone(), ruler])), [""; 0]);
+    let without_ruler = notes("", Lookup::Found(vec![leaf]));
+    assert!(without_ruler.len() == 1 && !without_ruler[0].contains("leaf"), "{without_ruler:?}");
 }

@@ -121,3 +121,26 @@ fn soak_a_snapshot_that_nobody_can_store_stops_a_strict_run_and_warns_in_another
     says(&restore(&place, &before, SECRET, &["--strict-snapshot"]).expect(0), &["saved s3://backups/"]);
     assert_eq!(with_keys(&place, "backups", &["--json"]).expect(0).json().as_array().map(Vec::len), Some(1));
 }
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_bucket_that_refuses_connections_is_reported_with_the_policy_for_egress() {
+    if !may_break("a bucket") {
+        return;
+    }
+    let server = server();
+    let place = Place::new("egress", &file(&server, IMAGE, ""));
+    let address = server.address.clone();
+    // The test cluster enforces no policies, so a closed port does the refusing.
+    drop(server);
+    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    store_keys(&place, SECRET);
+    place.gets(
+        "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: { name: deny }\n\
+         spec: { podSelector: {}, policyTypes: [Egress] }",
+    );
+    says(
+        &place.apply(&[]),
+        &["has failed its test", "Connection refused", "NetworkPolicy `deny`", &format!("server, {address}")],
+    );
+}

@@ -14,7 +14,11 @@ use crate::{
 
 pub const SECRET: &str = "a-secret-of-the-test";
 pub const KEYS: [(&str, &str); 2] = [("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)];
-pub const IMAGE: &str = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
+/// To use an image that `tests/cluster/load-tool` has loaded under another name, compile with `TOOL_IMAGE` set.
+pub const IMAGE: &str = match option_env!("TOOL_IMAGE") {
+    Some(image) => image,
+    None => concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION")),
+};
 
 /// The server, at an address that pods and this process reach, with a bucket `backups`.
 pub struct Server {

@@ -1,13 +1,18 @@
 //! Stacks that the binary of an earlier release created. `tests/run soak-releases` builds those, in the
 //! folder `EARLIER_RELEASES`.
 
-use std::{env, fs, path::PathBuf};
+use std::{env, fs, path::PathBuf, process::Command};
 
-use crate::data::disagreeing::{advised, restored};
+use crate::data::{
+    disagreeing::{advised, restored},
+    months,
+    scheduled::job,
+};
 use crate::harness::{
     changing::members,
     killing::{When, apply_killed},
-    kubernetes::{Place, says},
+    kubernetes::{Place, may_break, run, says},
+    s3::{IMAGE, server, with_keys},
     snapshots::{ALLOWED, has},
 };
 
@@ -92,4 +97,34 @@ fn soak_a_restore_that_an_earlier_release_has_undone_is_not_served_unasked() {
     says(&place.tool("apply", &["--auto-approve"]).expect(3), &["in the folder `data`", "--allow-rollback"]);
     place.types(&advised(&place, " 1. ")).expect(0);
     assert_eq!(has(&place, "key"), "newest");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes and earlier releases: make soak"]
+fn soak_an_image_that_does_not_know_the_keys_for_retention_fails_and_deletes_nothing() {
+    if !may_break("an earlier image") {
+        return;
+    }
+    let earlier = "etcdctl-stack:fb603f9";
+    run(Command::new("tests/cluster/load-tool").arg(binary("fb603f9")).arg(earlier).env_remove("KUBECONFIG"))
+        .expect(0);
+    let server = server();
+    let place = months::with_an_old_snapshot("outdated", &server);
+    let stored = || {
+        let listed = with_keys(&place, "backups", &["--json"]).expect(0).json();
+        Vec::from_iter(listed.as_array().expect("a list").iter().map(|row| row["path"].clone()))
+    };
+    let before = stored();
+    for (name, key) in [("daily", "keep_daily = 2"), ("compress", "compress = true")] {
+        place.write(&months::file(&server, earlier, key));
+        says(&place.apply(&[]), &["Update `backup.image`"]);
+        let (succeeded, log) = job(&place, name);
+        assert!(!succeeded && log.contains("unexpected argument"), "{log}");
+        place.kubectl(&["delete", "job", name, "--cascade=foreground"]).expect(0);
+        says(&place.tool("status", &["--detailed-exitcode"]).expect(2), &["Update `backup.image`"]);
+        assert_eq!(stored(), before);
+    }
+    place.write(&months::file(&server, IMAGE, "compress = true"));
+    says(&place.apply(&[]), &["the backup has passed its test"]);
+    assert!(!place.tool("status", &[]).stdout.contains("`backup.image`"));
 }

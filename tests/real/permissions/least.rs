@@ -71,6 +71,7 @@ impl<'a> Trial<'a> {
         let words = permission.describe();
         match words.as_str() {
             "list resourcequotas" => self.new_says("not allowed to list quotas"),
+            "list limitranges" => self.cannot_fit_a_cron_job(),
             "list nodes" => self.new_says("not allowed to list nodes"),
             "list persistentvolumes" => self.new_says("not allowed to list volumes"),
             "list storageclasses.storage.k8s.io" => self.new_says("not allowed to list StorageClasses"),
@@ -90,6 +91,19 @@ impl<'a> Trial<'a> {
         let here = format!("{words} in {}", self.place.namespace);
         let place = if words.ends_with("namespaces") { words } else { &here };
         [1, 3].contains(&ended.code) && says(ended, place)
+    }
+
+    /// Whether the plan for a new stack warns that its defragmentation stays below a LimitRange's minimum.
+    fn cannot_fit_a_cron_job(&self) -> bool {
+        self.place.gets(
+            "apiVersion: v1\nkind: LimitRange\nmetadata: { name: floor }\n\
+             spec: { limits: [{ type: Container, min: { cpu: 20m } }] }",
+        );
+        self.other.write(LEAST);
+        let warns = self.new_says("not allowed to list LimitRanges");
+        self.other.write("[cluster]\nmembers = 1\n");
+        self.place.kubectl(&["delete", "limitrange", "floor"]).expect(0);
+        warns
     }
 
     fn new_says(&self, words: &str) -> bool {

@@ -19,7 +19,11 @@ use crate::{
     plan::Remedy,
     report::probe::{Attempt, Probing, alternative, foreign_secret, judge, notes, pointless},
     stack::DEFAULT_REPOSITORY,
-    value::{key::Key, object::Object, shell::inert},
+    value::{
+        key::Key,
+        object::{Kind, Object, ObjectKey},
+        shell::inert,
+    },
     world::observed::{Lookup, Observed},
 };
 
@@ -52,7 +56,9 @@ pub async fn from(
     }
 
     let ordinals = ordinals(desired, observed);
-    let pod = probe::pod(desired, sender, &ordinals, &format!("{:x}", output.now().as_microsecond()));
+    let unique = format!("{:x}", output.now().as_microsecond());
+    let pod =
+        probe::pod(desired, sender, &ordinals, &unique, &pull_secrets_in(namespace, desired, &cluster).await);
     let of_members =
         ordinals.iter().map(|ordinal| (probe::to_member(*ordinal), Some(desired.names.member(*ordinal))));
     let targets: Vec<_> = [(probe::TO_SERVICE.to_owned(), None)].into_iter().chain(of_members).collect();
@@ -92,6 +98,19 @@ pub async fn from(
         (false, true) => Exit::Success,
         (false, false) => Exit::Error,
     })
+}
+
+/// Returns the stack's pull Secrets that are known to exist in `namespace`. A pod that names any pull Secret, even a
+/// missing one, does not inherit those of its ServiceAccount.
+async fn pull_secrets_in<'a>(namespace: &str, desired: &'a Desired, cluster: &Handle) -> Vec<&'a str> {
+    let mut existing = Vec::new();
+    for name in &desired.stack.image.pull_secrets {
+        let key = ObjectKey::new(Kind::Secret, namespace, name);
+        if namespace == desired.names.namespace || cluster.reader().object(&key).await.found().is_some() {
+            existing.push(name.as_str());
+        }
+    }
+    existing
 }
 
 /// The user's prefixes that have no keys. This asks through a port-forward, so that no key gets into the pod's log.

@@ -16,12 +16,12 @@ use crate::{
 };
 
 pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Result<Exit, Exit> {
-    let Stream { of, service, bucket: below, encrypt_to, folder, port } = arguments;
+    let Stream { of, service, bucket: below, storing, folder, port } = arguments;
     let OfMembers { namespace, stack, endpoint, certificate, .. } = of;
     let (failed, mut signals) = (|what: String| output.error(&what, None), Signals::listen());
     let bucket =
         Bucket::open(below, None, Some(&authority_in_pod())).map_err(|error| failed(error.to_string()))?;
-    let bucket = bucket.encrypting_to(encrypt_to);
+    let bucket = bucket.with_encoding(storing.encoding());
     let finder = Finder { urls: endpoint, service: service.as_deref(), certificate: certificate.as_deref() };
     let say = |text: &str| output.say(&format!("{:.3} {text}", clock.now()));
     let place = Place { folder, namespace, stack };

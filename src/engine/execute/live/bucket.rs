@@ -13,7 +13,7 @@ use crate::{
     },
     desired::{Desired, recording_pod, saver, testing_pod},
     engine::execute::{Failure, Stop, World as _},
-    plan::backup_test::describe,
+    plan::backup_test::{UNFINISHED, describe, egress_hint, older_image_failure},
     value::{object::Object, policy_delay::POLICY_DELAY, streamer::is_rolled_out},
     world::{
         observed::{FailedTest, ancestry::Choice},
@@ -90,21 +90,36 @@ impl LiveWorld {
                 sleep(PAUSE).await;
             }
         };
-        let why = tokio::select! {
+        let mut why = tokio::select! {
             tested = self.try_backup(end - 4 * PAUSE) => tested.err().map(|why| why.to_string()),
             () = cut_short => {
                 self.pods().ok()?.end(&saver(&self.names)).await;
-                Some("the test did not finish".to_owned())
+                Some(UNFINISHED.to_owned())
             }
         };
         if why.as_deref() == Some(OLDER_IMAGE) {
-            return Some(format!(
-                "the backup was not tested, because {OLDER_IMAGE}: push an image of this one"
-            ));
+            why = older_image_failure(self.pods().ok()?.desired);
+            if why.is_none() {
+                return Some(format!(
+                    "the backup was not tested, because {OLDER_IMAGE}: push an image of this one"
+                ));
+            }
+        } else if let Some(why) = &mut why
+            && let Some(hint) = self.read_egress_hint(why).await
+        {
+            *why = format!("{why}. {hint}");
         }
         let failed = why.map(|why| FailedTest { at: self.now(), why });
         drop(self.writer.record_backup_test(&self.names, failed.as_ref()).await);
         failed.as_ref().map(describe)
+    }
+
+    /// Names the NetworkPolicies that may explain a failed test; `None` also if they cannot be listed.
+    async fn read_egress_hint(&self, why: &str) -> Option<String> {
+        let desired = self.pods().ok()?.desired;
+        let pod = testing_pod(&desired.stack, &self.names)?;
+        let policies = self.reader.policies(&self.names.namespace).await.ok()?;
+        egress_hint(desired, &pod, policies.found()?, why)
     }
 
     /// The test itself. If the stack has no pods for backups, this machine lists the bucket. Otherwise a pod runs

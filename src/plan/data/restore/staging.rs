@@ -8,12 +8,14 @@
 //! downtime: 8 s for the pods, and 20 s to restore at 50 MiB/s. `--stop-first` adds the time to send the snapshot.
 
 use crate::{
-    desired::{DISK, Desired, Staging, holder_claim, restore_pod, restorer, staged, with_disk},
+    desired::{
+        DISK, Desired, Staging, holder_claim, restore_pod, restorer, scheduled_pod, staged, with_disk,
+    },
     plan::{
         Blocked, Code, Intent, Restore,
         data::{keys, way_back},
         model::{admission_help, facts::replicas, given::Given},
-        objects::dry_runs::next_backup_pod,
+        objects::dry_runs::changed_cron_jobs,
     },
     value::{
         object::{Object, ObjectKey},
@@ -130,8 +132,8 @@ impl Delivery {
 const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk space and runs no pod beside the members, but \
                                keeps the cluster down while the snapshot is sent";
 
-/// Returns the objects to dry-run: the pods that restore or save snapshots, and the staging pod's PVC. Each requests
-/// as much disk space as it would in a real run.
+/// Returns the objects to dry-run: the pods that restore snapshots or run on a schedule, and the staging pod's PVC.
+/// Each requests as much disk space as it would in a real run.
 pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
     let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent, None));
@@ -142,8 +144,8 @@ pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Obj
         Some(_) => claim.as_ref().map(|_| restore_pod(&desired.stack, &desired.names, 0)),
         None => restoring,
     };
-    let scheduled = if intent.end.is_none() { next_backup_pod(desired, live) } else { None };
-    [restoring, staged, claim, scheduled].into_iter().flatten().collect()
+    let scheduled = if intent.end.is_none() { changed_cron_jobs(desired, live) } else { Vec::new() };
+    [restoring, staged, claim].into_iter().flatten().chain(scheduled.into_iter().map(scheduled_pod)).collect()
 }
 
 /// The pod that a requested restore needs once all members have stopped. `None` if the request needs no such pod,

@@ -14,9 +14,12 @@
 use super::{GuardContext, Need, Waits, no_quorum, too_frail};
 use crate::{
     plan::{Command, data::lost_in_pods},
-    value::{policy_delay::may_be_filtered, repair::Repair},
+    value::{
+        policy_delay::may_be_filtered,
+        repair::{EMPTY_VOLUME_RULE, Repair},
+    },
     world::{
-        observed::{Lookup, Members, guard::Unreached},
+        observed::{Lookup, Members, Mixup, guard::Unreached},
         roster::{Known, Proof},
     },
 };
@@ -80,13 +83,14 @@ pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Know
                 None => context.roster.complaint(known)?,
             },
         };
-        let unknown = match (&live.nodes, &live.volumes) {
+        let explanation = match (&live.nodes, &live.volumes) {
             (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if known.is_stranded() => {
                 format!(" ({why})")
             }
+            _ if known.mixup() == Some(&Mixup::Unseen) => format!(": {EMPTY_VOLUME_RULE}"),
             _ => String::new(),
         };
-        Some((known, format!("{} {what}, but nothing proves that its data is lost{unknown}", known.name)))
+        Some((known, format!("{} {what}, but nothing proves that its data is lost{explanation}", known.name)))
     })
 }
 

@@ -27,7 +27,7 @@ use std::{cmp::Reverse, collections::BTreeMap};
 use jiff::{SignedDuration, Timestamp};
 
 use crate::{
-    value::{member::Id, recipient::ENCRYPTED},
+    value::{member::Id, snapshot_name},
     world::observed::{
         EMPTY_REVISION, KnownSnapshot, Snapshots,
         ancestry::{KnownTimeline, Moment, Origin},
@@ -72,9 +72,9 @@ pub struct Lineage<'a> {
 }
 
 /// A snapshot's name without its folder and its extensions. That name is the same wherever the snapshot is kept,
-/// and whether or not it is encrypted.
+/// and whether or not it is compressed or encrypted.
 pub fn name_of(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or_default().trim_end_matches(ENCRYPTED).trim_end_matches(".db")
+    snapshot_name::plain(path.rsplit('/').next().unwrap_or_default()).trim_end_matches(".db")
 }
 
 impl<'a> Copy<'a> {

@@ -1,0 +1,185 @@
+//! Compresses snapshots whose names have `.db.zst` on their way into a bucket, and decompresses them on their way
+//! out. Only this module and `snapshot::foreign` use the `zstd` crate.
+//!
+//! A compressed snapshot consists of two frames:
+//!
+//! ```text
+//! zstd frame        the snapshot as etcd sent it
+//! skippable frame   "etcdctl-stack/1 ", and the snapshot's description as JSON
+//! ```
+//!
+//! The `zstd` program ignores the second frame. A plan reads only that frame, and a truncated file lacks it.
+//! <https://www.rfc-editor.org/rfc/rfc8878#section-3.1.2>
+
+use std::{
+    fmt::Display,
+    io::{self, Write as _},
+    mem,
+};
+
+use bytes::{Buf as _, Bytes};
+use futures::{
+    StreamExt as _, TryStreamExt as _,
+    stream::{self, BoxStream},
+};
+use zstd::stream::{
+    raw::{Decoder, Operation as _},
+    write::Encoder,
+};
+
+use super::{Described, Error};
+use crate::{backup::snapshot, stack::Address, value::limit};
+
+/// The fastest regular level. `tests/bench/compression` compares it with the default level, and with gzip.
+const LEVEL: i32 = 1;
+/// The magic number of a skippable frame.
+const SKIPPABLE: u32 = 0x184D_2A50;
+/// Precedes the description. The number is the version of this format.
+const MARKER: &[u8] = b"etcdctl-stack/1 ";
+/// How many bytes to read from the end of an object to find its description.
+pub const MAX_DESCRIPTION_BYTES: usize = 16 << 10;
+/// How much is decompressed at a time.
+const CHUNK: usize = 128 << 10;
+
+type Pieces<'a> = BoxStream<'a, Result<Bytes, Error>>;
+
+/// Compresses one snapshot, piece by piece.
+pub struct Compressor {
+    encoder: Encoder<'static, Vec<u8>>,
+    description: Vec<u8>,
+}
+
+impl Compressor {
+    pub fn new(described: &Described) -> io::Result<Self> {
+        let mut encoder = Encoder::new(Vec::new(), LEVEL)?;
+        // With these, `zstd --test` finds damage, and `zstd --list` shows the size.
+        encoder.include_checksum(true)?;
+        encoder.set_pledged_src_size(Some(described.bytes))?;
+        Ok(Compressor { encoder, description: [MARKER, &serde_json::to_vec(described)?].concat() })
+    }
+
+    /// Takes the next piece of the snapshot, and returns the output that is ready.
+    pub fn compress(&mut self, piece: &[u8], is_last: bool) -> io::Result<Vec<u8>> {
+        self.encoder.write_all(piece)?;
+        if is_last {
+            self.encoder.do_finish()?;
+            let length = u32::try_from(self.description.len()).map_err(io::Error::other)?;
+            let output = self.encoder.get_mut();
+            output.extend(SKIPPABLE.to_le_bytes());
+            output.extend(length.to_le_bytes());
+            output.extend(&self.description);
+        }
+        Ok(mem::take(self.encoder.get_mut()))
+    }
+}
+
+/// Parses the description in the last bytes of an object; `None` if the object does not end with one.
+pub fn description_in(tail: &[u8]) -> Option<Described> {
+    let start = tail.windows(MARKER.len()).rposition(|window| window == MARKER)?;
+    serde_json::from_slice(&tail[start + MARKER.len()..]).ok()
+}
+
+/// Returns the error for a compressed snapshot that is itself at fault, so that no other network path is tried.
+pub fn damaged(snapshot: &Address, why: impl Display) -> Error {
+    let reason = io::Error::new(io::ErrorKind::InvalidData, format!("it is cut short or damaged: {why}"));
+    snapshot::Error::File { path: snapshot.to_string().into(), reason }.into()
+}
+
+/// Decompresses an object piece by piece.
+pub fn decompress<'a>(from: &Address, pieces: Pieces<'a>) -> Result<Pieces<'a>, Error> {
+    let decoder = Decoder::new().map_err(|reason| Error::File { path: from.to_string().into(), reason })?;
+    let decompressor = Decompressor {
+        from: from.clone(),
+        pieces,
+        decoder,
+        input: Bytes::new(),
+        is_frame_complete: false,
+        bytes_written: 0,
+    };
+    let output = stream::try_unfold(decompressor, |mut decompressor| async move {
+        Ok(decompressor.next().await?.map(|piece| (piece, decompressor)))
+    });
+    Ok(output.boxed())
+}
+
+struct Decompressor<'a> {
+    from: Address,
+    pieces: Pieces<'a>,
+    decoder: Decoder<'static>,
+    /// The part of the last piece that the decoder has not consumed.
+    input: Bytes,
+    is_frame_complete: bool,
+    bytes_written: u64,
+}
+
+impl Decompressor<'_> {
+    async fn next(&mut self) -> Result<Option<Bytes>, Error> {
+        let mut output = vec![0; CHUNK];
+        loop {
+            // zstd leaves the last byte of a frame unconsumed until it has returned all of the frame's output.
+            while self.input.is_empty() {
+                match self.pieces.try_next().await? {
+                    Some(piece) => self.input = piece,
+                    None if self.is_frame_complete => return Ok(None),
+                    None => return Err(damaged(&self.from, "the compressed data ends early")),
+                }
+            }
+            let status = self.decoder.run_on_buffers(&self.input, &mut output);
+            let status = status.map_err(|error| damaged(&self.from, error))?;
+            self.input.advance(status.bytes_read);
+            self.is_frame_complete = status.remaining == 0;
+            self.bytes_written += status.bytes_written as u64;
+            limit::UNPACKED.admit(self.bytes_written).map_err(|exceeded| damaged(&self.from, exceeded))?;
+            if status.bytes_written > 0 {
+                return Ok(Some(Bytes::from(output).slice(..status.bytes_written)));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn compressed(data: &[u8]) -> (Described, Vec<u8>) {
+        let described =
+            Described { sha256: "5a".into(), bytes: data.len() as u64, contents: Default::default() };
+        let mut compressor = Compressor::new(&described).unwrap();
+        let (first, last) = data.split_at(data.len() / 3);
+        let mut stored = compressor.compress(first, false).unwrap();
+        stored.extend(compressor.compress(last, true).unwrap());
+        (described, stored)
+    }
+
+    async fn decompressed(stored: &[u8], piece_size: usize) -> Result<Vec<u8>, Error> {
+        let pieces = stream::iter(stored.chunks(piece_size).map(Bytes::copy_from_slice).map(Ok));
+        decompress(&"s3://b/a.db.zst".parse().unwrap(), pieces.boxed())?.map_ok(Vec::from).try_concat().await
+    }
+
+    fn data() -> Vec<u8> {
+        (0..3 * CHUNK + 32).map(|index| (index % 251) as u8).collect()
+    }
+
+    #[tokio::test]
+    async fn data_survives_however_the_download_is_split() {
+        let (described, stored) = compressed(&data());
+        assert_eq!(description_in(&stored), Some(described));
+        for piece_size in [1, 7, stored.len()] {
+            assert!(decompressed(&stored, piece_size).await.unwrap() == data(), "{piece_size}");
+        }
+    }
+
+    #[tokio::test]
+    async fn every_truncation_loses_the_description_and_never_gives_partial_data() {
+        let data = data();
+        let (_, stored) = compressed(&data);
+        for length in 0..stored.len() {
+            assert_eq!(description_in(&stored[..length]), None, "{length}");
+            match decompressed(&stored[..length], 100).await {
+                // The cut is between the two frames.
+                Ok(read) => assert!(read == data, "{length}"),
+                Err(error) => assert!(matches!(error, Error::Snapshot(error) if error.is_damage())),
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! Reads a file as the parts of an upload: compressed and then encrypted, as the object's name says.
+
+use std::{io, path::Path};
+
+use tokio::{fs::File, io::AsyncReadExt as _};
+
+use super::{
+    Described, Error,
+    compression::Compressor,
+    encryption::{Keys, Outgoing},
+};
+use crate::{stack::Address, value::snapshot_name::is_compressed};
+
+/// The size of every part but the last.
+const PART: usize = 8 << 20;
+/// How much of the file is read at a time.
+const PIECE: usize = 1 << 20;
+
+/// A file that is being uploaded.
+pub struct Parts {
+    /// The size of the file.
+    pub size: u64,
+    file: File,
+    /// `None` once the last piece has been read. An empty file has one piece too.
+    unread: Option<u64>,
+    compressor: Option<Compressor>,
+    outgoing: Outgoing,
+}
+
+/// One part of an upload.
+pub struct Part {
+    /// What the server gets; empty after the last part.
+    pub bytes: Vec<u8>,
+    /// How much of the file was read for this part. Progress is counted in these bytes, because the compressed
+    /// size is not known in advance.
+    pub bytes_read: usize,
+}
+
+impl Parts {
+    pub async fn open(path: &Path, to: &Address, keys: &Keys) -> Result<Self, Error> {
+        let in_file = |reason| Error::File { path: path.to_owned(), reason };
+        let file = File::open(path).await.map_err(in_file)?;
+        let size = file.metadata().await.map_err(in_file)?.len();
+        let compressor = if is_compressed(&to.path) {
+            Some(Compressor::new(&Described::of(path)?).map_err(in_file)?)
+        } else {
+            None
+        };
+        Ok(Parts { size, file, unread: Some(size), compressor, outgoing: keys.outgoing(to)? })
+    }
+
+    /// Whether the first part is certain to be the only one. Encryption adds a little, and so can compression.
+    pub fn is_single(&self) -> bool {
+        self.size <= (PART - PIECE) as u64
+    }
+
+    pub async fn next(&mut self) -> io::Result<Part> {
+        let mut bytes_read = 0;
+        while let Some(unread) = self.unread
+            && self.outgoing.ready() < PART
+        {
+            let mut piece = vec![0; PIECE.min(usize::try_from(unread).unwrap_or(PIECE))];
+            bytes_read += self.file.read_exact(&mut piece).await?;
+            let is_last = unread == piece.len() as u64;
+            self.unread = if is_last { None } else { Some(unread - piece.len() as u64) };
+            if let Some(compressor) = &mut self.compressor {
+                piece = compressor.compress(&piece, is_last)?;
+            }
+            self.outgoing.add(&piece, is_last)?;
+        }
+        Ok(Part { bytes: self.outgoing.take(PART), bytes_read })
+    }
+}

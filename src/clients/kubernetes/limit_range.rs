@@ -1,0 +1,37 @@
+//! Reads the LimitRanges of a namespace, and creates short-lived pods so that they admit them.
+
+use serde_json::Value;
+
+use super::{Error, Reader, request::Http};
+use crate::{
+    desired::limit_range,
+    value::object::{Kind, Object},
+    world::observed::Lookup,
+};
+
+impl Reader {
+    /// Lists the entries of the `spec.limits` of all LimitRanges in a namespace, if that is allowed.
+    pub(crate) async fn limit_ranges(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
+        self.http.limit_ranges(namespace).await
+    }
+}
+
+impl Http {
+    async fn limit_ranges(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
+        let path = format!("/api/v1/namespaces/{namespace}/limitranges");
+        let listed = self.optional(&path, "LimitRanges", |range| range["spec"]["limits"].as_array().cloned());
+        Ok(self.once(&path, listed).await?.map(|ranges| ranges.concat()))
+    }
+
+    /// Returns the body to retry with, if a LimitRange has refused a short-lived pod for requesting too little.
+    /// `None` for any other object or error, and if the LimitRanges cannot be listed.
+    pub(super) async fn fit_refused_pod(&self, pod: &Object, refusal: &Error) -> Option<Value> {
+        let is_short_lived = pod.key.kind == Kind::Pod && pod.body["spec"]["restartPolicy"] == "Never";
+        if !is_short_lived || !limit_range::demands_more(&refusal.to_string()) {
+            return None;
+        }
+        let ranges = self.limit_ranges(pod.key.namespace.as_deref()?).await.ok()?;
+        let mut body = pod.body.clone();
+        limit_range::fit(&mut body["spec"], ranges.found()?).then_some(body)
+    }
+}

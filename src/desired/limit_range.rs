@@ -1,0 +1,90 @@
+//! Raises the resources of our small containers to what the LimitRanges of a namespace demand.
+//!
+//! For example, `etcdctl` requests 10m CPU. A minimum of 100m admits the members, but would refuse their
+//! defragmentation, so that pod requests 100m there. Members are never adjusted: `[resources]` decides for them.
+//! <https://kubernetes.io/docs/concepts/policy/limit-range/>
+
+use serde_json::{Value, json};
+
+use crate::value::{object::DISK, quantity::Quantity};
+
+/// Whether the API server has refused a pod for a reason that [`fit`] can remove.
+pub fn demands_more(refusal: &str) -> bool {
+    refusal.contains("minimum ") && refusal.contains(" usage per ")
+        || refusal.contains("limit to request ratio")
+}
+
+/// Adjusts the containers in a pod's spec, and returns whether anything changed. `ranges` are the entries of the
+/// LimitRanges' `spec.limits`. A rule for whole pods is applied to each container, which satisfies it too.
+pub fn fit(spec: &mut Value, ranges: &[Value]) -> bool {
+    let before = spec.clone();
+    for list in ["initContainers", "containers"] {
+        for container in spec.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
+            for resource in ["cpu", "memory", DISK] {
+                fit_resource(container, resource, ranges);
+            }
+        }
+    }
+    *spec != before
+}
+
+/// Amounts that the container does not specify are left to the LimitRange's defaults.
+fn fit_resource(container: &mut Value, resource: &str, ranges: &[Value]) {
+    let rules = |rule: &'static str| ranges.iter().filter_map(move |range| quantity(&range[rule][resource]));
+    let minimum = rules("min").max();
+    raise(container, "limits", resource, minimum);
+    let limit = quantity(&container["resources"]["limits"][resource]).or_else(|| rules("default").max());
+    let ratio = rules("maxLimitRequestRatio").min();
+    let by_ratio = limit.zip(ratio).and_then(|(limit, ratio)| lowest_request(resource, limit, ratio));
+    raise(container, "requests", resource, minimum.max(by_ratio));
+}
+
+fn raise(container: &mut Value, table: &str, resource: &str, lowest: Option<Quantity>) {
+    if let Some(amount) = container.pointer_mut(&format!("/resources/{table}/{resource}"))
+        && quantity(amount) < lowest
+    {
+        *amount = json!(lowest);
+    }
+}
+
+/// Returns `limit / ratio`, rounded up to millicores or mebibytes.
+fn lowest_request(resource: &str, limit: Quantity, ratio: Quantity) -> Option<Quantity> {
+    let divide = |amount: Quantity| (amount * 1000).bytes().div_ceil((ratio * 1000).bytes().max(1));
+    let request = if resource == "cpu" {
+        Quantity::milli(divide(limit * 1000).try_into().ok()?)
+    } else {
+        Quantity::in_mebibytes(divide(limit))
+    };
+    Some(request.min(limit))
+}
+
+fn quantity(amount: &Value) -> Option<Quantity> {
+    amount.as_str()?.parse().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn spec([cpu, memory, limit]: [&str; 3]) -> Value {
+        let resources =
+            json!({ "requests": { "cpu": cpu, "memory": memory }, "limits": { "memory": limit } });
+        json!({ "containers": [{ "resources": resources }] })
+    }
+
+    #[test]
+    fn amounts_are_raised_only_as_far_as_a_rule_demands() {
+        let usual = ["10m", "32Mi", "128Mi"];
+        let ratio =
+            json!({ "default": { "cpu": "1" }, "maxLimitRequestRatio": { "cpu": "3", "memory": "2" } });
+        for (range, expected) in [
+            (json!({ "min": { "cpu": "10m", "storage": "1Gi", DISK: "1Gi" } }), usual),
+            (json!({ "min": { "cpu": "100m", "memory": "200Mi" } }), ["100m", "200Mi", "200Mi"]),
+            (ratio, ["334m", "64Mi", "128Mi"]),
+        ] {
+            let mut fitted = spec(usual);
+            assert_eq!(fit(&mut fitted, &[range]), expected != usual);
+            assert_eq!(fitted, spec(expected));
+        }
+    }
+}

@@ -1,0 +1,44 @@
+//! Reports the dry runs of the CronJobs' pods. The API server accepts a CronJob even if it refuses all its pods.
+
+use crate::{
+    desired::{DISK, disk_of, limit_range, scheduled_pod},
+    plan::{
+        Blocked, Code,
+        model::{admission_help, given::Given},
+        objects::dry_runs::changed_cron_jobs,
+    },
+    value::object::Object,
+    world::observed::{Lookup, Proposal},
+};
+
+/// Blocks a plan that gives backups an amount of disk that is refused. Any other refusal is only a warning,
+/// because it must not hold up a repair of the members.
+pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<String>) -> Vec<Blocked> {
+    let mut blocked = Vec::new();
+    for job in changed_cron_jobs(desired, &observed.live) {
+        let message = match observed.proposals.get(&scheduled_pod(job).key) {
+            // The dry run uses the default ServiceAccount, which a new namespace gets a moment later.
+            Some(Proposal::Rejected { message, .. })
+                if !admission_help::is_missing_service_account(message) =>
+            {
+                message
+            }
+            _ => continue,
+        };
+        let reason = format!("the API server would reject the pods of `{}`: {message}", job.key);
+        let disk = |job: &Object| disk_of(&job.body["spec"]["jobTemplate"]["spec"]["template"]["spec"]);
+        let has_new_disk = observed.live.object(&job.key).map(disk) != Some(disk(job));
+        if job.key == desired.names.backup() && has_new_disk && message.contains(DISK) {
+            let help = "set `backup.disk` to an amount that the namespace allows. A backup needs twice the database \
+                        and 150Mi";
+            blocked.push(Blocked::because(Code::PodRefused, reason, help));
+        } else if let Lookup::Failed(why) = &observed.live.limit_ranges
+            && limit_range::demands_more(message)
+        {
+            warnings.push(format!("{reason}. Their resources could not be raised to fit: {why}"));
+        } else {
+            warnings.push(format!("{reason}. Its Jobs will not run until the namespace admits them"));
+        }
+    }
+    blocked
+}

@@ -1,0 +1,35 @@
+//! Reports the PVCs that still have their old StorageClass after `storage.class` has changed.
+
+use crate::{
+    desired::Desired,
+    plan::{Command, Intent},
+    world::observed::Claim,
+};
+
+/// Names those of `claims` that have another class than the stack file, and one command that replaces them all.
+/// Each claim comes with its member's ordinal. `None` if there are none.
+pub fn note<'a>(desired: &Desired, claims: impl IntoIterator<Item = (usize, &'a Claim)>) -> Option<String> {
+    let wanted = desired.stack.storage.class.as_ref()?;
+    let mut described = Vec::new();
+    let mut intent = Intent::default();
+    for (ordinal, claim) in claims {
+        if let Some(class) = &claim.class
+            && class != wanted
+        {
+            described.push(format!("PVC `{}` keeps its StorageClass `{class}`", claim.name));
+            intent.replace.insert(desired.names.member(ordinal));
+        }
+    }
+    let command = Command::apply(intent);
+    let help = match described.len() {
+        0 => return None,
+        _ if desired.stack.members < 2 => {
+            "a single member has no peer to rejoin, so grow the cluster before you replace it".to_owned()
+        }
+        1 => format!("{command} deletes the PVC and its data, and lets the member rejoin on a new one"),
+        _ => format!(
+            "{command} deletes these PVCs and their data one at a time, and lets each member rejoin on a new one"
+        ),
+    };
+    Some(format!("{}, but the stack file says `{wanted}`: {help}", described.join(", ")))
+}

@@ -1,0 +1,35 @@
+//! The extensions that say how a snapshot is stored: `NAME.db[.zst][.age]`.
+
+use super::recipient::ENCRYPTED;
+
+const COMPRESSED: &str = ".zst";
+
+/// How new snapshots are stored in a bucket or on a PVC.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Encoding<'a> {
+    /// Whether they are compressed, which happens before any encryption.
+    pub compress: bool,
+    /// The public keys that they are encrypted to, if any.
+    pub encrypt_to: &'a [String],
+}
+
+impl Encoding<'_> {
+    /// Returns the name under which `plain` is stored. Only snapshots are compressed: segments of the change log
+    /// already are.
+    pub fn name_for(self, plain: &str) -> String {
+        let compressed = if self.compress && plain.ends_with(".db") { COMPRESSED } else { "" };
+        let encrypted = if self.encrypt_to.is_empty() { "" } else { ENCRYPTED };
+        format!("{plain}{compressed}{encrypted}")
+    }
+}
+
+/// Whether this is the name of a compressed snapshot, encrypted or not.
+pub fn is_compressed(name: &str) -> bool {
+    name.trim_end_matches(ENCRYPTED).strip_suffix(COMPRESSED).is_some_and(|rest| rest.ends_with(".db"))
+}
+
+/// Returns the name of a snapshot once it is decrypted and decompressed.
+pub fn plain(name: &str) -> &str {
+    let decrypted = name.trim_end_matches(ENCRYPTED);
+    if is_compressed(name) { decrypted.trim_end_matches(COMPRESSED) } else { decrypted }
+}

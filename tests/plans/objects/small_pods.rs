@@ -1,0 +1,54 @@
+//! The pods of CronJobs and the guard, under quotas and LimitRanges.
+
+use etcdctl_stack::{
+    plan::settle,
+    value::object::{Kind, ObjectKey},
+    world::observed::{Lookup, Proposal},
+};
+use serde_json::json;
+
+use crate::harness::worlds::{World, codes, stack};
+
+const DEFRAGMENT: &str = "[maintenance]\ndefragment = '@weekly'\n";
+const RESOURCES: &str = "/spec/jobTemplate/spec/template/spec/containers/0/resources";
+
+#[test]
+fn defragmentation_has_a_cpu_limit_only_if_the_members_have_one() {
+    let limit = |resources: &str| {
+        let desired = stack(&format!("{DEFRAGMENT}[resources]\n{resources}"));
+        desired.schedules[0].body.pointer(&format!("{RESOURCES}/limits/cpu")).cloned()
+    };
+    assert_eq!([limit(""), limit("limits.cpu = '2'")], [None, Some(json!("250m"))]);
+}
+
+#[test]
+fn a_refused_pod_is_reported_when_its_cron_job_is_new_or_changes() {
+    let warns = |mut world: World, file: &str| {
+        world.desired = settle(&stack(file), &world.live);
+        let pod = ObjectKey { kind: Kind::Pod, ..world.desired.schedules[0].key.clone() };
+        world.answers.insert(pod, Proposal::Rejected { message: "no".into(), fields: Vec::new() });
+        let plan = world.plan();
+        assert_eq!(codes(&plan), [""; 0]);
+        plan.warnings.iter().any(|warning| warning.contains("would reject the pods of `CronJob/"))
+    };
+    assert!(warns(World::founded(), DEFRAGMENT));
+    assert!(warns(World::applied(DEFRAGMENT), &format!("{DEFRAGMENT}timeout = '7m'")));
+    assert!(!warns(World::applied(DEFRAGMENT), DEFRAGMENT));
+}
+
+#[test]
+fn a_minimum_changes_only_cron_jobs_and_holds_while_limit_ranges_are_unknown() {
+    let file = format!("{DEFRAGMENT}[guard]\nimage = 'tool'\n");
+    let mut world = World::applied(&file);
+    let before = settle(&stack(&file), &world.live);
+    world.live.limit_ranges = Lookup::Found(vec![json!({ "type": "Container", "min": { "cpu": "300m" } })]);
+    let fitted = settle(&stack(&file), &world.live);
+    assert_eq!(fitted.schedules[0].body.pointer(&format!("{RESOURCES}/requests/cpu")), Some(&json!("300m")));
+    assert_eq!((fitted.stateful_set, fitted.guard), (before.stateful_set, before.guard));
+
+    world.store(fitted.schedules[0].clone());
+    world.live.limit_ranges = Lookup::Failed("not allowed".into());
+    assert_eq!(settle(&stack(&file), &world.live).schedules, fitted.schedules);
+    world.live.limit_ranges = Lookup::Found(Vec::new());
+    assert_eq!(settle(&stack(&file), &world.live).schedules, before.schedules);
+}

@@ -1,0 +1,72 @@
+//! Compressed and daily snapshots, beside those that were stored before the stack file asked for either.
+
+use std::fs;
+
+use serde_json::json;
+
+use super::scheduled::job;
+use crate::harness::{
+    kubernetes::{Place, may_break, says},
+    s3::{IMAGE, SECRET, Server, server, store_keys, with_keys},
+    snapshots::{ALLOWED, has},
+};
+
+pub fn file(server: &Server, image: &str, keys: &str) -> String {
+    format!(
+        "[cluster]\nmembers = 1\n[backup]\nbucket = 's3://backups'\nendpoint = 'http://{}'\nsecret = 'bucket'\n\
+         image = '{image}'\nschedule = '0 0 29 2 *'\nkeep = 1\n{keys}",
+        server.address
+    )
+}
+
+/// Creates a stack with one uncompressed, proven snapshot, in which `key` is `old`, and renames that to an earlier day.
+pub fn with_an_old_snapshot(name: &str, server: &Server) -> Place {
+    let place = Place::new(name, &file(server, IMAGE, ""));
+    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    store_keys(&place, SECRET);
+    place.apply(&[]);
+    place.put(&["key", "old"]);
+    with_keys(&place, "backup", &[]).expect(0);
+    let files =
+        Vec::from_iter(fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten());
+    for file in files {
+        if let Some((start, time)) = file.file_name().to_string_lossy().rsplit_once('-') {
+            let renamed = file.path().with_file_name(format!("{start}-20200101{}", &time[8..]));
+            fs::rename(file.path(), renamed).expect("a file of ours");
+        }
+    }
+    place
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_daily_snapshot_outlives_keep_and_both_formats_are_restored() {
+    if !may_break("scheduled backups") {
+        return;
+    }
+    let server = server();
+    let place = with_an_old_snapshot("months", &server);
+    let member = place.uid("pod", "months-0");
+    place.write(&file(&server, IMAGE, "keep_daily = 2\ncompress = true"));
+    says(&place.apply(&[]), &["the backup has passed its test"]);
+    assert_eq!(place.uid("pod", "months-0"), member);
+    for name in ["first", "second"] {
+        place.put(&["key", name]);
+        let (succeeded, log) = job(&place, name);
+        assert!(succeeded, "{log}");
+    }
+    let listed = with_keys(&place, "backups", &["--json"]).expect(0).json();
+    let reasons = Vec::from_iter(listed.as_array().expect("a list").iter().map(|row| &row["kept_for"]));
+    assert_eq!(json!(reasons), json!([["keep", "keep_daily"], ["keep_daily"]]));
+    says(&with_keys(&place, "backups", &[]), &["kept: the last of its day"]);
+    let [new, old] = [0, 1].map(|index| listed[index]["path"].as_str().expect("an address"));
+    assert!(new.ends_with(".db.zst") && old.ends_with(".db"), "{listed}");
+
+    with_keys(&place, "drill", &[new]).expect(0);
+    for (flags, value) in
+        [(&["--restore", old][..], "old"), (&["--restore", new, "--prefix", "key"], "second")]
+    {
+        with_keys(&place, "apply", &[flags, &["--auto-approve"], &ALLOWED].concat()).expect(0);
+        assert_eq!(has(&place, "key"), value);
+    }
+}
