@@ -1,4 +1,4 @@
-//! Where the snapshots of a stack are kept, and how often one is saved.
+//! The validated `[backup]` settings, and addresses in object storage.
 
 use std::{fmt, str::FromStr};
 
@@ -7,24 +7,25 @@ use serde::{Serialize, Serializer};
 use super::Stack;
 use crate::value::{object::ENDPOINT_VARIABLES, quantity::Quantity, snapshot_name::Encoding};
 
-/// Where the snapshots of a stack are kept.
+/// A stack's backup location and settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Backup {
-    /// The bucket, and what the names of snapshots begin with.
+    /// The bucket and key prefix for snapshots, or the PVC in `backup.claim`.
     pub bucket: Address,
-    /// Its region.
+    /// The region of an S3 bucket.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub region: Option<String>,
     /// The storage account on Azure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
-    /// The server that has it, unless that is the cloud's own.
+    /// The URL of the storage server, if it differs from the cloud provider's default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,
-    /// How often a snapshot is saved without anyone asking.
+    /// The settings for scheduled backups, if enabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schedule: Option<ScheduledBackup>,
-    /// How pods reach the bucket if there is no schedule, which has its own fields for that.
+    /// The pod settings if there is no `schedule`, which has the same fields. [`Backup::pods`] handles both
+    /// cases.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unscheduled: Option<BucketPods>,
     /// The public keys that everything in the bucket is encrypted to.
@@ -33,7 +34,8 @@ pub struct Backup {
     /// Whether new snapshots are compressed.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub compress: bool,
-    /// Whether this was read from the cluster, where someone other than the user may have written it.
+    /// Whether these settings were read from the cluster, where someone other than the user may have written
+    /// them.
     #[serde(skip)]
     pub is_stored: bool,
 }
@@ -41,9 +43,9 @@ pub struct Backup {
 /// What a pod needs to move snapshots to and from the bucket.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct BucketPods {
-    /// The image with this tool.
+    /// A container image that contains this tool.
     pub image: String,
-    /// The Secret with the keys to the bucket.
+    /// The Secret with the bucket's credentials.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
     /// The ServiceAccount that may use the bucket.
@@ -51,35 +53,35 @@ pub struct BucketPods {
     pub service_account: Option<String>,
 }
 
-/// How often a snapshot is saved without anyone asking.
+/// The settings for scheduled backups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ScheduledBackup {
-    /// When, as a cron expression in UTC.
+    /// When to save a snapshot, as a cron expression in UTC.
     pub at: String,
-    /// The image with this tool.
+    /// A container image that contains this tool.
     pub image: String,
     /// How many proven snapshots are kept; all if `None`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep: Option<u32>,
-    /// For how many days the last proven snapshot of each day is kept as well.
+    /// The number of days for which the day's last proven snapshot is kept, in addition to `keep`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep_daily: Option<u32>,
-    /// The Secret with the keys to the bucket.
+    /// The Secret with the bucket's credentials.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
     /// The ServiceAccount that may write to the bucket.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service_account: Option<String>,
-    /// The disk that its pods reserve.
+    /// The disk space that the backup pods reserve.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disk: Option<Quantity>,
-    /// For how many seconds every change is kept; `None` without a streamer.
+    /// The retention of the change log, in seconds. `None` if continuous backup is off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub continuous: Option<u64>,
 }
 
 impl Backup {
-    /// Whether another stack has the same bucket and prefix, on the same server.
+    /// Returns true if both use the same server, account, bucket and prefix. Always false for a PVC.
     pub fn is_same_place(&self, other: &Backup) -> bool {
         let prefix = |backup: &Backup| backup.bucket.path.trim_matches('/').to_owned();
         let server =
@@ -89,21 +91,21 @@ impl Backup {
             && (prefix(self), server(self), &self.account) == (prefix(other), server(other), &other.account)
     }
 
-    /// Where a new snapshot with this name is kept.
+    /// Returns the address for a new snapshot, including any suffixes for compression and encryption.
     pub(crate) fn address_of(&self, name: &str) -> Address {
         self.bucket.below(&self.encoding().name_for(name))
     }
 
-    /// How new snapshots are stored.
+    /// Returns the compression and encryption settings for new snapshots.
     pub(crate) fn encoding(&self) -> Encoding<'_> {
         Encoding { compress: self.compress, encrypt_to: &self.encrypt_to }
     }
 
-    /// The same place as the variables that other programs know.
+    /// Returns the region, account and endpoint as the cloud provider's environment variables.
     pub fn variables(&self) -> impl Iterator<Item = (&'static str, &str)> {
         let [of_aws, of_s3, of_google, of_azure] = ENDPOINT_VARIABLES;
         let all = match self.bucket.cloud {
-            // The second variable for the server overrides the first, wherever it is set.
+            // Set both endpoint variables. Otherwise an S3-specific value from elsewhere would override ours.
             Cloud::S3 => {
                 vec![("AWS_REGION", &self.region), (of_aws, &self.endpoint), (of_s3, &self.endpoint)]
             }
@@ -114,7 +116,7 @@ impl Backup {
         all.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?)))
     }
 
-    /// How pods reach the bucket; `None` without an image of this tool.
+    /// Returns the settings for pods that access the bucket, or `None` if `backup.image` is not set.
     pub fn pods(&self) -> Option<BucketPods> {
         let scheduled =
             self.schedule.clone().map(|ScheduledBackup { image, secret, service_account, .. }| BucketPods {
@@ -127,28 +129,28 @@ impl Backup {
 }
 
 impl Stack {
-    /// The bucket, if pods can move snapshots to and from it by themselves.
+    /// Returns the backup location, if pods can transfer snapshots to and from it directly.
     pub fn bucket_for_pods(&self) -> Option<&Address> {
         self.backup.as_ref().filter(|backup| backup.pods().is_some()).map(|backup| &backup.bucket)
     }
 
-    /// The claim in `backup.claim`.
+    /// Returns the name of the PVC in `backup.claim`.
     pub(crate) fn backup_claim(&self) -> Option<&str> {
         self.backup.as_ref()?.bucket.claim()
     }
 
-    /// Whether an address is on another claim. That is mounted read-only, so that the kubelet does not change who
-    /// owns its files.
+    /// Returns true if the address is on a PVC other than `backup.claim`. Such a PVC is mounted read-only, so
+    /// that the kubelet does not change the ownership of its files.
     pub(crate) fn only_reads(&self, address: &Address) -> bool {
         address.claim().is_some_and(|claim| Some(claim) != self.backup_claim())
     }
 
-    /// For how many seconds the change log is kept, if there is one.
+    /// Returns the retention of the change log in seconds, or `None` if continuous backup is off.
     pub(crate) fn continuous(&self) -> Option<u64> {
         self.backup.as_ref()?.schedule.as_ref()?.continuous
     }
 
-    /// Whether a pod can read this snapshot from its bucket by itself.
+    /// Returns true if a pod can download this snapshot directly from its bucket.
     pub fn can_fetch(&self, snapshot: &Address) -> bool {
         self.bucket_for_pods().is_some_and(|bucket| bucket.shares_bucket(snapshot))
     }
@@ -157,7 +159,7 @@ impl Stack {
 /// A kind of object storage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cloud {
-    /// Amazon S3, or a server that speaks its protocol.
+    /// Amazon S3, or an S3-compatible server.
     S3,
     /// Google Cloud Storage.
     Google,
@@ -168,7 +170,7 @@ pub enum Cloud {
 }
 
 impl Cloud {
-    /// What its addresses start with.
+    /// Returns the URL scheme, including `://`.
     pub fn scheme(self) -> &'static str {
         match self {
             Cloud::S3 => "s3://",
@@ -178,7 +180,7 @@ impl Cloud {
         }
     }
 
-    /// The one that a name is an address of; `None` for a path.
+    /// Detects the kind of storage from a URL's scheme. Returns `None` for anything else, such as a local path.
     pub fn of(name: &str) -> Option<Cloud> {
         [Cloud::S3, Cloud::Google, Cloud::Azure, Cloud::Claim]
             .into_iter()
@@ -186,14 +188,15 @@ impl Cloud {
     }
 }
 
-/// A place in a bucket: `s3://BUCKET/PREFIX`, or the same with `gs://` or `az://`.
+/// A location in a bucket or on a PVC, such as `s3://BUCKET/PREFIX`. See [`Cloud::scheme`] for the other
+/// schemes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
     /// The kind of storage.
     pub cloud: Cloud,
-    /// The bucket; on Azure, the container.
+    /// The name of the bucket, Azure container or PVC.
     pub bucket: String,
-    /// What the names of the objects begin with; or the whole name of one.
+    /// A key prefix, or the full key of one object.
     pub path: String,
 }
 
@@ -203,7 +206,7 @@ impl FromStr for Address {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let cloud = Cloud::of(text).ok_or("must start with `s3://`, `gs://` or `az://`")?;
         let rest = &text[cloud.scheme().len()..];
-        // Servers and clients write others in different ways.
+        // Reject other characters, because servers and clients encode them inconsistently.
         let is_plain = |c: char| c.is_ascii_alphanumeric() || "/-_.=+,:".contains(c);
         if let Some(other) = rest.chars().find(|c| !is_plain(*c)) {
             return Err(format!("`{other}` is not allowed in it"));
@@ -232,33 +235,33 @@ impl Serialize for Address {
 }
 
 impl Address {
-    /// The claim that it is on, unless it is in a bucket.
+    /// Returns the name of the PVC, or `None` if the address is in a bucket.
     pub(crate) fn claim(&self) -> Option<&str> {
         (self.cloud == Cloud::Claim).then_some(&self.bucket)
     }
 
-    /// What holds it, for messages.
+    /// Returns "the PVC" or "the bucket", for use in messages.
     pub(crate) fn holder(&self) -> &'static str {
         if self.claim().is_some() { "the PVC" } else { "the bucket" }
     }
 
-    /// Where pods mount that claim.
+    /// Returns the path at which pods mount the PVC.
     pub(crate) fn mount(&self) -> String {
         format!("/claims/{}", self.bucket)
     }
 
-    /// An object below this one.
+    /// Returns the address of `name` under this prefix.
     pub fn below(&self, name: &str) -> Address {
         let path = if self.path.is_empty() { name.to_owned() } else { format!("{}/{name}", self.path) };
         Address { path, ..self.clone() }
     }
 
-    /// Whether both are in the same bucket.
+    /// Returns true if both addresses are in the same bucket.
     pub fn shares_bucket(&self, other: &Address) -> bool {
         self.cloud == other.cloud && self.bucket == other.bucket
     }
 
-    /// The last part of its name.
+    /// Returns the last segment of the path.
     pub fn name(&self) -> &str {
         self.path.rsplit('/').next().unwrap_or_default()
     }

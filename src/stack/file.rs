@@ -1,9 +1,8 @@
-//! A stack file as it is typed: every key is optional, and nothing is compared.
+//! The stack file as the user wrote it, before defaults are filled in and values are validated.
 //!
-//! The JSON Schema is generated from these types, and the reference page from
-//! its descriptions, which are the doc comments: each has to be complete on its
-//! own, with its default. `stack::walk` takes types, choices and ranges from the
-//! schema. Rules that need more than one value are in `stack::check`.
+//! The JSON Schema is generated from these types. Their doc comments become the schema's descriptions and the
+//! reference page, so each must make sense on its own and state the key's default. `stack::walk` validates
+//! types, choices and ranges against the schema. All other rules are in `stack::check`.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! A checked stack, section by section. Nothing here reads a file.
+//! The validated form of a stack file, with defaults filled in.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -30,40 +30,39 @@ pub struct Stack {
     pub create_namespace: bool,
     /// The kubeconfig context that must be used; any if `None`.
     pub context: Option<String>,
-    /// Its place in the order of several stacks; last if `None`. No plan depends on it.
+    /// The rollout order when several stacks are applied together; last if `None`. Does not affect the plan.
     #[serde(skip)]
     pub wave: Option<u16>,
-    /// For the metadata of every object.
+    /// Labels for the stack's objects, except pods, PVCs, the journal and the lock.
     pub labels: BTreeMap<String, String>,
-    /// For the metadata of every object.
+    /// Annotations for the same objects as `labels`.
     pub annotations: BTreeMap<String, String>,
-    /// How many voters, 1 to 7. With [`Stack::sizes`], the smallest one, until the stack is adjusted to a live
-    /// cluster.
+    /// The number of voting members, 1 to 7. If [`Stack::sizes`] allows several, this is the smallest until the
+    /// stack is adjusted to a live cluster.
     pub members: u8,
-    /// Whether all members are stopped, and keep their volumes.
+    /// Whether all members should be stopped. Their volumes are kept.
     pub hibernate: bool,
     /// The etcd version.
     pub version: Version,
-    /// Whether the file sets the version. A default never changes a running
-    /// cluster.
+    /// Whether the file sets the version. If not, a running cluster keeps its current version.
     pub version_pinned: bool,
     /// The cluster's DNS domain, for certificate names.
     pub domain: String,
     /// The cluster token's fixed part; generated at bootstrap if `None`.
     pub token: Option<String>,
-    /// What the members run.
+    /// The members' container image.
     pub image: Image,
     /// The members' volumes.
     pub storage: Storage,
     /// Requests and limits of the etcd container.
     pub resources: Resources,
-    /// Where etcd listens.
+    /// The ports that etcd listens on.
     pub ports: Ports,
     /// The client Service.
     pub service: Service,
-    /// Certificates.
+    /// TLS modes and certificates.
     pub tls: Tls,
-    /// etcd's own users and roles; `None` if the file leaves them to others.
+    /// etcd's users and roles. `None` means that the tool does not manage them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub auth: Option<Auth>,
     /// Where the members' pods can run.
@@ -79,16 +78,16 @@ pub struct Stack {
     /// Who can connect to the members; everyone if `None`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub network: Option<Network>,
-    /// What is done to the members on a schedule.
+    /// Scheduled defragmentation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub maintenance: Option<Maintenance>,
     /// Where snapshots are kept, and how often one is saved.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backup: Option<Backup>,
-    /// What is repaired while nobody runs `apply`.
+    /// The guard, a pod that repairs the cluster between runs of `apply`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guard: Option<Guard>,
-    /// What the Prometheus operator gets.
+    /// The objects to create for the Prometheus operator.
     #[serde(skip_serializing_if = "Monitoring::is_nothing")]
     pub monitoring: Monitoring,
     /// What happens to fields that another tool or user sets.
@@ -98,46 +97,46 @@ pub struct Stack {
     pub inherited: Inherited,
 }
 
-/// Who can connect to ports of the members, each as in the `from` of a NetworkPolicy: everyone
-/// if `None`, nobody if empty.
+/// The NetworkPolicy settings. Each list has the format of an ingress rule's `from`, except that `None` allows
+/// everyone and an empty list allows nobody.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Network {
-    /// To the client port.
+    /// Who can connect to the client port.
     pub clients: Option<Vec<Value>>,
-    /// To the metrics port.
+    /// Who can connect to the metrics port.
     pub metrics: Option<Vec<Value>>,
 }
 
 impl Network {
-    /// The entry of `allow_clients` that admits every pod of a namespace, as TOML.
+    /// Returns the TOML for an `allow_clients` entry that admits every pod in a namespace.
     pub(crate) fn entry_for(namespace: &str) -> String {
         format!("{{ namespaceSelector.matchLabels.\"kubernetes.io/metadata.name\" = \"{namespace}\" }}")
     }
 }
 
-/// What is done to the members on a schedule.
+/// Settings for scheduled defragmentation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Maintenance {
-    /// When they are defragmented, as a cron expression in UTC.
+    /// When to defragment the members, as a cron expression in UTC.
     pub defragment: String,
-    /// How many seconds that may take for each.
+    /// The time limit for defragmenting one member, in seconds.
     pub timeout: u32,
 }
 
-/// Objects of the Prometheus operator.
+/// The objects to create for the Prometheus operator.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Monitoring {
-    /// Whether it collects the members' metrics.
+    /// Whether to create a PodMonitor that scrapes the members.
     pub pod_monitor: bool,
-    /// Whether there are alerts.
+    /// Whether to create a PrometheusRule with alerts.
     pub rules: bool,
-    /// Further labels of every alert.
+    /// Additional labels for every alert.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub alert_labels: BTreeMap<String, String>,
-    /// The page with a section for each alert, if it is not the manual's.
+    /// The runbook that alerts link to. `None` links to the tool's manual.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub runbook_url: Option<String>,
-    /// Labels by which Prometheus finds them.
+    /// The labels that Prometheus uses to select the monitoring objects.
     pub labels: BTreeMap<String, String>,
     /// Whether the `job` labels of the guard and the streamer leave out the namespace and the stack's name.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -145,30 +144,30 @@ pub struct Monitoring {
 }
 
 impl Monitoring {
-    /// Whether there are no such objects.
+    /// Returns true if all settings have their defaults, so no monitoring objects are created.
     pub fn is_nothing(&self) -> bool {
         *self == Monitoring::default()
     }
 }
 
-/// Names that a cluster had before this tool adopted it. They are part of addresses,
-/// claims and volumes, and never change.
+/// Names that a cluster had before this tool adopted it. They cannot change, because they are part of member
+/// URLs, PVC names and paths on the volumes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Inherited {
     /// The headless Service; `NAME-peer` if `None`.
     pub peer_service: Option<String>,
     /// The Service for clients; the stack's name if `None`.
     pub client_service: Option<String>,
-    /// The claim template.
+    /// The name of the StatefulSet's volume claim template.
     pub claim: String,
-    /// The folder with the data on each volume; `data` if `None`.
+    /// The data directory on each volume; `data` if `None`.
     pub data_dir: Option<String>,
-    /// The folder with the write-ahead log on each volume, if that is not in its usual place.
+    /// The write-ahead log directory on each volume, if it differs from etcd's default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wal_dir: Option<String>,
-    /// What all members' pods are selected by; our own labels if empty.
+    /// The labels that select the members' pods. If empty, the tool's own labels are used.
     pub labels: BTreeMap<String, String>,
-    /// Where the password of `root` is, as `SECRET/KEY`, until members know the operator's
+    /// The location of the `root` password, as `SECRET/KEY`. Needed until the members accept the admin
     /// certificate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub root_password: Option<String>,
@@ -189,7 +188,7 @@ impl Default for Inherited {
 }
 
 impl Inherited {
-    /// Whether this tool bootstrapped the cluster.
+    /// Returns true if no names are inherited, as for a cluster that this tool bootstrapped.
     pub fn is_nothing(&self) -> bool {
         *self == Inherited::default()
     }
@@ -202,7 +201,7 @@ pub struct Ownership {
     pub take: BTreeSet<Owned>,
     /// Fields that are left alone.
     pub tolerate: BTreeSet<Owned>,
-    /// Finalizers that other programs remove by themselves.
+    /// Finalizers that do not block a plan, because their controllers remove them automatically.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub finalizers: BTreeSet<String>,
 }
@@ -225,23 +224,22 @@ pub struct Image {
 /// Where each member keeps its data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Storage {
-    /// On a volume, or in its pod.
+    /// Whether the data is on a PVC, in memory or on the node's disk.
     pub kind: StorageKind,
-    /// How large.
+    /// The storage capacity of each member.
     pub size: Quantity,
     /// The StorageClass: the cluster's default if `None`, no class if empty.
     pub class: Option<String>,
     /// `ReadWriteOnce` or `ReadWriteOncePod`.
     pub access_mode: String,
-    /// The folder on each volume below which its member has a folder of its own.
+    /// The value of `cluster.data_folder`. Each member keeps its data under `FOLDER/POD` on its volume.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
-    /// What happens to a member's claim when `members` is lowered. Only the plan
-    /// uses this; it is not part of any object.
+    /// What happens to a member's PVC when `members` is lowered. This only affects the plan, not any object.
     pub on_scale_down: OnScaleDown,
-    /// What happens to all claims when the stack is destroyed.
+    /// What happens to the PVCs when the stack is destroyed.
     pub on_destroy: OnScaleDown,
-    /// The labels and annotations of every claim.
+    /// The labels and annotations of every PVC.
     #[serde(skip_serializing_if = "ClaimMetadata::is_empty")]
     pub metadata: ClaimMetadata,
 }
@@ -274,13 +272,13 @@ pub enum OnScaleDown {
 pub struct Resources {
     /// What the scheduler reserves.
     pub requests: BTreeMap<String, Quantity>,
-    /// The most that can be used.
+    /// The most that a member can use.
     pub limits: BTreeMap<String, Quantity>,
-    /// The memory limit by the default of earlier releases; `None` if the file sets one.
+    /// The default memory limit of earlier releases. `None` if the file sets or disables the limit.
     #[serde(skip)]
     pub former_memory_limit: Option<Quantity>,
-    /// How much of its node's disk a member requests for its data, unless `requests` says so. The
-    /// tool's own pods do not request it.
+    /// The ephemeral storage that a member requests for data on its node's disk, unless the file sets that
+    /// request. It is separate from `requests` because the tool's own pods do not need it.
     #[serde(skip)]
     pub disk_for_data: Option<Quantity>,
 }
@@ -290,7 +288,7 @@ pub struct Resources {
 pub struct Ports {
     /// gRPC for clients.
     pub client: u16,
-    /// Raft.
+    /// Raft traffic between members.
     pub peer: u16,
     /// Metrics and health, plain HTTP.
     pub metrics: u16,
@@ -312,12 +310,12 @@ pub struct Service {
     /// `spec.ipFamilyPolicy`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ip_family_policy: Option<String>,
-    /// Where members tell clients to connect; to each member by its name if `None`.
+    /// The client address that all members advertise. If `None`, each member advertises its own DNS name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub advertised: Option<Advertised>,
 }
 
-/// How clients and members connect, and certificates.
+/// TLS modes and certificate settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Tls {
     /// What clients need to connect.
@@ -326,7 +324,8 @@ pub struct Tls {
     pub accept_plain: bool,
     /// How members connect to each other.
     pub peers: PeerTls,
-    /// Whether members look each other's addresses up in DNS, if the file says so.
+    /// Whether members verify a peer's address against the names in its certificate. `None` if the file does
+    /// not set `tls.peer.check_addresses`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check_peer_addresses: Option<bool>,
     /// Additional names for the server certificate.
@@ -335,42 +334,42 @@ pub struct Tls {
     pub peer: ExtraNames,
     /// Additional names for every client certificate.
     pub client: ExtraNames,
-    /// Days that an authority is valid.
+    /// The validity of a CA certificate, in days.
     pub ca_days: u32,
-    /// Days that a leaf is valid.
+    /// The validity of a leaf certificate, in days.
     pub leaf_days: u32,
-    /// A leaf with fewer days left is renewed.
+    /// Leaf certificates are renewed when they have fewer than this many days left.
     pub renew_before_days: u32,
     /// Client certificates to issue.
     pub users: Vec<User>,
-    /// The Secret with the authority for clients and servers; generated if `None`.
+    /// The Secret with the CA for client and server certificates. If `None`, the tool generates a CA.
     pub authority: Option<String>,
-    /// Certificates that another program issues.
+    /// Externally issued certificates.
     pub existing: Existing,
 }
 
-/// Certificates that another program issues.
+/// Certificates that are issued externally, for example by cert-manager.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Existing {
-    /// What members present to clients.
+    /// The server certificate, which members present to clients.
     pub client: Option<Provided>,
-    /// What members present to each other.
+    /// The peer certificate, which members present to each other.
     pub peer: Option<Provided>,
-    /// What this tool presents to members.
+    /// The admin certificate, which this tool presents to members.
     pub operator: Option<Provided>,
-    /// Whether the certificate for clients names the pods only with the cluster's domain.
+    /// Whether the server certificate only has fully qualified pod names, which end in the cluster domain.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub names_with_domain: bool,
 }
 
-/// A Secret that another program writes.
+/// A Secret with an externally issued certificate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Provided {
-    /// Its name.
+    /// The name of the Secret.
     pub secret: String,
-    /// Its keys with the authorities, the certificate and the private key.
+    /// The Secret's keys for the CA bundle, the certificate and the private key, in that order.
     pub keys: [String; 3],
-    /// The ConfigMap or Secret whose `ca.crt` has the authorities instead.
+    /// If set, the CA bundle is read from `ca.crt` in this ConfigMap or Secret instead.
     pub trust: Option<Named>,
 }
 
@@ -401,36 +400,37 @@ pub enum PeerTls {
 pub struct ExtraNames {
     /// DNS names.
     pub dns_names: BTreeSet<String>,
-    /// Addresses.
+    /// IP addresses.
     pub ip_addresses: BTreeSet<IpAddr>,
 }
 
 /// A client certificate to issue.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct User {
-    /// Its name in the stack file. See [`User::common_name`].
+    /// The user's name in the stack file. See [`User::common_name`].
     pub name: String,
-    /// The Secret that holds it.
+    /// The Secret in the stack's namespace that holds the certificate.
     pub secret: String,
-    /// How its client tells etcd who it is.
+    /// How the client authenticates to etcd.
     #[serde(skip_serializing_if = "Login::is_by_certificate")]
     pub login: Login,
-    /// The Secret that its application mounts, if that also has the address and the password.
+    /// The Secret that the application mounts, if the file sets the user's `namespace`. Besides the
+    /// certificate, it contains etcd's address and any password.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mounted: Option<crate::value::object::ObjectKey>,
-    /// The Secret with its password, if the tool generates that.
+    /// The Secret with the user's password, if the tool generates the password.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub generated: Option<String>,
-    /// Labels of the Secret that its application mounts.
+    /// Labels for the Secret that the application mounts.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
-    /// Annotations of that Secret.
+    /// Annotations for the Secret that the application mounts.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub annotations: BTreeMap<String, String>,
 }
 
 impl User {
-    /// The user that etcd takes its client for, unless that logs in with a password.
+    /// Returns the certificate's common name, which etcd uses as the user name, or `None` for a password login.
     pub fn common_name(&self) -> Option<&str> {
         self.login.is_by_certificate().then_some(&self.name)
     }
@@ -466,7 +466,7 @@ pub enum Spread {
 }
 
 impl Spread {
-    /// `whenUnsatisfiable` of the rule that spreads members over zones, if there is one.
+    /// Returns `whenUnsatisfiable` for the zone spread constraint, or `None` if there is no constraint.
     pub(crate) fn when_unsatisfiable(self) -> Option<&'static str> {
         match self {
             Spread::Required => Some("DoNotSchedule"),
@@ -476,14 +476,14 @@ impl Spread {
     }
 }
 
-/// Where pods can run. Values are Kubernetes' own shapes, in canonical JSON.
+/// Where pods can run. Each `Value` is the corresponding Kubernetes type in canonical JSON.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Placement {
     /// Whether each member gets its own node.
     pub nodes: Spread,
     /// Whether members are spread over zones.
     pub zones: Spread,
-    /// Whether a node is added for a pod that fits on none.
+    /// Whether an autoscaler adds nodes for unschedulable pods.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub autoscaler: bool,
     /// `spec.nodeSelector`.
@@ -517,7 +517,7 @@ pub struct Pod {
     pub is_user_explicit: bool,
     /// Group ID that owns the volume.
     pub fs_group: i64,
-    /// Whether the platform assigns both instead.
+    /// Whether the platform assigns the user and group IDs, instead of `run_as_user` and `fs_group`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub platform_ids: bool,
     /// Seconds from SIGTERM to SIGKILL.
@@ -539,13 +539,13 @@ pub struct Probes {
     pub readiness_threshold: u32,
     /// Failures in a row, one second apart, that are allowed during a start.
     pub startup_threshold: u32,
-    /// Whether the file leaves that number out.
+    /// Whether the file omits `startup_threshold`.
     #[serde(skip)]
     pub has_default_startup: bool,
 }
 
 impl Etcd {
-    /// What members accept in one request.
+    /// Returns the limits on the size of a request and the number of operations in a transaction.
     pub(crate) fn request_limits(&self) -> crate::value::source::RequestLimits {
         let set = self.extra_args.get("max-txn-ops").or_else(|| self.extra_env.get("ETCD_MAX_TXN_OPS"));
         let operations = set.and_then(|number| number.parse().ok()).unwrap_or(128);
@@ -561,12 +561,12 @@ pub enum Compaction {
     Periodic(u32),
     /// Keep this many revisions.
     Revisions(u32),
-    /// Never; the clients compact.
+    /// No automatic compaction. Clients have to compact the history themselves.
     Off,
 }
 
 impl Compaction {
-    /// In words that follow "the stack".
+    /// Describes the setting, to complete a sentence that starts with "the stack".
     pub(crate) fn describe(self) -> String {
         match self {
             Compaction::Periodic(seconds) => format!("keeps {seconds} s of history"),
@@ -589,10 +589,10 @@ pub struct Etcd {
     pub election_timeout: u32,
     /// `--snapshot-count`, entries.
     pub snapshot_count: u64,
-    /// Whether the file leaves that number out.
+    /// Whether the file omits `snapshot_count`.
     #[serde(skip)]
     pub has_default_snapshot_count: bool,
-    /// `--max-wals`, if the tool sets it. It follows from other fields.
+    /// `--max-wals`, if the tool sets it. Derived from the quota and the storage size.
     #[serde(skip)]
     pub log_files: Option<u64>,
     /// `--max-request-bytes`.
@@ -601,15 +601,14 @@ pub struct Etcd {
     pub log_level: String,
     /// Compare data with peers before serving; adds 7 s per peer to each start.
     pub initial_corrupt_check: bool,
-    /// Flags by name without dashes: known to the version, and none that the tool
-    /// sets itself.
+    /// Additional flags, without the leading dashes. All exist in this etcd version, and none is reserved.
     pub extra_args: BTreeMap<String, String>,
-    /// Environment variables, checked in the same way.
+    /// Additional environment variables. Those that set an etcd option are validated like `extra_args`.
     pub extra_env: BTreeMap<String, String>,
 }
 
 impl Etcd {
-    /// Whether the file sets an option whose name begins like this, as a flag or as a variable.
+    /// Returns true if `extra_args` or `extra_env` sets an option whose flag name has this prefix.
     pub(crate) fn has_extra(&self, start: &str) -> bool {
         let of_variables = self.extra_env.keys().filter_map(|name| flag_of_variable(name));
         self.extra_args.keys().cloned().chain(of_variables).any(|flag| flag.starts_with(start))

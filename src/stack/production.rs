@@ -1,20 +1,20 @@
-//! What a stack needs before anyone relies on it: the checklist of `check --production`.
+//! The production readiness checklist of `check --production`, and the template of `init --production`.
 
 use std::collections::BTreeSet;
 
 use super::{Budget, ClientTls, Compaction, PeerTls, Spread, Stack, StorageKind};
 use crate::value::repair::Repair;
 
-/// Something that a stack lacks.
+/// A checklist item that the stack does not meet.
 pub struct Gap {
     pub key: &'static str,
-    /// What can happen without it.
+    /// What can go wrong with the current setting.
     pub risk: String,
     /// What to set, and what that costs.
     pub remedy: &'static str,
 }
 
-/// Everything that it lacks, the worst first.
+/// Returns the checklist items that the stack does not meet, most serious first.
 pub fn gaps(stack: &Stack) -> Vec<Gap> {
     let (request, limit) = (stack.resources.requests.get("memory"), stack.resources.limits.get("memory"));
     let memory = match request.zip(limit) {
@@ -138,7 +138,7 @@ pub(crate) fn warnings(stack: &Stack) -> Vec<Gap> {
 const APART: &str = "/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0";
 const PLACEHOLDER: &str = "change-me";
 
-/// The file of `init --production`.
+/// Returns the stack file that `init --production` writes.
 pub fn starter(name: &str) -> String {
     let version = crate::value::version::Version::DEFAULT;
     let image = concat!("change-me/etcdctl-stack:", env!("CARGO_PKG_VERSION"));
@@ -210,7 +210,7 @@ mod tests {
                      nodeSelectorTerms = [{ matchExpressions = [{ key = 'etcd', operator = 'Exists' }] }]";
         for (text, keys) in [
             (file.clone(), &[][..]),
-            // Not every Prometheus selects by a label.
+            // The monitoring labels are optional, because not every Prometheus selects objects by label.
             (file.replace("\nlabels =", "\n#").replace("\nseparate_job_labels =", "\n#"), &[]),
             (file.replace("ours-release", "change-me-release"), &["stack"]),
             (format!("{file}[tls.peer]\nmode = 'off'"), &["tls.peer.mode"]),

@@ -1,10 +1,10 @@
-//! The size of annotations, for each object as it gets them.
+//! Checks the total size of the annotations on each object.
 
 use crate::stack::{Stack, finding::Finder, places::join};
 
 use super::Texts;
 
-/// Kubernetes allows 256 KiB for all keys and values of an object. One is kept for the tool's own.
+/// Kubernetes allows 256 KiB of annotation keys and values per object. We reserve 1 KiB for the tool's own.
 const MOST: usize = 255 << 10;
 
 pub(super) fn sizes(f: &mut Finder, stack: &Stack) {
@@ -19,7 +19,7 @@ pub(super) fn sizes(f: &mut Finder, stack: &Stack) {
     }
 }
 
-/// `of_all` are those that the object has as well, unless it has its own with that name.
+/// Checks the annotations of `table` merged with the stack-wide ones. If a key is in both, only `own` counts.
 fn size(f: &mut Finder, table: &str, own: &Texts, of_all: &Texts) {
     let bytes = |(name, value): &(&String, &String)| name.len() + value.len();
     let shared: usize =

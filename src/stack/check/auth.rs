@@ -1,4 +1,4 @@
-//! `[auth]`: etcd's own users and roles.
+//! Validates `[auth]`, which defines etcd's users and roles.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,7 +41,7 @@ fn roles(f: &mut Finder, sections: Vec<RoleSection>) -> BTreeMap<String, BTreeMa
     roles
 }
 
-/// Reports a name that is not valid, reserved or taken.
+/// Reports a user or role name that is reserved, duplicated or invalid.
 fn name(f: &mut Finder, key: &str, what: &str, name: &str, reserved: &str, taken: bool) {
     if name == ROOT {
         f.error("stack::reserved", key, reserved).label("reserved").help("remove it, or choose another name");
@@ -125,7 +125,7 @@ fn users(
         let reserved = "the user `root` is reserved for the operator";
         self::name(f, &key, "user", &name, reserved, users.contains_key(&name));
         let password_secret = password_secret.or_else(|| generate_password(stack, tls, &name));
-        // Another program may have issued one.
+        // We cannot know which client certificates an external issuer has signed.
         let may_have_certificate =
             tls.existing.client.is_some() || tls.users.iter().any(|user| user.common_name() == Some(&name));
         if !may_have_certificate && password_secret.is_none() && f.right(&["tls.users", &key]) {
@@ -146,7 +146,8 @@ fn users(
     users
 }
 
-/// Names the Secret for a generated password, if the user's application gets its password from the tool.
+/// Records and returns the name of the Secret for a generated password. Returns `None` unless the user's
+/// `[[tls.users]]` entry has a `namespace` and logs in with a password.
 fn generate_password(stack: &str, tls: &mut Tls, name: &str) -> Option<String> {
     let user = tls
         .users
@@ -156,7 +157,8 @@ fn generate_password(stack: &str, tls: &mut Tls, name: &str) -> Option<String> {
     user.generated.clone()
 }
 
-/// Reports clients that show no certificate. This tool is only `root` by its own.
+/// Reports TLS settings that admit clients without a certificate. With auth enabled, the tool relies on its
+/// client certificate to authenticate as `root`.
 fn without_certificates(f: &mut Finder, tls: &Tls) {
     if tls.clients != ClientTls::Mutual {
         let key = "tls.client.mode";
@@ -173,7 +175,7 @@ fn without_certificates(f: &mut Finder, tls: &Tls) {
     }
 }
 
-/// Warns of certificates that are issued for nobody that etcd knows.
+/// Warns about `[[tls.users]]` entries that have no matching etcd user.
 fn refused(f: &mut Finder, tls: &Tls, users: &BTreeMap<String, User>) {
     let unknown = tls.users.iter().enumerate().filter(|(_, user)| {
         (user.common_name().is_some() || user.mounted.is_some()) && !users.contains_key(&user.name)
@@ -197,8 +199,8 @@ fn known<'a>(roles: impl Iterator<Item = &'a String>) -> String {
     if roles.is_empty() { String::new() } else { format!(", or use one of: {}", roles.join(", ")) }
 }
 
-/// Reports tokens that contain what a user could do when it logged in: etcd refuses them
-/// after each change of a role.
+/// Reports token types other than `simple`. Those tokens record the auth state at login, so etcd rejects them
+/// after every role change.
 fn tokens(f: &mut Finder, etcd: &Etcd) {
     let settings = [
         ("etcd.extra_args.auth-token", etcd.extra_args.get("auth-token")),

@@ -1,4 +1,4 @@
-//! `[backup]`.
+//! Validates `[backup]`.
 
 use crate::{
     stack::{
@@ -12,7 +12,7 @@ use crate::{
 
 use super::{bytes, duration, each, optional, text};
 
-/// In hours. The log of two weeks has fewer than the million objects that earlier releases can list.
+/// Two weeks of change log stay below one million objects, the most that earlier releases can list.
 const LONGEST_WINDOW: u64 = 336;
 
 pub(super) fn backup(
@@ -124,7 +124,7 @@ pub(super) fn backup(
     })
 }
 
-/// The address of the bucket or the claim.
+/// Returns the URL of the backup location: `backup.bucket`, or `backup.claim` as `pvc://NAME`.
 fn place(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Option<String> {
     let Some(claim) = claim else {
         if !f.given("backup.bucket") && !f.given("backup.claim") {
@@ -158,7 +158,7 @@ fn place(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Optio
     syntax::dns_subdomain(&claim).ok().map(|()| format!("{}{claim}", Cloud::Claim.scheme()))
 }
 
-/// The seconds in `continuous`.
+/// Validates `backup.continuous` and returns it in seconds.
 fn window(f: &mut Finder, text: Option<&str>, version: Version, has_schedule: bool) -> Option<u64> {
     let key = "backup.continuous";
     let seconds = duration(f, key, text)? / 1000;
@@ -199,7 +199,7 @@ fn public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
     keys
 }
 
-/// It becomes part of a host name.
+/// Validates the name of an Azure storage account, which becomes part of a host name.
 fn storage_account(name: &str) -> Result<(), String> {
     let is_plain = name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
     require(is_plain && (3..=24).contains(&name.len()), "must be 3 to 24 lower-case letters and digits")

@@ -1,4 +1,4 @@
-//! `[stack]` and `[cluster]`: names, sizes.
+//! Validates `[stack]` and `[cluster]`.
 
 use super::{Texts, annotations, labels, optional, text};
 use crate::{
@@ -79,7 +79,7 @@ pub(super) fn cluster(section: ClusterSection, f: &mut Finder) -> Size {
     Size { members, hibernate: hibernate.unwrap_or(false), domain, token }
 }
 
-/// Even numbers and 1 are allowed, but rarely intended.
+/// Warns about a single member or an even number of members. Both are allowed, but rarely intended.
 fn survives(f: &mut Finder, members: u8) {
     let key = "cluster.members";
     match members {

@@ -1,10 +1,10 @@
-//! What would lock an application out, or give it more than its own credentials.
+//! Warns about settings that would lock an application out, or expose credentials other than its own.
 
 use serde_json::Value;
 
 use crate::stack::{Login, Network, Stack, finding::Finder, places::join};
 
-/// How the annotations begin with which Reflector, kubernetes-replicator and Config Syncer copy a Secret.
+/// Prefixes of the annotations that make Reflector, kubernetes-replicator and Config Syncer copy a Secret.
 const COPIERS: [&str; 3] = [
     "reflector.v1.k8s.emberstack.com/reflection-",
     "replicator.v1.mittwald.de/replicat",
@@ -40,7 +40,8 @@ pub(super) fn warnings(f: &mut Finder, stack: &Stack) {
     }
 }
 
-/// Only the name of a namespace is known here, not its other labels or the addresses of its pods.
+/// Returns true if a NetworkPolicy peer might admit pods from `namespace`. We only know the namespace's name,
+/// so selectors on other labels and IP blocks are assumed to match.
 fn may_admit(peer: &Value, namespace: &str, own: &str) -> bool {
     match peer.get("namespaceSelector") {
         Some(selector) => {

@@ -1,4 +1,4 @@
-//! Settings with which members can run out of disk.
+//! Warns about settings that could make members run out of disk space.
 
 use crate::{
     stack::{Stack, finding::Finder, log},

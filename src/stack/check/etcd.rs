@@ -1,4 +1,4 @@
-//! `[etcd]`: etcd's own options, in its own units.
+//! Validates `[etcd]` and converts its values to the units that etcd's flags use.
 
 use super::{bytes, duration, flags};
 use crate::{
@@ -6,16 +6,16 @@ use crate::{
     value::{quantity::Quantity, version::Version},
 };
 
-/// How much of its volume the database can fill, in percent: defragmentation
-/// writes a second copy, and the log needs the rest.
+/// The share of the volume that the database may fill. Defragmentation writes a second copy of the database,
+/// and the write-ahead log needs the rest.
 const QUOTA_PERCENT: u128 = 45;
 
 const MEBI: u64 = 1 << 20;
 
-/// etcd warns above this: <https://etcd.io/docs/v3.6/dev-guide/limit/>.
+/// etcd warns about a larger quota: <https://etcd.io/docs/v3.6/dev-guide/limit/>.
 const LARGEST_USUAL_QUOTA: u64 = 8192 * MEBI;
 
-/// etcd warns above this too.
+/// etcd warns about a larger request limit.
 const LARGEST_USUAL_REQUEST: u64 = 10 * MEBI;
 
 pub(super) fn etcd(
@@ -63,7 +63,8 @@ fn quota(f: &mut Finder, value: Option<&str>, size: Quantity, is_inherited: bool
     if quota.bytes() > room && f.right(&["storage.size"]) {
         let needed = Quantity::from_bytes(volume_for(quota.bytes()));
         let most = Quantity::from_bytes(most);
-        // A cluster that came with it runs, and may have a database that large.
+        // Only warn for an adopted cluster, which may already run with this quota and have a database that
+        // large.
         let report = if is_inherited { Finder::warning } else { Finder::error };
         report(
             f,
@@ -86,7 +87,7 @@ fn quota(f: &mut Finder, value: Option<&str>, size: Quantity, is_inherited: bool
     quota.bytes()
 }
 
-/// Returns the smallest volume for a quota, in whole gibibytes.
+/// Returns the smallest volume size that fits a quota, in bytes, rounded up to a whole GiB.
 pub(in crate::stack) fn volume_for(quota: u64) -> u64 {
     let gibibytes = (u128::from(quota) * 100).div_ceil(QUOTA_PERCENT << 30);
     u64::try_from(gibibytes << 30).unwrap_or(u64::MAX)
@@ -111,8 +112,10 @@ fn request(f: &mut Finder, value: Option<&str>, quota: u64) -> u64 {
     request
 }
 
-/// etcd refuses to start if the election timeout is less than 5 heartbeats or
-/// more than 50 s: <https://etcd.io/docs/v3.6/tuning/>.
+/// Returns the heartbeat interval and the election timeout, in milliseconds.
+///
+/// etcd refuses to start if the election timeout is less than 5 heartbeats or more than 50 s:
+/// <https://etcd.io/docs/v3.6/tuning/>.
 fn timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&str>) -> (u32, u32) {
     let (heartbeat_key, election_key) = ("etcd.heartbeat", "etcd.election_timeout");
     let heartbeat = duration(f, heartbeat_key, heartbeat).unwrap_or(100);
@@ -146,7 +149,7 @@ fn timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&str>) -> (u
     (milliseconds(heartbeat), milliseconds(election))
 }
 
-/// Reads `"1h"`, `"1000 revisions"` and `"off"`.
+/// Parses a retention such as `"1h"`, `"1000 revisions"` or `"off"`.
 fn compaction(f: &mut Finder, value: Option<&str>) -> Compaction {
     let (key, usual) = ("etcd.auto_compaction", Compaction::Periodic(3600));
     let Some(text) = value else { return usual };

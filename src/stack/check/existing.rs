@@ -1,4 +1,4 @@
-//! `[tls.existing]` and `[tls.ca]`: certificates that are not generated.
+//! Validates `[tls.existing]` and `[tls.ca]`, which refer to certificates that the tool does not generate.
 
 use std::collections::BTreeMap;
 
@@ -48,7 +48,8 @@ pub(super) fn existing(f: &mut Finder, stack: &str, section: ExistingSection) ->
         name(f, stack, &format!("tls.existing.{key}"), &secret);
         Some(Provided { secret, keys: own.map_or_else(|| keys.clone(), key_names), trust })
     };
-    // A Secret of type kubernetes.io/tls need not have the authorities.
+    // A Secret of type kubernetes.io/tls may lack a CA bundle. If `operator_keys` omits `ca`, we use `ca.crt`
+    // from `client_secret`.
     let has_no_authorities =
         operator_keys.as_ref().is_some_and(|own| own.ca.is_none()) && keys[0] == "ca.crt";
     let of_server =
@@ -66,7 +67,7 @@ fn key_names(KeysSection { ca, cert, key }: KeysSection) -> [String; 3] {
         .map(|(key, usual)| key.unwrap_or_else(|| usual.to_owned()))
 }
 
-/// Keys that say more about a Secret need that Secret.
+/// Reports keys that are set without the Secret that they describe.
 fn needs(f: &mut Finder, secret: &str, others: &[&str]) {
     for other in others.iter().map(|other| format!("tls.existing.{other}")) {
         if f.given(&other) && !f.given(&format!("tls.existing.{secret}")) {
@@ -77,7 +78,7 @@ fn needs(f: &mut Finder, secret: &str, others: &[&str]) {
     }
 }
 
-/// Whoever issues the certificates decides about their names.
+/// Reports certificate settings that have no effect because an external issuer provides the Secret.
 fn useless(f: &mut Finder, secret: &str, others: &[&str]) {
     for other in others.iter().filter(|other| f.given(other)).copied().collect::<Vec<_>>() {
         f.misplaced(other, format!("`{other}` has no effect, because `tls.existing.{secret}` is set"))
@@ -107,7 +108,7 @@ fn trust(f: &mut Finder, key: &str, typed: String) -> Option<Named> {
     named
 }
 
-/// Names of Secrets, and who uses them.
+/// Maps the name of each of the tool's certificate Secrets to its owner, as worded in error messages.
 pub(super) fn our_secrets(f: &Finder, stack: &str) -> BTreeMap<String, String> {
     let server = if f.given("inherited") { "server-tls" } else { "server" };
     ["client-ca", "peer-ca", server, "peer-tls", "operator"]

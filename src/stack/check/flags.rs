@@ -1,8 +1,7 @@
-//! `etcd.extra_args` and `etcd.extra_env`: flags of etcd without a key of their
-//! own.
+//! Validates `etcd.extra_args` and `etcd.extra_env`, which set etcd options that have no stack file key.
 //!
-//! etcd exits if it does not know a flag, but only warns about an unknown
-//! variable, whose setting then has no effect. Both are errors here.
+//! etcd exits on an unknown flag, but ignores an unknown `ETCD_*` variable with a warning. We report both as
+//! errors.
 
 use std::collections::BTreeMap;
 
@@ -66,7 +65,7 @@ const OWNED: &[(&str, &str)] = &[
     ("strict-reconfig-check", QUORUM),
 ];
 
-/// Variables of the container that are not etcd's own.
+/// Environment variables that the tool sets in the etcd container.
 const OURS: [&str; 7] = [
     "POD_NAME",
     "POD_NAMESPACE",
@@ -77,8 +76,9 @@ const OURS: [&str; 7] = [
     "ETCDCTL_ENDPOINTS",
 ];
 
+/// Returns what to do instead if the flag is reserved, or `None` if users may set it.
 fn owned(f: &Finder, flag: &str) -> Option<&'static str> {
-    // The tool chooses the names in its own certificates.
+    // The `*-cert-allowed-*` flags need external certificates, because the tool chooses the names in its own.
     if let Some((side, _)) = flag.split_once("-cert-allowed-") {
         let is_theirs = f.given(&format!("tls.existing.{side}_secret"));
         return (!is_theirs).then_some("remove it; it only works with certificates from `[tls.existing]`");
@@ -152,7 +152,7 @@ pub(super) fn variables(f: &mut Finder, version: Version, texts: &Texts, argumen
     }
 }
 
-/// Reports an argument or variable with which Linux would not start a program (`execve(2)`).
+/// Reports an argument or environment variable that cannot be passed to `execve(2)` on Linux.
 fn check_execve_limits(f: &mut Finder, key: &str, whole: &str) {
     const MOST: usize = (128 << 10) - 1;
     if whole.len() > MOST {
@@ -171,8 +171,7 @@ fn taken(f: &mut Finder, key: &str, what: &str, instead: &str) {
     f.key_error("stack::reserved", key, format!("{what} cannot be set here")).label("reserved").help(instead);
 }
 
-/// Reports a flag that the version does not have. `typed` is the flag, or the
-/// variable that sets it.
+/// Reports a flag that this etcd version lacks, under the flag or variable name that the user wrote.
 fn known(f: &mut Finder, key: &str, typed: &str, flag: &str, version: Version) {
     let like_typed = |flag: &str| match typed.strip_prefix("ETCD_") {
         Some(_) => format!("ETCD_{}", flag.to_uppercase().replace('-', "_")),
@@ -202,8 +201,8 @@ fn known(f: &mut Finder, key: &str, typed: &str, flag: &str, version: Version) {
     finding.help = help;
 }
 
-/// Checks `Name=true,Other=false`: etcd exits if it does not know a gate, and 3.6
-/// also if an old flag sets the same one.
+/// Checks a list such as `Name=true,Other=false`. etcd exits on an unknown gate. etcd 3.6 also exits if a
+/// deprecated flag sets the same gate.
 fn feature_gates(f: &mut Finder, version: Version, text: &str, arguments: &BTreeMap<String, String>) {
     let key = "etcd.extra_args.feature-gates";
     if !f.right(&[key]) {

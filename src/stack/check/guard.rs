@@ -1,4 +1,4 @@
-//! `[guard]`.
+//! Validates `[guard]`.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use crate::{
     value::{canonical::sha256, repair::Repair},
 };
 
-/// The size that a new cluster starts with, if `guard.sizes` decides that.
+/// Returns the smallest of `guard.sizes`, which a new cluster starts with, or `None` if no sizes are listed.
 pub(super) fn first_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
     let (key, sizes) = ("guard.sizes", section?.sizes.as_ref()?);
     if sizes.is_empty() && f.right(&[key]) {
@@ -24,7 +24,7 @@ pub(super) fn first_size(f: &mut Finder, section: Option<&GuardSection>) -> Opti
     sizes.iter().min().copied()
 }
 
-/// Adds the guard to a stack that is complete otherwise.
+/// Validates the guard and adds it to the stack. The stack must otherwise be complete, because this hashes it.
 pub(super) fn add(f: &mut Finder, stack: &mut Stack, section: GuardSection, bucket_secret: Option<String>) {
     let GuardSection {
         image,
@@ -70,7 +70,8 @@ fn in_pods(stack: &Stack) -> bool {
     stack.storage.kind != StorageKind::Volume
 }
 
-/// Reports a repair that this stack could never get: whoever names it relies on it.
+/// Reports a repair that can never apply to this stack. This is an error because the user would rely on the
+/// repair.
 fn can_happen(f: &mut Finder, stack: &Stack, key: &str, repair: Repair) {
     let existing = &stack.tls.existing;
     let needs_three = repair.replaces() || repair.defragments() || repair == Repair::LostPod;
@@ -92,6 +93,7 @@ fn can_happen(f: &mut Finder, stack: &Stack, key: &str, repair: Repair) {
     f.contradiction(key, format!("the guard could never make the repair `{repair}`")).label(why).help(help);
 }
 
+/// Checks that the guard can save a snapshot before the repairs that need one.
 fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
     let Some(repair) = guard.allowed().find(|repair| repair.needs_snapshot(in_pods(stack))) else { return };
     if guard.skip_snapshot || !f.right(&["backup", "guard.skip_snapshot", "guard.mode"]) {
@@ -108,7 +110,8 @@ fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
     if stack.backup_claim().is_some() || !guard.service_account_annotations.is_empty() {
         return;
     }
-    // Beside a ServiceAccount, the Secret may hold only a CA or the key for encryption.
+    // If `backup.service_account` is set, the Secret may hold only a CA or an encryption key, and no
+    // credentials.
     let (what, instead) = match (backup.pods().and_then(|pods| pods.service_account), &guard.bucket_secret) {
         (Some(_), _) => ("the guard does not run as `backup.service_account`", ""),
         (None, None) => ("the guard has no keys to the bucket", "set `backup.secret`, or "),

@@ -1,5 +1,4 @@
-//! `[image]` and `cluster.version`: which image the members run, and which etcd
-//! version it contains.
+//! Validates `[image]` and `cluster.version`, which together determine the members' image and etcd version.
 
 use super::{each, optional, text};
 use crate::{
@@ -7,10 +6,9 @@ use crate::{
     value::version::Version,
 };
 
-/// Returns the version, whether the file pins it, and the image.
+/// Determines the image and the etcd version.
 ///
-/// A tag that starts with a version pins the version as well: the flags must
-/// match the program that runs.
+/// A tag that starts with a version also pins the version, because the flags must match the etcd binary.
 pub(super) fn image(version: Option<&str>, section: ImageSection, f: &mut Finder) -> (Version, bool, Image) {
     let ImageSection { repository, tag, digest, pull_policy, pull_secrets } = section;
     let named = version.and_then(|text| named_version(f, text));
@@ -76,7 +74,8 @@ fn forms(f: &mut Finder, image: &Image) {
     each(f, "image.pull_secrets", &image.pull_secrets, "a valid Secret name", syntax::dns_subdomain);
 }
 
-/// Bitnami's chart has the same two keys, so people bring their values along.
+/// Warns about a Bitnami image. Bitnami's chart also has `image.repository` and `image.tag`, so users may copy
+/// their values from there.
 fn of_bitnami(f: &mut Finder, image: &Image) {
     let key = match () {
         () if image.repository.split('/').any(|part| part.starts_with("bitnami")) => "image.repository",

@@ -1,4 +1,4 @@
-//! `[inherited]`: names that a cluster had before this tool adopted it.
+//! Validates `[inherited]`, the names that a cluster had before this tool adopted it.
 
 use crate::{
     stack::{ClientTls, Inherited, file::InheritedSection, finding::Finder, places::join, syntax},
@@ -50,7 +50,7 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
     Inherited { peer_service, client_service, claim, data_dir, wal_dir, labels, root_password }
 }
 
-/// CronJobs log in with the operator's certificate, never with a password.
+/// Reports CronJobs that would need the root password. They can only authenticate with the admin certificate.
 pub(super) fn jobs_without_password(f: &mut Finder, inherited: &Inherited, clients: ClientTls) {
     let needs_password = inherited.root_password.is_some() && clients != ClientTls::Mutual;
     for key in ["backup.schedule", "maintenance.defragment"] {
@@ -62,7 +62,7 @@ pub(super) fn jobs_without_password(f: &mut Finder, inherited: &Inherited, clien
     }
 }
 
-/// `cache-etcd/etcd-root-password`.
+/// Accepts `SECRET/KEY`, such as `cache-etcd/etcd-root-password`.
 fn place_in_secret(place: &str) -> Result<(), String> {
     match place.split_once('/') {
         Some((secret, key)) if !key.is_empty() && !key.contains('/') => syntax::dns_subdomain(secret),
@@ -70,7 +70,7 @@ fn place_in_secret(place: &str) -> Result<(), String> {
     }
 }
 
-/// `default.etcd`, `a/b`, or `.` for the volume itself.
+/// Accepts a path inside the volume, such as `default.etcd`, `a/b`, or `.` for its root.
 fn below_the_volume(folder: &str) -> Result<(), String> {
     let is_fine = |part: &str| {
         !part.is_empty()

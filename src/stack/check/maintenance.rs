@@ -1,4 +1,4 @@
-//! `[maintenance]`.
+//! Validates `[maintenance]`.
 
 use crate::stack::{Maintenance, file::MaintenanceSection, finding::Finder};
 

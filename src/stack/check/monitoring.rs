@@ -1,4 +1,4 @@
-//! `[monitoring]`.
+//! Validates `[monitoring]`.
 
 use crate::stack::{Monitoring, file::MonitoringSection, finding::Finder, places::join, syntax};
 

@@ -1,4 +1,4 @@
-//! `[network]`: who can connect to the members.
+//! Validates `[network]`, which controls who can connect to the members.
 
 use crate::stack::{
     Network,
@@ -28,7 +28,7 @@ pub(super) fn network(f: &mut Finder, section: NetworkSection) -> Option<Network
         .then(|| Network { clients: sources(allow_clients), metrics: sources(allow_metrics) })
 }
 
-/// The API server's own rules, checked here so that errors have a place.
+/// Repeats the API server's validation of a NetworkPolicy peer, so that errors point to a line in the file.
 fn source(f: &mut Finder, path: &str, source: &Source) {
     let Source { pod_selector, namespace_selector, ip_block } = source;
     let selects = pod_selector.is_some() || namespace_selector.is_some();

@@ -1,4 +1,4 @@
-//! `[ownership]`: fields to take from other managers, or to leave to them.
+//! Validates `[ownership]`, which lists fields to take from other field managers or to leave to them.
 
 use std::collections::BTreeSet;
 
@@ -35,7 +35,7 @@ pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership 
     Ownership { take: only(take), tolerate: only(tolerate), finalizers: finalizers.into_iter().collect() }
 }
 
-/// The valid fields, each with its position in the list.
+/// Returns the valid fields, each with its index in the list.
 fn fields(table: &str, all: Vec<FieldSection>, f: &mut Finder) -> Vec<(usize, Owned)> {
     let mut found = Vec::new();
     for (index, FieldSection { object, field, manager }) in all.into_iter().enumerate() {

@@ -1,4 +1,4 @@
-//! `[placement]`: where pods can run.
+//! Validates `[placement]`, which controls where pods can run.
 
 use std::collections::BTreeMap;
 
@@ -58,7 +58,7 @@ fn selector(f: &mut Finder, table: &str, texts: &Texts) {
     }
 }
 
-/// The API server's own rules, checked here so that errors have a place.
+/// Repeats the API server's validation of a toleration, so that errors point to a line in the file.
 fn toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
     let Toleration { key, operator, value, effect, toleration_seconds } = toleration;
     let exists = operator.as_deref() == Some("Exists");
@@ -83,8 +83,8 @@ fn toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
     }
 }
 
-/// The API server refuses two rules with the same `topologyKey` and
-/// `whenUnsatisfiable`.
+/// Reports spread constraints with the same `topologyKey` and `whenUnsatisfiable`, which the API server
+/// rejects.
 fn topology(f: &mut Finder, path: &str, spread: &TopologySpread, earlier: &[TopologySpread], zones: Spread) {
     let same = |other: &TopologySpread| {
         other.topology_key == spread.topology_key && other.when_unsatisfiable == spread.when_unsatisfiable
@@ -107,8 +107,7 @@ fn topology(f: &mut Finder, path: &str, spread: &TopologySpread, earlier: &[Topo
     }
 }
 
-/// Without a selector, a rule would count no pods at all; what is meant are the
-/// members.
+/// Defaults a spread constraint's selector to the stack's label. Without a selector, it would count no pods.
 fn counted(stack: &str, spread: TopologySpread) -> TopologySpread {
     let members = || LabelSelector {
         match_labels: Some(BTreeMap::from([(STACK_LABEL.to_owned(), stack.to_owned())])),

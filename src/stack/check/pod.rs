@@ -1,4 +1,4 @@
-//! `[pod]`: labels, IDs, volumes.
+//! Validates `[pod]`: metadata, user and group IDs, and extra volumes.
 
 use std::collections::BTreeSet;
 
@@ -14,10 +14,10 @@ use crate::{
     value::object::DATA_MOUNT,
 };
 
-/// Names of the volumes that every member has, besides the one with its data.
+/// The volume names that the tool uses in member pods, besides that of the data volume.
 const OUR_VOLUMES: [&str; 4] = ["tls-server", "tls-peer", "existing-server", "existing-peer"];
 
-/// Where these are mounted.
+/// The directories where the tool mounts the data and the certificates.
 const OUR_PATHS: [&str; 2] = [DATA_MOUNT, "/etc/etcd"];
 
 /// The user and group that distroless images, such as etcd's, call `nonroot`.
@@ -45,7 +45,8 @@ pub(super) fn pod(section: PodSection, data: &str, f: &mut Finder) -> Pod {
         service_account: section.service_account,
         run_as_user: section.run_as_user.unwrap_or(NONROOT),
         is_user_explicit: section.run_as_user.is_some(),
-        // Kubernetes only hands files over if the group changes, which a way back from root relies on.
+        // Kubernetes only updates file ownership if the group changes. Using group 0 for root ensures that it
+        // does when the user later switches back to non-root.
         fs_group: section.fs_group.unwrap_or(if section.run_as_user == Some(0) { 0 } else { NONROOT }),
         platform_ids,
         termination_grace: seconds(f, "pod.termination_grace", section.termination_grace.as_deref(), 60),
@@ -64,7 +65,7 @@ fn no_own_ids(f: &mut Finder) {
     }
 }
 
-/// Returns whole seconds: Kubernetes has no smaller unit here.
+/// Parses a duration into whole seconds, the unit that Kubernetes uses. Reports values outside 1 to 3600.
 pub(super) fn seconds(f: &mut Finder, key: &str, value: Option<&str>, default: u64) -> u32 {
     let milliseconds = duration(f, key, value).unwrap_or(default * 1000);
     if !milliseconds.is_multiple_of(1000) || !(1000..=3_600_000).contains(&milliseconds) {
@@ -104,7 +105,7 @@ fn volumes(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount], data: &st
     }
 }
 
-/// A volume has exactly one source.
+/// Checks that a volume has exactly one source, and that any `emptyDir` size limit is valid.
 fn sources(f: &mut Finder, path: &str, volume: &Volume) {
     let fields = canonical(volume);
     let count = fields.as_object().into_iter().flatten().filter(|(key, _)| *key != "name").count();
@@ -116,7 +117,7 @@ fn sources(f: &mut Finder, path: &str, volume: &Volume) {
     bytes(f, &format!("{path}.emptyDir.sizeLimit"), limit);
 }
 
-/// The folder of the tool that this path is in.
+/// Returns the reserved directory that equals or contains `path`, if any.
 pub fn reserved_folder(path: &str) -> Option<&'static str> {
     OUR_PATHS.into_iter().find(|ours| path == *ours || path.starts_with(&format!("{ours}/")))
 }

@@ -1,4 +1,4 @@
-//! `[ports]` and `[service]`.
+//! Validates `[ports]` and `[service]`.
 
 use crate::stack::{
     Advertised, Ports, Service,

@@ -1,5 +1,7 @@
-//! Settings in Kubernetes' own shapes that have the right types, but that the API server or the
-//! kubelet always refuses. A rule applies wherever its key appears.
+//! Validates embedded Kubernetes structures, such as affinities and volumes.
+//!
+//! These rules catch values that have the right type, but that the API server or the kubelet always rejects.
+//! They match on the names of a key and its parent table, at any depth.
 
 use std::net::IpAddr;
 
@@ -32,7 +34,7 @@ pub(super) fn shapes(f: &mut Finder, stack: &Stack) {
     }
 }
 
-/// Checks a table and all that is in it. `name` is its key, or that of the list that it is in.
+/// Checks a table recursively. `name` is the key of the table, or of the list that contains it.
 fn table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
     if let Some((key, reason)) = contradiction(name, fields) {
         refuse(f, &join(path, key), reason);
@@ -59,14 +61,14 @@ fn table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
 }
 
 fn refuse(f: &mut Finder, key: &str, reason: String) {
-    // A selector that the tool has added is wrong only if the stack's name is.
+    // Skip selectors that the tool added. They are only invalid if `stack.name` is, which has its own error.
     if f.right(&[key]) && (f.given(key) || !key.contains(".matchLabels.")) {
         f.unworkable("stack::bad_text", key, format!("Kubernetes does not accept this `{key}`"))
             .label(reason);
     }
 }
 
-/// The rule for a key of a table.
+/// Returns the syntax rule for a key in the named table, if there is one.
 fn rule(table: &str, key: &str) -> Option<Rule> {
     Some(match (table, key) {
         ("matchLabels", _) => syntax::label_value,
@@ -89,7 +91,7 @@ fn rule(table: &str, key: &str) -> Option<Rule> {
     })
 }
 
-/// A key that does not fit the others of its table, and why.
+/// Finds a key that conflicts with the rest of its table, and returns it with the reason.
 fn contradiction(table: &str, fields: &Value) -> Option<(&'static str, String)> {
     let list = |key: &str| fields[key].as_array().map_or(&[][..], Vec::as_slice);
     match table {
@@ -120,7 +122,7 @@ fn contradiction(table: &str, fields: &Value) -> Option<(&'static str, String)> 
     }
 }
 
-/// Whether one CIDR block is a proper part of another; `None` if the outer one is not valid.
+/// Returns whether `part` is a strictly smaller CIDR block inside `block`, or `None` if `block` is invalid.
 fn is_within(part: &str, block: &str) -> Option<bool> {
     let read = |text: &str| {
         syntax::cidr(text).ok()?;

@@ -1,4 +1,4 @@
-//! `[storage]` and `[resources]`.
+//! Validates `[storage]` and `[resources]`.
 
 use std::collections::BTreeMap;
 
@@ -67,7 +67,7 @@ fn own_folder(f: &mut Finder, folder: Option<String>) -> Option<String> {
     folder
 }
 
-/// What is in a pod has no claim.
+/// Reports PVC settings in a stack whose members have no PVCs.
 fn check_claim_keys(f: &mut Finder) {
     let keys = ["class", "access_mode", "on_scale_down", "on_destroy", "labels", "annotations"]
         .map(|key| format!("storage.{key}"));
@@ -78,7 +78,8 @@ fn check_claim_keys(f: &mut Finder) {
     }
 }
 
-/// A member whose data is in its pod gets it back from the others.
+/// Requires at least 3 members if there are no PVCs, because a recreated pod must copy its data from the
+/// others.
 pub(super) fn in_pods(f: &mut Finder, kind: StorageKind, members: u8) {
     if kind != StorageKind::Volume && members < 3 {
         let (key, typed) = ("cluster.members", f.given("cluster.members"));
@@ -116,8 +117,8 @@ pub(super) fn resources(
     }
     let typed = limits.get("memory").copied();
     typed.into_iter().for_each(|limit| memory_limit(f, limit, in_memory, quota));
-    // Defaults adapt to what was typed: a default limit is never less than the request, and a
-    // default request never more than the limit.
+    // Defaults adapt to the explicit values: a default limit is never less than the request, and a default
+    // request is never more than the limit.
     let former =
         (Quantity::mebi(2048) + in_memory).max(requests.get("memory").copied().unwrap_or(Quantity::ZERO));
     limits.entry("memory".to_owned()).or_insert(memory::default_limit(quota, in_memory).max(former));
@@ -194,7 +195,7 @@ fn positive(f: &mut Finder, key: &str, value: &str) -> Option<Quantity> {
     amount.is_positive().then_some(amount)
 }
 
-/// Members that keep their data in their pods would lose it.
+/// Rejects hibernation without PVCs, because stopping all pods would delete the data.
 pub fn hibernates(f: &mut Finder, kind: StorageKind, hibernate: bool) {
     if hibernate && kind != StorageKind::Volume {
         let what =

@@ -1,4 +1,4 @@
-//! `[tls.*]`: who needs which certificate, their names and validity, users.
+//! Validates `[tls]`: modes, certificate names, validity periods and users.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -132,7 +132,7 @@ fn users(f: &mut Finder, stack: &str, own: &str, sections: Vec<UserSection>) -> 
     users
 }
 
-/// A valid name for a Secret of this user that no key of the stack file names.
+/// Derives a Secret name from a user name, for Secrets in the stack's namespace that the file does not name.
 pub(super) fn kept_secret(stack: &str, user: &str) -> String {
     format!(
         "{stack}-user-{}",

@@ -1,4 +1,4 @@
-//! `[auth]`, as typed.
+//! The `[auth]` section before validation.
 
 use schemars::JsonSchema;
 use serde::Deserialize;

@@ -1,4 +1,4 @@
-//! `[guard]` as it is typed.
+//! The `[guard]` section before validation.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! `[placement]`, `[pod]` and `[probes]`, as typed.
+//! The `[placement]`, `[pod]` and `[probes]` sections before validation.
 
 use schemars::JsonSchema;
 use serde::Deserialize;

@@ -1,4 +1,4 @@
-//! `[tls]`, as typed.
+//! The `[tls]` section before validation.
 
 use schemars::JsonSchema;
 use serde::Deserialize;
