@@ -103,17 +103,23 @@ impl Backup {
 
     /// Returns the region, account and endpoint as the cloud provider's environment variables.
     pub fn variables(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        let [of_aws, of_s3, of_google, of_azure] = ENDPOINT_VARIABLES;
-        let all = match self.bucket.cloud {
+        let [aws_variable, s3_variable, google_variable, azure_variable] = ENDPOINT_VARIABLES;
+        let variables = match self.bucket.cloud {
             // Set both endpoint variables. Otherwise an S3-specific value from elsewhere would override ours.
             Cloud::S3 => {
-                vec![("AWS_REGION", &self.region), (of_aws, &self.endpoint), (of_s3, &self.endpoint)]
+                vec![
+                    ("AWS_REGION", &self.region),
+                    (aws_variable, &self.endpoint),
+                    (s3_variable, &self.endpoint),
+                ]
             }
             Cloud::Claim => Vec::new(),
-            Cloud::Google => vec![(of_google, &self.endpoint)],
-            Cloud::Azure => vec![("AZURE_STORAGE_ACCOUNT_NAME", &self.account), (of_azure, &self.endpoint)],
+            Cloud::Google => vec![(google_variable, &self.endpoint)],
+            Cloud::Azure => {
+                vec![("AZURE_STORAGE_ACCOUNT_NAME", &self.account), (azure_variable, &self.endpoint)]
+            }
         };
-        all.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?)))
+        variables.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?)))
     }
 
     /// Returns the settings for pods that access the bucket, or `None` if `backup.image` is not set.
@@ -272,7 +278,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_a_bucket_and_what_names_begin_with() {
+    fn address_parses_into_bucket_and_prefix() {
         let address = |text: &str| text.parse::<Address>();
         let below = |text: &str| address(text).unwrap().below("a.db").to_string();
         assert_eq!(

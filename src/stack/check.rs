@@ -48,7 +48,7 @@ type Texts = BTreeMap<String, String>;
 /// Builds a `Stack` from the keys that passed the schema check, and adds any errors and warnings to `f`.
 pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let names = file.stack.unwrap_or_default();
-    basics::stack(&names, file.inherited.is_some(), f);
+    basics::check_stack_section(&names, file.inherited.is_some(), f);
     let name = names.name.unwrap_or_default();
     let inherited = file.inherited.map(|section| inherited::inherited(f, &name, section)).unwrap_or_default();
     let cluster = file.cluster.unwrap_or_default();
@@ -56,13 +56,13 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         image::image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
     let folder = cluster.data_folder.clone();
     let mut cluster = basics::cluster(cluster, f);
-    cluster.members = guard::first_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
+    cluster.members = guard::initial_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
     let storage = sizes::storage(file.storage.unwrap_or_default(), folder, f);
-    sizes::in_pods(f, storage.kind, cluster.members);
-    sizes::hibernates(f, storage.kind, cluster.hibernate);
+    sizes::check_members_without_pvcs(f, storage.kind, cluster.members);
+    sizes::check_hibernation(f, storage.kind, cluster.hibernate);
     let namespace = names.namespace.unwrap_or_default();
     let mut tls = tls::tls(&name, &namespace, file.tls.unwrap_or_default(), f);
-    inherited::jobs_without_password(f, &inherited, tls.clients);
+    inherited::check_jobs_can_log_in(f, &inherited, tls.clients);
     let etcd = etcd::etcd(version, storage.size, !inherited.is_nothing(), file.etcd.unwrap_or_default(), f);
     let ports = service::ports(file.ports.unwrap_or_default(), f);
     let bucket_secret = file.backup.as_ref().and_then(|section| section.secret.clone());
@@ -101,13 +101,13 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         storage,
     };
     if let Some(section) = file.guard {
-        guard::add(f, &mut stack, section, bucket_secret);
+        guard::add_to_stack(f, &mut stack, section, bucket_secret);
     }
-    annotations::sizes(f, &stack);
-    clients::warnings(f, &stack);
-    shapes::shapes(f, &stack);
+    annotations::check_sizes(f, &stack);
+    clients::warn_about_client_access(f, &stack);
+    shapes::check_kubernetes_fields(f, &stack);
     check_extended_resources(f, &stack.resources);
-    disk::disk(f, &stack);
+    disk::warn_about_disk_space(f, &stack);
     stack
 }
 
@@ -150,28 +150,34 @@ impl Finder {
 }
 
 /// Reports a value that breaks a syntax rule. `what` describes a good value, such as "a valid label value".
-fn text(f: &mut Finder, key: &str, value: &str, what: &str, rule: impl Fn(&str) -> Result<(), String>) {
+fn check_syntax(
+    f: &mut Finder,
+    key: &str,
+    value: &str,
+    what: &str,
+    rule: impl Fn(&str) -> Result<(), String>,
+) {
     if let Err(reason) = rule(value) {
         f.error("stack::bad_text", key, format!("`{key}` is not {what}")).label(reason);
     }
 }
 
-/// Checks the syntax of an optional value, if it is set. See [`text`].
-fn optional(f: &mut Finder, key: &str, value: &Option<String>, what: &str, rule: Rule) {
+/// Checks the syntax of an optional value, if it is set. See [`check_syntax`].
+fn check_optional(f: &mut Finder, key: &str, value: &Option<String>, what: &str, rule: Rule) {
     if let Some(value) = value {
-        text(f, key, value, what, rule);
+        check_syntax(f, key, value, what, rule);
     }
 }
 
-/// Checks the syntax of each item in a list. See [`text`].
-fn each(f: &mut Finder, list: &str, values: &[String], what: &str, rule: Rule) {
+/// Checks the syntax of each item in a list. See [`check_syntax`].
+fn check_each(f: &mut Finder, list: &str, values: &[String], what: &str, rule: Rule) {
     for (index, value) in values.iter().enumerate() {
-        text(f, &format!("{list}[{index}]"), value, what, rule);
+        check_syntax(f, &format!("{list}[{index}]"), value, what, rule);
     }
 }
 
 /// Reports a schedule that Kubernetes would refuse, or that never runs.
-fn schedule(f: &mut Finder, key: &str, value: &str) {
+fn check_schedule(f: &mut Finder, key: &str, value: &str) {
     let Err(reason) = cron::schedule(value) else { return };
     let finding = if reason.starts_with(cron::NEVER_RUNS) {
         // Only a warning, because some users pause a CronJob by giving it an impossible date.
@@ -185,7 +191,7 @@ fn schedule(f: &mut Finder, key: &str, value: &str) {
 /// Reports labels or annotations that Kubernetes would reject, or that the tool sets itself.
 ///
 /// `pod.labels` may set `app.kubernetes.io/managed-by`, because the tool does not set that label on member pods.
-fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: Rule) {
+fn check_labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: Rule) {
     for (name, value) in texts {
         let key = join(table, name);
         if let Err(reason) = syntax::label_key(name) {
@@ -198,12 +204,12 @@ fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: Rule) {
                 .label("reserved")
                 .help("choose another name");
         }
-        text(f, &key, value, "a valid label value", value_rule);
+        check_syntax(f, &key, value, "a valid label value", value_rule);
     }
 }
 
-fn annotations(f: &mut Finder, table: &str, texts: &Texts) {
-    labels(f, table, texts, |_| Ok(()));
+fn check_annotations(f: &mut Finder, table: &str, texts: &Texts) {
+    check_labels(f, table, texts, |_| Ok(()));
 }
 
 fn is_reserved_label(label: &str) -> bool {
@@ -213,7 +219,7 @@ fn is_reserved_label(label: &str) -> bool {
 }
 
 /// Parses a quantity. Returns `None` if it is missing, or after reporting that it is invalid.
-fn quantity(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
+fn parse_quantity(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
     match value?.parse() {
         // The API server would silently cap such a quantity at its maximum.
         Ok(quantity) if quantity >= Quantity::from_bytes(i64::MAX.unsigned_abs()) => {
@@ -232,8 +238,8 @@ fn quantity(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> 
 }
 
 /// Parses a size in bytes. Anything below 1Ki is reported as an error, to catch typos such as `512m` for `512Mi`.
-fn bytes(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
-    let amount = quantity(f, key, value)?;
+fn parse_bytes(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
+    let amount = parse_quantity(f, key, value)?;
     if amount >= Quantity::from_bytes(1024) {
         return Some(amount);
     }
@@ -256,7 +262,7 @@ fn bytes(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
 }
 
 /// Parses a duration into milliseconds. Returns `None` if it is missing, or after reporting that it is invalid.
-fn duration(f: &mut Finder, key: &str, value: Option<&str>) -> Option<u64> {
+fn parse_duration(f: &mut Finder, key: &str, value: Option<&str>) -> Option<u64> {
     match syntax::milliseconds(value?) {
         Ok(milliseconds) => Some(milliseconds),
         Err(reason) => {

@@ -547,8 +547,9 @@ pub struct Probes {
 impl Etcd {
     /// Returns the limits on the size of a request and the number of operations in a transaction.
     pub(crate) fn request_limits(&self) -> crate::value::source::RequestLimits {
-        let set = self.extra_args.get("max-txn-ops").or_else(|| self.extra_env.get("ETCD_MAX_TXN_OPS"));
-        let operations = set.and_then(|number| number.parse().ok()).unwrap_or(128);
+        let configured =
+            self.extra_args.get("max-txn-ops").or_else(|| self.extra_env.get("ETCD_MAX_TXN_OPS"));
+        let operations = configured.and_then(|number| number.parse().ok()).unwrap_or(128);
         crate::value::source::RequestLimits { bytes: self.max_request, operations }
     }
 }
@@ -609,9 +610,9 @@ pub struct Etcd {
 
 impl Etcd {
     /// Returns true if `extra_args` or `extra_env` sets an option whose flag name has this prefix.
-    pub(crate) fn has_extra(&self, start: &str) -> bool {
-        let of_variables = self.extra_env.keys().filter_map(|name| flag_of_variable(name));
-        self.extra_args.keys().cloned().chain(of_variables).any(|flag| flag.starts_with(start))
+    pub(crate) fn has_extra(&self, prefix: &str) -> bool {
+        let env_flags = self.extra_env.keys().filter_map(|name| flag_of_variable(name));
+        self.extra_args.keys().cloned().chain(env_flags).any(|flag| flag.starts_with(prefix))
     }
 }
 

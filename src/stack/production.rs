@@ -17,7 +17,7 @@ pub struct Gap {
 /// Returns the checklist items that the stack does not meet, most serious first.
 pub fn gaps(stack: &Stack) -> Vec<Gap> {
     let (request, limit) = (stack.resources.requests.get("memory"), stack.resources.limits.get("memory"));
-    let memory = match request.zip(limit) {
+    let memory_risk = match request.zip(limit) {
         Some((request, limit)) if limit.bytes() / 2 <= request.bytes() => String::new(),
         Some((request, limit)) => format!(
             "members may use {limit} of memory but request {request}, so a full node evicts them first"
@@ -25,13 +25,14 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         None => "members have no memory limit, so one can take its node down".to_owned(),
     };
     let text = serde_json::json!(stack).to_string();
-    let left: BTreeSet<&str> = text.split('"').filter(|value| value.contains(PLACEHOLDER)).collect();
-    let placeholders =
-        format!("the file still has placeholders: {}", Vec::from_iter(left.clone()).join(", "));
+    let unreplaced: BTreeSet<&str> = text.split('"').filter(|value| value.contains(PLACEHOLDER)).collect();
+    let placeholder_risk =
+        format!("the file still has placeholders: {}", Vec::from_iter(unreplaced.clone()).join(", "));
     let existing = &stack.tls.existing;
-    let issues_none = existing.client.is_some() && existing.peer.is_some() && existing.operator.is_some();
-    let table = [
-        (!left.is_empty(), "stack", placeholders.as_str(), "replace each `change-me`"),
+    let has_only_external_certificates =
+        existing.client.is_some() && existing.peer.is_some() && existing.operator.is_some();
+    let checklist = [
+        (!unreplaced.is_empty(), "stack", placeholder_risk.as_str(), "replace each `change-me`"),
         (
             stack.backup.as_ref().is_none_or(|backup| backup.schedule.is_none()),
             "backup.schedule",
@@ -73,9 +74,9 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
                 .guard
                 .iter()
                 .flat_map(|guard| guard.allowed())
-                .any(|it| issues_none || it == Repair::Certificates),
+                .any(|repair| has_only_external_certificates || repair == Repair::Certificates),
             "guard.repairs",
-            if issues_none {
+            if has_only_external_certificates {
                 "a full database stays full until a person runs `apply`"
             } else {
                 "certificates expire unless a person runs `apply`"
@@ -83,9 +84,9 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
             "list `certificates` and `space`, and set `guard.image`; costs one small pod, which can read the CAs",
         ),
         (
-            !memory.is_empty(),
+            !memory_risk.is_empty(),
             "resources.requests.memory",
-            &memory,
+            &memory_risk,
             "request at least half the limit, or lower `etcd.quota`, which the limit follows; costs that memory on each node, and a rolling restart",
         ),
         (
@@ -113,13 +114,17 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
             "remove it; costs a node for each member, and a rolling restart",
         ),
         (
-            stack.placement.affinity.as_ref().is_some_and(|own| own.pointer(APART).is_none()),
+            stack
+                .placement
+                .affinity
+                .as_ref()
+                .is_some_and(|affinity| affinity.pointer(REQUIRED_ANTI_AFFINITY).is_none()),
             "placement.affinity",
             "it replaces the rule that keeps members apart, so one node can take the quorum",
             "add a required `podAntiAffinity`, or use `placement.node_selector` instead; costs a rolling restart",
         ),
     ];
-    table
+    checklist
         .into_iter()
         .filter(|row| row.0)
         .map(|(_, key, risk, remedy)| Gap { key, risk: risk.to_owned(), remedy })
@@ -135,7 +140,7 @@ pub(crate) fn warnings(stack: &Stack) -> Vec<Gap> {
     }))
 }
 
-const APART: &str = "/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0";
+const REQUIRED_ANTI_AFFINITY: &str = "/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0";
 const PLACEHOLDER: &str = "change-me";
 
 /// Returns the stack file that `init --production` writes.
@@ -204,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_setting_that_undoes_another_is_a_gap() {
+    fn weakening_the_template_reports_the_affected_key() {
         let file = starter("orders").replace(PLACEHOLDER, "ours");
         let nodes = "[placement.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution]\n\
                      nodeSelectorTerms = [{ matchExpressions = [{ key = 'etcd', operator = 'Exists' }] }]";

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{optional, text};
+use super::{check_optional, check_syntax};
 use crate::{
     stack::{
         self, ClientTls, Etcd, Tls,
@@ -15,62 +15,64 @@ use crate::{
 
 pub(super) fn auth(stack: &str, section: AuthSection, tls: &mut Tls, etcd: &Etcd, f: &mut Finder) -> Auth {
     let AuthSection { enabled, roles, users } = section;
-    let roles = self::roles(f, roles.unwrap_or_default());
-    let users = self::users(f, stack, users.unwrap_or_default(), &roles, tls);
+    let roles = parse_roles(f, roles.unwrap_or_default());
+    let users = parse_users(f, stack, users.unwrap_or_default(), &roles, tls);
     let enabled = enabled.unwrap_or(false);
     if enabled {
-        without_certificates(f, tls);
-        refused(f, tls, &users);
+        check_client_certificates_required(f, tls);
+        warn_about_missing_etcd_users(f, tls, &users);
     }
     if users.values().any(|user| user.password_secret.is_some()) {
-        tokens(f, etcd);
+        check_token_type(f, etcd);
     }
     Auth { enabled, roles, users }
 }
 
-fn roles(f: &mut Finder, sections: Vec<RoleSection>) -> BTreeMap<String, BTreeMap<Keys, Access>> {
+fn parse_roles(f: &mut Finder, sections: Vec<RoleSection>) -> BTreeMap<String, BTreeMap<Keys, Access>> {
     let mut roles = BTreeMap::new();
     for (index, RoleSection { name, permissions }) in sections.into_iter().enumerate() {
         let table = format!("auth.roles[{index}]");
-        let allows = self::permissions(f, &table, permissions.unwrap_or_default());
+        let grants = parse_permissions(f, &table, permissions.unwrap_or_default());
         let Some(name) = name else { continue };
-        let reserved = "the role `root` exists in every etcd, and can do everything";
-        self::name(f, &format!("{table}.name"), "role", &name, reserved, roles.contains_key(&name));
-        roles.insert(name, allows);
+        let reserved_message = "the role `root` exists in every etcd, and can do everything";
+        check_name(f, &format!("{table}.name"), "role", &name, reserved_message, roles.contains_key(&name));
+        roles.insert(name, grants);
     }
     roles
 }
 
 /// Reports a user or role name that is reserved, duplicated or invalid.
-fn name(f: &mut Finder, key: &str, what: &str, name: &str, reserved: &str, taken: bool) {
+fn check_name(f: &mut Finder, key: &str, what: &str, name: &str, reserved_message: &str, is_duplicate: bool) {
     if name == ROOT {
-        f.error("stack::reserved", key, reserved).label("reserved").help("remove it, or choose another name");
-    } else if taken {
+        f.error("stack::reserved", key, reserved_message)
+            .label("reserved")
+            .help("remove it, or choose another name");
+    } else if is_duplicate {
         f.error("stack::duplicate", key, format!("the {what} `{name}` is defined twice"))
             .label("defined again here")
             .help("keep one of them");
     } else {
-        text(f, key, name, &format!("a valid {what} name"), syntax::user_name);
+        check_syntax(f, key, name, &format!("a valid {what} name"), syntax::user_name);
     }
 }
 
-fn permissions(f: &mut Finder, role: &str, sections: Vec<PermissionSection>) -> BTreeMap<Keys, Access> {
-    let mut allows = BTreeMap::new();
+fn parse_permissions(f: &mut Finder, role: &str, sections: Vec<PermissionSection>) -> BTreeMap<Keys, Access> {
+    let mut grants = BTreeMap::new();
     for (index, section) in sections.into_iter().enumerate() {
         let table = format!("{role}.permissions[{index}]");
         let access = section.access;
-        let (Some(keys), Some(access)) = (self::keys(f, &table, section), access) else { continue };
-        if allows.contains_key(&keys) {
+        let (Some(keys), Some(access)) = (parse_key_range(f, &table, section), access) else { continue };
+        if grants.contains_key(&keys) {
             f.error("stack::duplicate", &table, format!("the role already has access to: {keys}"))
                 .label("the same keys again")
                 .help("keep one of them; `access = \"readwrite\"` allows both");
         }
-        allows.insert(keys, access);
+        grants.insert(keys, access);
     }
-    allows
+    grants
 }
 
-fn keys(f: &mut Finder, table: &str, section: PermissionSection) -> Option<Keys> {
+fn parse_key_range(f: &mut Finder, table: &str, section: PermissionSection) -> Option<Keys> {
     match (section.key, section.prefix, section.from, section.to) {
         (Some(key), None, None, None) => {
             if key.is_empty() {
@@ -99,7 +101,7 @@ fn keys(f: &mut Finder, table: &str, section: PermissionSection) -> Option<Keys>
     }
 }
 
-fn users(
+fn parse_users(
     f: &mut Finder,
     stack: &str,
     sections: Vec<AuthUserSection>,
@@ -108,23 +110,23 @@ fn users(
 ) -> BTreeMap<String, User> {
     let mut users = BTreeMap::new();
     for (index, section) in sections.into_iter().enumerate() {
-        let AuthUserSection { name, roles: has, password_secret } = section;
+        let AuthUserSection { name, roles: role_names, password_secret } = section;
         let table = format!("auth.users[{index}]");
-        let has = has.unwrap_or_default();
-        for (index, role) in has.iter().enumerate() {
+        let role_names = role_names.unwrap_or_default();
+        for (index, role) in role_names.iter().enumerate() {
             if role != ROOT && !roles.contains_key(role) && f.right(&["auth.roles"]) {
                 f.contradiction(&format!("{table}.roles[{index}]"), format!("there is no role `{role}`"))
                     .label("not defined")
-                    .help(format!("add it to `[[auth.roles]]`{}", known(roles.keys())));
+                    .help(format!("add it to `[[auth.roles]]`{}", suggest_roles(roles.keys())));
             }
         }
         let key = format!("{table}.password_secret");
-        optional(f, &key, &password_secret, "a valid Secret name", syntax::dns_subdomain);
+        check_optional(f, &key, &password_secret, "a valid Secret name", syntax::dns_subdomain);
         let Some(name) = name else { continue };
         let key = format!("{table}.name");
-        let reserved = "the user `root` is reserved for the operator";
-        self::name(f, &key, "user", &name, reserved, users.contains_key(&name));
-        let password_secret = password_secret.or_else(|| generate_password(stack, tls, &name));
+        let reserved_message = "the user `root` is reserved for the operator";
+        check_name(f, &key, "user", &name, reserved_message, users.contains_key(&name));
+        let password_secret = password_secret.or_else(|| assign_password_secret(stack, tls, &name));
         // We cannot know which client certificates an external issuer has signed.
         let may_have_certificate =
             tls.existing.client.is_some() || tls.users.iter().any(|user| user.common_name() == Some(&name));
@@ -140,7 +142,7 @@ fn users(
                 false => "add it to `[[tls.users]]`, or issue a certificate with this common name yourself",
             });
         }
-        let roles: BTreeSet<String> = has.into_iter().collect();
+        let roles: BTreeSet<String> = role_names.into_iter().collect();
         users.insert(name, User { roles, password_secret });
     }
     users
@@ -148,18 +150,18 @@ fn users(
 
 /// Records and returns the name of the Secret for a generated password. Returns `None` unless the user's
 /// `[[tls.users]]` entry has a `namespace` and logs in with a password.
-fn generate_password(stack: &str, tls: &mut Tls, name: &str) -> Option<String> {
+fn assign_password_secret(stack: &str, tls: &mut Tls, name: &str) -> Option<String> {
     let user = tls
         .users
         .iter_mut()
         .find(|user| user.name == name && user.mounted.is_some() && user.common_name().is_none())?;
-    user.generated = Some(format!("{}-generated", super::tls::kept_secret(stack, name)));
+    user.generated = Some(format!("{}-generated", super::tls::derived_secret_name(stack, name)));
     user.generated.clone()
 }
 
 /// Reports TLS settings that admit clients without a certificate. With auth enabled, the tool relies on its
 /// client certificate to authenticate as `root`.
-fn without_certificates(f: &mut Finder, tls: &Tls) {
+fn check_client_certificates_required(f: &mut Finder, tls: &Tls) {
     if tls.clients != ClientTls::Mutual {
         let key = "tls.client.mode";
         f.contradiction(key, format!("`auth.enabled` needs `{key}` to be `mutual`"))
@@ -176,7 +178,7 @@ fn without_certificates(f: &mut Finder, tls: &Tls) {
 }
 
 /// Warns about `[[tls.users]]` entries that have no matching etcd user.
-fn refused(f: &mut Finder, tls: &Tls, users: &BTreeMap<String, User>) {
+fn warn_about_missing_etcd_users(f: &mut Finder, tls: &Tls, users: &BTreeMap<String, User>) {
     let unknown = tls.users.iter().enumerate().filter(|(_, user)| {
         (user.common_name().is_some() || user.mounted.is_some()) && !users.contains_key(&user.name)
     });
@@ -194,14 +196,14 @@ fn refused(f: &mut Finder, tls: &Tls, users: &BTreeMap<String, User>) {
 }
 
 /// Returns `, or use one of: a, b`.
-fn known<'a>(roles: impl Iterator<Item = &'a String>) -> String {
+fn suggest_roles<'a>(roles: impl Iterator<Item = &'a String>) -> String {
     let roles: Vec<&str> = roles.map(String::as_str).collect();
     if roles.is_empty() { String::new() } else { format!(", or use one of: {}", roles.join(", ")) }
 }
 
 /// Reports token types other than `simple`. Those tokens record the auth state at login, so etcd rejects them
 /// after every role change.
-fn tokens(f: &mut Finder, etcd: &Etcd) {
+fn check_token_type(f: &mut Finder, etcd: &Etcd) {
     let settings = [
         ("etcd.extra_args.auth-token", etcd.extra_args.get("auth-token")),
         ("etcd.extra_env.ETCD_AUTH_TOKEN", etcd.extra_env.get("ETCD_AUTH_TOKEN")),

@@ -10,10 +10,10 @@ use crate::{
     value::{point::WATCHES_FROM, recipient, version::Version},
 };
 
-use super::{bytes, duration, each, optional, text};
+use super::{check_each, check_optional, check_syntax, parse_bytes, parse_duration};
 
 /// Two weeks of change log stay below one million objects, the most that earlier releases can list.
-const LONGEST_WINDOW: u64 = 336;
+const MAX_CONTINUOUS_HOURS: u64 = 336;
 
 pub(super) fn backup(
     f: &mut Finder,
@@ -38,20 +38,26 @@ pub(super) fn backup(
         secret,
         service_account,
     } = section;
-    let bucket = place(f, bucket, claim);
-    optional(f, "backup.endpoint", &endpoint, "the URL of a server", url);
+    let bucket = location_url(f, bucket, claim);
+    check_optional(f, "backup.endpoint", &endpoint, "the URL of a server", require_server_url);
     let cloud = bucket.as_deref().and_then(Cloud::of);
-    for (key, is_set, of) in
+    for (key, is_set, required_cloud) in
         [("region", region.is_some(), Cloud::S3), ("account", account.is_some(), Cloud::Azure)]
     {
-        if is_set && cloud.is_some_and(|cloud| cloud != of) {
+        if is_set && cloud.is_some_and(|cloud| cloud != required_cloud) {
             let key = format!("backup.{key}");
             f.misplaced(&key, format!("`{key}` has no effect on this kind of bucket"))
-                .label(format!("only used with `{}`", of.scheme()))
+                .label(format!("only used with `{}`", required_cloud.scheme()))
                 .help("remove it");
         }
     }
-    optional(f, "backup.account", &account, "the name of a storage account", storage_account);
+    check_optional(
+        f,
+        "backup.account",
+        &account,
+        "the name of a storage account",
+        require_storage_account_name,
+    );
     let only_for_pods =
         [("secret", secret.is_some() && !f.given("guard")), ("service_account", service_account.is_some())];
     for (key, _) in
@@ -63,7 +69,7 @@ pub(super) fn backup(
             .help("set `backup.image` as well, or remove this");
     }
     let only_scheduled = [("keep", keep.is_some()), ("disk", disk.is_some())];
-    let continuous = window(f, continuous.as_deref(), version, schedule.is_some());
+    let continuous = parse_continuous(f, continuous.as_deref(), version, schedule.is_some());
     for (key, _) in only_scheduled.iter().filter(|(_, is_set)| *is_set && schedule.is_none()) {
         let key = format!("backup.{key}");
         f.misplaced(&key, format!("`{key}` has no effect without a schedule"))
@@ -83,13 +89,19 @@ pub(super) fn backup(
                    told apart from the old ones; use a lifecycle rule on the bucket to delete old snapshots",
             );
     }
-    optional(f, "backup.secret", &secret, "a valid object name", syntax::dns_subdomain);
-    optional(f, "backup.service_account", &service_account, "a valid object name", syntax::dns_subdomain);
+    check_optional(f, "backup.secret", &secret, "a valid object name", syntax::dns_subdomain);
+    check_optional(
+        f,
+        "backup.service_account",
+        &service_account,
+        "a valid object name",
+        syntax::dns_subdomain,
+    );
     if let Some(Err(reason)) = image.as_deref().map(syntax::image) {
         f.unworkable("stack::bad_text", "backup.image", "`backup.image` is not a valid image name")
             .label(reason);
     }
-    let disk = bytes(f, "backup.disk", disk.as_deref());
+    let disk = parse_bytes(f, "backup.disk", disk.as_deref());
     let unscheduled = image.clone().filter(|_| schedule.is_none()).map(|image| BucketPods {
         image,
         secret: secret.clone(),
@@ -97,7 +109,7 @@ pub(super) fn backup(
     });
     let schedule = schedule.map(|at| {
         let key = "backup.schedule";
-        super::schedule(f, key, &at);
+        super::check_schedule(f, key, &at);
         if image.is_none() {
             f.contradiction(key, format!("`{key}` needs `backup.image`"))
                 .label("the CronJob runs etcdctl-stack")
@@ -106,10 +118,10 @@ pub(super) fn backup(
         let image = image.unwrap_or_default();
         ScheduledBackup { at, image, keep, keep_daily, secret, service_account, disk, continuous }
     });
-    let encrypt_to = encrypt_to.map(|keys| public_keys(f, keys)).unwrap_or_default();
+    let encrypt_to = encrypt_to.map(|keys| check_public_keys(f, keys)).unwrap_or_default();
     let bucket = bucket?;
-    text(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |it| {
-        it.parse().map(|_: crate::stack::Address| ())
+    check_syntax(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |address| {
+        address.parse().map(|_: crate::stack::Address| ())
     });
     Some(Backup {
         bucket: bucket.parse().ok()?,
@@ -125,7 +137,7 @@ pub(super) fn backup(
 }
 
 /// Returns the URL of the backup location: `backup.bucket`, or `backup.claim` as `pvc://NAME`.
-fn place(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Option<String> {
+fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Option<String> {
     let Some(claim) = claim else {
         if !f.given("backup.bucket") && !f.given("backup.claim") {
             f.error(
@@ -142,7 +154,7 @@ fn place(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Optio
         }
         return bucket;
     };
-    text(f, "backup.claim", &claim, "a valid object name", syntax::dns_subdomain);
+    check_syntax(f, "backup.claim", &claim, "a valid object name", syntax::dns_subdomain);
     for key in ["backup.bucket", "backup.endpoint", "backup.continuous"] {
         if f.given(key) {
             f.contradiction(key, format!("`{key}` cannot be combined with `backup.claim`"))
@@ -159,11 +171,11 @@ fn place(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Optio
 }
 
 /// Validates `backup.continuous` and returns it in seconds.
-fn window(f: &mut Finder, text: Option<&str>, version: Version, has_schedule: bool) -> Option<u64> {
+fn parse_continuous(f: &mut Finder, text: Option<&str>, version: Version, has_schedule: bool) -> Option<u64> {
     let key = "backup.continuous";
-    let seconds = duration(f, key, text)? / 1000;
-    if !(60..=LONGEST_WINDOW * 3600).contains(&seconds) {
-        f.error("stack::out_of_range", key, format!("`{key}` must be from 1m to {LONGEST_WINDOW}h"))
+    let seconds = parse_duration(f, key, text)? / 1000;
+    if !(60..=MAX_CONTINUOUS_HOURS * 3600).contains(&seconds) {
+        f.error("stack::out_of_range", key, format!("`{key}` must be from 1m to {MAX_CONTINUOUS_HOURS}h"))
             .label("out of range")
             .help("to go back further, keep more snapshots with `backup.keep`");
     }
@@ -180,14 +192,14 @@ fn window(f: &mut Finder, text: Option<&str>, version: Version, has_schedule: bo
     Some(seconds)
 }
 
-fn public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
+fn check_public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
     let key = "backup.encrypt_to";
     if keys.is_empty() {
         f.error("stack::bad_text", key, format!("`{key}` is empty"))
             .label("nothing would be encrypted")
             .help("add a public key, or remove the line");
     }
-    each(f, key, &keys, "a public key of age", |one| recipient::parse(one).map(drop));
+    check_each(f, key, &keys, "a public key of age", |public_key| recipient::parse(public_key).map(drop));
     if keys
         .windows(2)
         .any(|pair| recipient::is_post_quantum(&pair[0]) != recipient::is_post_quantum(&pair[1]))
@@ -200,12 +212,12 @@ fn public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
 }
 
 /// Validates the name of an Azure storage account, which becomes part of a host name.
-fn storage_account(name: &str) -> Result<(), String> {
+fn require_storage_account_name(name: &str) -> Result<(), String> {
     let is_plain = name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
     require(is_plain && (3..=24).contains(&name.len()), "must be 3 to 24 lower-case letters and digits")
 }
 
-fn url(text: &str) -> Result<(), String> {
+fn require_server_url(text: &str) -> Result<(), String> {
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
     let host = host.ok_or("must start with `https://` or `http://`")?;
     require(!host.is_empty() && !host.contains(char::is_whitespace), "names no server")?;

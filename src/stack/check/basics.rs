@@ -1,6 +1,6 @@
 //! Validates `[stack]` and `[cluster]`.
 
-use super::{Texts, annotations, labels, optional, text};
+use super::{Texts, check_annotations, check_labels, check_optional, check_syntax};
 use crate::{
     stack::{
         file::{ClusterSection, StackSection},
@@ -12,7 +12,7 @@ use crate::{
 
 /// Suffixes of object names. A stack whose name ends in one could have the same
 /// object names as another stack.
-const OURS: [&str; 11] = [
+const RESERVED_SUFFIXES: [&str; 11] = [
     "-peer",
     "-bootstrap",
     "-client-ca",
@@ -26,25 +26,27 @@ const OURS: [&str; 11] = [
     "-lock",
 ];
 
-pub(super) fn stack(section: &StackSection, is_inherited: bool, f: &mut Finder) {
+pub(super) fn check_stack_section(section: &StackSection, is_inherited: bool, f: &mut Finder) {
     let StackSection { name, namespace, context, .. } = section;
     if let Some(name) = name {
-        stack_name(f, name, if is_inherited { 52 } else { 40 });
+        check_stack_name(f, name, if is_inherited { 52 } else { 40 });
     }
-    optional(f, "stack.namespace", namespace, "a valid namespace name", |it| syntax::dns_label(it, 63));
+    check_optional(f, "stack.namespace", namespace, "a valid namespace name", |name| {
+        syntax::dns_label(name, 63)
+    });
     if context.as_deref().is_some_and(str::is_empty) {
         f.error("stack::bad_text", "stack.context", "`stack.context` is empty")
             .label("must not be empty")
             .help("remove it to use the current context");
     }
-    let none = Texts::new();
-    labels(f, "stack.labels", section.labels.as_ref().unwrap_or(&none), syntax::label_value);
-    annotations(f, "stack.annotations", section.annotations.as_ref().unwrap_or(&none));
+    let empty = Texts::new();
+    check_labels(f, "stack.labels", section.labels.as_ref().unwrap_or(&empty), syntax::label_value);
+    check_annotations(f, "stack.annotations", section.annotations.as_ref().unwrap_or(&empty));
 }
 
-fn stack_name(f: &mut Finder, name: &str, longest: usize) {
+fn check_stack_name(f: &mut Finder, name: &str, max_length: usize) {
     let key = "stack.name";
-    text(f, key, name, "a valid stack name", |it| syntax::dns_label(it, longest));
+    check_syntax(f, key, name, "a valid stack name", |name| syntax::dns_label(name, max_length));
     if !f.right(&[key]) {
         return;
     }
@@ -52,7 +54,7 @@ fn stack_name(f: &mut Finder, name: &str, longest: usize) {
         f.error("stack::bad_text", key, format!("`{key}` is not a valid stack name"))
             .label("must start with a letter, like every Service name");
     }
-    if let Some(suffix) = OURS.iter().find(|suffix| name.ends_with(*suffix)) {
+    if let Some(suffix) = RESERVED_SUFFIXES.iter().find(|suffix| name.ends_with(*suffix)) {
         f.error("stack::reserved", key, format!("`{key}` must not end in `{suffix}`"))
             .label(format!(
                 "would clash with the objects of a stack named `{}`",
@@ -62,25 +64,25 @@ fn stack_name(f: &mut Finder, name: &str, longest: usize) {
     }
 }
 
-pub(super) struct Size {
+pub(super) struct ClusterSettings {
     pub members: u8,
     pub hibernate: bool,
     pub domain: String,
     pub token: Option<String>,
 }
 
-pub(super) fn cluster(section: ClusterSection, f: &mut Finder) -> Size {
+pub(super) fn cluster(section: ClusterSection, f: &mut Finder) -> ClusterSettings {
     let ClusterSection { members, hibernate, version: _, domain, token, data_folder: _ } = section;
     let members = members.unwrap_or(3);
-    survives(f, members);
-    optional(f, "cluster.domain", &domain, "a valid DNS domain", syntax::dns_subdomain);
-    optional(f, "cluster.token", &token, "a valid cluster token", printable);
+    warn_about_fault_tolerance(f, members);
+    check_optional(f, "cluster.domain", &domain, "a valid DNS domain", syntax::dns_subdomain);
+    check_optional(f, "cluster.token", &token, "a valid cluster token", require_valid_token);
     let domain = domain.unwrap_or_else(|| "cluster.local".to_owned());
-    Size { members, hibernate: hibernate.unwrap_or(false), domain, token }
+    ClusterSettings { members, hibernate: hibernate.unwrap_or(false), domain, token }
 }
 
 /// Warns about a single member or an even number of members. Both are allowed, but rarely intended.
-fn survives(f: &mut Finder, members: u8) {
+fn warn_about_fault_tolerance(f: &mut Finder, members: u8) {
     let key = "cluster.members";
     match members {
         1 => f
@@ -102,7 +104,7 @@ fn survives(f: &mut Finder, members: u8) {
     };
 }
 
-fn printable(text: &str) -> Result<(), String> {
+fn require_valid_token(text: &str) -> Result<(), String> {
     match text.chars().find(|c| !c.is_ascii_graphic()) {
         Some(c) => Err(syntax::not_allowed(c)),
         None if text.is_empty() || text.len() > 128 => {

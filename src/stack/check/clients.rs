@@ -5,17 +5,17 @@ use serde_json::Value;
 use crate::stack::{Login, Network, Stack, finding::Finder, places::join};
 
 /// Prefixes of the annotations that make Reflector, kubernetes-replicator and Config Syncer copy a Secret.
-const COPIERS: [&str; 3] = [
+const SECRET_COPY_PREFIXES: [&str; 3] = [
     "reflector.v1.k8s.emberstack.com/reflection-",
     "replicator.v1.mittwald.de/replicat",
     "kubed.appscode.com/sync",
 ];
 
-pub(super) fn warnings(f: &mut Finder, stack: &Stack) {
-    let copies = |(name, value): &(&String, &String)| {
-        *value != "false" && COPIERS.iter().any(|start| name.starts_with(start))
+pub(super) fn warn_about_client_access(f: &mut Finder, stack: &Stack) {
+    let enables_copying = |(name, value): &(&String, &String)| {
+        *value != "false" && SECRET_COPY_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
     };
-    if let Some((name, _)) = stack.annotations.iter().find(copies) {
+    if let Some((name, _)) = stack.annotations.iter().find(enables_copying) {
         f.warning(
             "stack::copies_all_secrets",
             &join("stack.annotations", name),
@@ -24,7 +24,7 @@ pub(super) fn warnings(f: &mut Finder, stack: &Stack) {
         .label("is set on every Secret of the stack")
         .help("set `namespace` under `[[tls.users]]` instead, or move it to that user's `annotations`");
     }
-    without_certificate(f, stack);
+    warn_about_missing_certificate(f, stack);
     let Some(allowed) = stack.network.as_ref().and_then(|network| network.clients.as_ref()) else { return };
     for (index, user) in stack.tls.users.iter().enumerate() {
         let Some(namespace) = user.mounted.as_ref().and_then(|key| key.namespace.as_ref()) else { continue };
@@ -42,22 +42,23 @@ pub(super) fn warnings(f: &mut Finder, stack: &Stack) {
 
 /// Returns true if a NetworkPolicy peer might admit pods from `namespace`. We only know the namespace's name,
 /// so selectors on other labels and IP blocks are assumed to match.
-fn may_admit(peer: &Value, namespace: &str, own: &str) -> bool {
+fn may_admit(peer: &Value, namespace: &str, stack_namespace: &str) -> bool {
     match peer.get("namespaceSelector") {
         Some(selector) => {
             selector["matchLabels"].get("kubernetes.io/metadata.name").is_none_or(|name| name == namespace)
         }
-        None => peer.get("ipBlock").is_some() || namespace == own,
+        None => peer.get("ipBlock").is_some() || namespace == stack_namespace,
     }
 }
 
-fn without_certificate(f: &mut Finder, Stack { auth, tls, .. }: &Stack) {
-    let has_one = |name: &str| {
+fn warn_about_missing_certificate(f: &mut Finder, Stack { auth, tls, .. }: &Stack) {
+    let has_certificate = |name: &str| {
         tls.existing.client.is_some()
             || tls.users.iter().any(|user| user.name == name || user.login == Login::Password)
     };
     let mut users = auth.iter().filter(|auth| auth.enabled).flat_map(|auth| &auth.users);
-    if let Some((name, _)) = users.find(|(name, user)| user.password_secret.is_some() && !has_one(name))
+    if let Some((name, _)) =
+        users.find(|(name, user)| user.password_secret.is_some() && !has_certificate(name))
         && f.right(&["tls", "auth"])
     {
         f.warning(

@@ -5,16 +5,16 @@ use crate::{
     value::quantity::Quantity,
 };
 
-const LIMIT: &str = "resources.limits.ephemeral-storage";
+const DISK_LIMIT_KEY: &str = "resources.limits.ephemeral-storage";
 
-pub(super) fn disk(f: &mut Finder, stack: &Stack) {
+pub(super) fn warn_about_disk_space(f: &mut Finder, stack: &Stack) {
     if f.right(&["storage.size", "etcd.quota", "etcd.max_request", "etcd.snapshot_count"]) {
-        long_log(f, stack);
-        low_limit(f, stack);
+        warn_about_large_wal(f, stack);
+        warn_about_low_disk_limit(f, stack);
     }
 }
 
-fn long_log(f: &mut Finder, stack: &Stack) {
+fn warn_about_large_wal(f: &mut Finder, stack: &Stack) {
     let (key, etcd, size) = ("etcd.snapshot_count", &stack.etcd, stack.storage.size);
     let default = log::snapshot_count(etcd.quota, size, etcd.max_request);
     if etcd.snapshot_count > default && stack.log_can_fill_the_disk() {
@@ -29,12 +29,14 @@ fn long_log(f: &mut Finder, stack: &Stack) {
     }
 }
 
-fn low_limit(f: &mut Finder, stack: &Stack) {
+fn warn_about_low_disk_limit(f: &mut Finder, stack: &Stack) {
     if let Some(limit) = stack.evicting_disk_limit() {
         f.warning(
             "stack::small_disk_limit",
-            LIMIT,
-            format!("`{LIMIT}` is {limit}, and members that reach it are evicted and lose their data"),
+            DISK_LIMIT_KEY,
+            format!(
+                "`{DISK_LIMIT_KEY}` is {limit}, and members that reach it are evicted and lose their data"
+            ),
         )
         .label("all members reach it at the same time")
         .help(format!("remove it, or raise it to {}", stack.lowest_disk_limit()));

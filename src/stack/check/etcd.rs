@@ -1,6 +1,6 @@
 //! Validates `[etcd]` and converts its values to the units that etcd's flags use.
 
-use super::{bytes, duration, flags};
+use super::{flags, parse_bytes, parse_duration};
 use crate::{
     stack::{Compaction, Etcd, file::EtcdSection, finding::Finder, log},
     value::{quantity::Quantity, version::Version},
@@ -13,10 +13,10 @@ const QUOTA_PERCENT: u128 = 45;
 const MEBI: u64 = 1 << 20;
 
 /// etcd warns about a larger quota: <https://etcd.io/docs/v3.6/dev-guide/limit/>.
-const LARGEST_USUAL_QUOTA: u64 = 8192 * MEBI;
+const MAX_RECOMMENDED_QUOTA: u64 = 8192 * MEBI;
 
 /// etcd warns about a larger request limit.
-const LARGEST_USUAL_REQUEST: u64 = 10 * MEBI;
+const MAX_RECOMMENDED_REQUEST: u64 = 10 * MEBI;
 
 pub(super) fn etcd(
     version: Version,
@@ -25,11 +25,11 @@ pub(super) fn etcd(
     section: EtcdSection,
     f: &mut Finder,
 ) -> Etcd {
-    let quota = self::quota(f, section.quota.as_deref(), size, is_inherited);
+    let quota = parse_quota(f, section.quota.as_deref(), size, is_inherited);
     let (heartbeat, election_timeout) =
-        timing(f, section.heartbeat.as_deref(), section.election_timeout.as_deref());
-    let auto_compaction = compaction(f, section.auto_compaction.as_deref());
-    let max_request = request(f, section.max_request.as_deref(), quota);
+        parse_raft_timing(f, section.heartbeat.as_deref(), section.election_timeout.as_deref());
+    let auto_compaction = parse_compaction(f, section.auto_compaction.as_deref());
+    let max_request = parse_max_request(f, section.max_request.as_deref(), quota);
     let mut etcd = Etcd {
         quota,
         auto_compaction,
@@ -48,21 +48,21 @@ pub(super) fn etcd(
         etcd.log_files = log::files(quota, size);
     }
     if f.right(&["cluster.version", "image.tag"]) {
-        flags::arguments(f, version, &etcd.extra_args);
-        flags::variables(f, version, &etcd.extra_env, &etcd.extra_args);
+        flags::check_extra_args(f, version, &etcd.extra_args);
+        flags::check_extra_env(f, version, &etcd.extra_env, &etcd.extra_args);
     }
     etcd
 }
 
-fn quota(f: &mut Finder, value: Option<&str>, size: Quantity, is_inherited: bool) -> u64 {
+fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, is_inherited: bool) -> u64 {
     let key = "etcd.quota";
     let room = u64::try_from(u128::from(size.bytes()) * QUOTA_PERCENT / 100).unwrap_or(u64::MAX);
     // Whole mebibytes are easier to read, unless the volume is tiny.
-    let most = if room > 64 * MEBI { room / MEBI * MEBI } else { room };
-    let Some(quota) = bytes(f, key, value) else { return most.min(LARGEST_USUAL_QUOTA) };
+    let max_quota = if room > 64 * MEBI { room / MEBI * MEBI } else { room };
+    let Some(quota) = parse_bytes(f, key, value) else { return max_quota.min(MAX_RECOMMENDED_QUOTA) };
     if quota.bytes() > room && f.right(&["storage.size"]) {
         let needed = Quantity::from_bytes(volume_for(quota.bytes()));
-        let most = Quantity::from_bytes(most);
+        let max_quota = Quantity::from_bytes(max_quota);
         // Only warn for an adopted cluster, which may already run with this quota and have a database that
         // large.
         let report = if is_inherited { Finder::warning } else { Finder::error };
@@ -72,11 +72,11 @@ fn quota(f: &mut Finder, value: Option<&str>, size: Quantity, is_inherited: bool
             key,
             format!("`{key}` is {quota}, more than {QUOTA_PERCENT}% of `storage.size`, which is {size}"),
         )
-        .label(format!("at most {most}"))
+        .label(format!("at most {max_quota}"))
         .help(format!(
-            "lower it to {most}, or raise `storage.size` to {needed}: defragmentation writes a second copy"
+            "lower it to {max_quota}, or raise `storage.size` to {needed}: defragmentation writes a second copy"
         ));
-    } else if quota.bytes() > LARGEST_USUAL_QUOTA {
+    } else if quota.bytes() > MAX_RECOMMENDED_QUOTA {
         f.warning(
             "stack::large_quota",
             key,
@@ -93,15 +93,15 @@ pub(in crate::stack) fn volume_for(quota: u64) -> u64 {
     u64::try_from(gibibytes << 30).unwrap_or(u64::MAX)
 }
 
-fn request(f: &mut Finder, value: Option<&str>, quota: u64) -> u64 {
+fn parse_max_request(f: &mut Finder, value: Option<&str>, quota: u64) -> u64 {
     let key = "etcd.max_request";
-    let Some(amount) = bytes(f, key, value) else { return 1_572_864 };
+    let Some(amount) = parse_bytes(f, key, value) else { return 1_572_864 };
     let request = amount.bytes();
     if request >= quota && f.right(&["etcd.quota", "storage.size"]) {
         let quota = Quantity::from_bytes(quota);
         f.contradiction(key, format!("`{key}` is {amount}, but must be less than the quota of {quota}"))
             .label("a single request could fill the database");
-    } else if request > LARGEST_USUAL_REQUEST {
+    } else if request > MAX_RECOMMENDED_REQUEST {
         f.warning(
             "stack::large_request",
             key,
@@ -116,10 +116,10 @@ fn request(f: &mut Finder, value: Option<&str>, quota: u64) -> u64 {
 ///
 /// etcd refuses to start if the election timeout is less than 5 heartbeats or more than 50 s:
 /// <https://etcd.io/docs/v3.6/tuning/>.
-fn timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&str>) -> (u32, u32) {
+fn parse_raft_timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&str>) -> (u32, u32) {
     let (heartbeat_key, election_key) = ("etcd.heartbeat", "etcd.election_timeout");
-    let heartbeat = duration(f, heartbeat_key, heartbeat).unwrap_or(100);
-    let election = duration(f, election_key, election).unwrap_or(1000);
+    let heartbeat = parse_duration(f, heartbeat_key, heartbeat).unwrap_or(100);
+    let election = parse_duration(f, election_key, election).unwrap_or(1000);
     if heartbeat == 0 {
         f.error("stack::out_of_range", heartbeat_key, format!("`{heartbeat_key}` is 0"))
             .label("for example \"100ms\"");
@@ -150,9 +150,9 @@ fn timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&str>) -> (u
 }
 
 /// Parses a retention such as `"1h"`, `"1000 revisions"` or `"off"`.
-fn compaction(f: &mut Finder, value: Option<&str>) -> Compaction {
-    let (key, usual) = ("etcd.auto_compaction", Compaction::Periodic(3600));
-    let Some(text) = value else { return usual };
+fn parse_compaction(f: &mut Finder, value: Option<&str>) -> Compaction {
+    let (key, default) = ("etcd.auto_compaction", Compaction::Periodic(3600));
+    let Some(text) = value else { return default };
     if text == "off" {
         return Compaction::Off;
     }
@@ -160,17 +160,17 @@ fn compaction(f: &mut Finder, value: Option<&str>) -> Compaction {
         if let Some(revisions) = number.parse().ok().filter(|revisions| *revisions > 0) {
             return Compaction::Revisions(revisions);
         }
-    } else if let Some(seconds) = seconds(text) {
+    } else if let Some(seconds) = parse_whole_seconds(text) {
         return Compaction::Periodic(seconds);
     }
     f.error("stack::bad_duration", key, format!("`{key}` is not a valid retention"))
         .label("must be whole seconds, a number of revisions, or \"off\"")
         .help("for example \"1h\", \"1000 revisions\" or \"off\"");
-    usual
+    default
 }
 
-fn seconds(text: &str) -> Option<u32> {
+fn parse_whole_seconds(text: &str) -> Option<u32> {
     let milliseconds =
-        crate::stack::syntax::milliseconds(text).ok().filter(|it| it % 1000 == 0 && *it > 0)?;
+        crate::stack::syntax::milliseconds(text).ok().filter(|millis| millis % 1000 == 0 && *millis > 0)?;
     u32::try_from(milliseconds / 1000).ok()
 }

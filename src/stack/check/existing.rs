@@ -12,9 +12,9 @@ use crate::{
     value::object::{Kind, Named},
 };
 
-pub(super) fn authority(f: &mut Finder, stack: &str, section: AuthoritySection) -> Option<String> {
+pub(super) fn ca_secret(f: &mut Finder, stack: &str, section: AuthoritySection) -> Option<String> {
     let secret = section.secret?;
-    name(f, stack, "tls.ca.secret", &secret);
+    check_secret_name(f, stack, "tls.ca.secret", &secret);
     Some(secret)
 }
 
@@ -31,31 +31,36 @@ pub(super) fn existing(f: &mut Finder, stack: &str, section: ExistingSection) ->
         peer_trust,
     } = section;
     let keys = key_names(keys.unwrap_or_default());
-    needs(f, "client_secret", &["operator_secret", "client_trust", "names_with_domain"]);
-    needs(f, "operator_secret", &["operator_keys"]);
-    needs(f, "peer_secret", &["peer_trust", "peer_keys"]);
+    check_dependent_keys(f, "client_secret", &["operator_secret", "client_trust", "names_with_domain"]);
+    check_dependent_keys(f, "operator_secret", &["operator_keys"]);
+    check_dependent_keys(f, "peer_secret", &["peer_trust", "peer_keys"]);
     if client_secret.is_some() {
-        useless(f, "client_secret", &["tls.ca", "tls.users", "tls.server"]);
-        useless(f, "client_secret", &["tls.client.extra_dns_names", "tls.client.extra_ip_addresses"]);
+        report_ignored_keys(f, "client_secret", &["tls.ca", "tls.users", "tls.server"]);
+        report_ignored_keys(
+            f,
+            "client_secret",
+            &["tls.client.extra_dns_names", "tls.client.extra_ip_addresses"],
+        );
     }
     if peer_secret.is_some() {
-        useless(f, "peer_secret", &["tls.peer.extra_dns_names", "tls.peer.extra_ip_addresses"]);
+        report_ignored_keys(f, "peer_secret", &["tls.peer.extra_dns_names", "tls.peer.extra_ip_addresses"]);
     }
-    let client_trust = client_trust.and_then(|typed| trust(f, "client_trust", typed));
-    let peer_trust = peer_trust.and_then(|typed| trust(f, "peer_trust", typed));
-    let mut provided = |key: &str, secret: Option<String>, own: Option<KeysSection>, trust: Option<Named>| {
-        let secret = secret?;
-        name(f, stack, &format!("tls.existing.{key}"), &secret);
-        Some(Provided { secret, keys: own.map_or_else(|| keys.clone(), key_names), trust })
-    };
+    let client_trust = client_trust.and_then(|reference| parse_trust_source(f, "client_trust", reference));
+    let peer_trust = peer_trust.and_then(|reference| parse_trust_source(f, "peer_trust", reference));
+    let mut provided =
+        |key: &str, secret: Option<String>, own_keys: Option<KeysSection>, trust: Option<Named>| {
+            let secret = secret?;
+            check_secret_name(f, stack, &format!("tls.existing.{key}"), &secret);
+            Some(Provided { secret, keys: own_keys.map_or_else(|| keys.clone(), key_names), trust })
+        };
     // A Secret of type kubernetes.io/tls may lack a CA bundle. If `operator_keys` omits `ca`, we use `ca.crt`
     // from `client_secret`.
-    let has_no_authorities =
-        operator_keys.as_ref().is_some_and(|own| own.ca.is_none()) && keys[0] == "ca.crt";
-    let of_server =
-        client_secret.clone().filter(|_| has_no_authorities).map(|name| Named { kind: Kind::Secret, name });
+    let uses_server_ca =
+        operator_keys.as_ref().is_some_and(|own_keys| own_keys.ca.is_none()) && keys[0] == "ca.crt";
+    let server_trust =
+        client_secret.clone().filter(|_| uses_server_ca).map(|name| Named { kind: Kind::Secret, name });
     let operator =
-        provided("operator_secret", operator_secret, operator_keys, client_trust.clone().or(of_server));
+        provided("operator_secret", operator_secret, operator_keys, client_trust.clone().or(server_trust));
     let client = provided("client_secret", client_secret, None, client_trust);
     let peer = provided("peer_secret", peer_secret, peer_keys, peer_trust);
     let names_with_domain = names_with_domain.unwrap_or_default();
@@ -64,11 +69,11 @@ pub(super) fn existing(f: &mut Finder, stack: &str, section: ExistingSection) ->
 
 fn key_names(KeysSection { ca, cert, key }: KeysSection) -> [String; 3] {
     [(ca, "ca.crt"), (cert, "tls.crt"), (key, "tls.key")]
-        .map(|(key, usual)| key.unwrap_or_else(|| usual.to_owned()))
+        .map(|(key, default)| key.unwrap_or_else(|| default.to_owned()))
 }
 
 /// Reports keys that are set without the Secret that they describe.
-fn needs(f: &mut Finder, secret: &str, others: &[&str]) {
+fn check_dependent_keys(f: &mut Finder, secret: &str, others: &[&str]) {
     for other in others.iter().map(|other| format!("tls.existing.{other}")) {
         if f.given(&other) && !f.given(&format!("tls.existing.{secret}")) {
             f.misplaced(&other, format!("`{other}` has no effect without `{secret}`"))
@@ -79,7 +84,7 @@ fn needs(f: &mut Finder, secret: &str, others: &[&str]) {
 }
 
 /// Reports certificate settings that have no effect because an external issuer provides the Secret.
-fn useless(f: &mut Finder, secret: &str, others: &[&str]) {
+fn report_ignored_keys(f: &mut Finder, secret: &str, others: &[&str]) {
     for other in others.iter().filter(|other| f.given(other)).copied().collect::<Vec<_>>() {
         f.misplaced(other, format!("`{other}` has no effect, because `tls.existing.{secret}` is set"))
             .label("issued by another program")
@@ -87,18 +92,18 @@ fn useless(f: &mut Finder, secret: &str, others: &[&str]) {
     }
 }
 
-fn name(f: &mut Finder, stack: &str, key: &str, secret: &str) {
+fn check_secret_name(f: &mut Finder, stack: &str, key: &str, secret: &str) {
     if let Err(reason) = syntax::dns_subdomain(secret) {
         f.error("stack::bad_text", key, format!("{secret:?} is not a valid Secret name")).label(reason);
-    } else if our_secrets(f, stack).contains_key(secret) {
+    } else if reserved_secrets(f, stack).contains_key(secret) {
         f.error("stack::duplicate", key, format!("this tool writes the Secret `{secret}` itself"))
             .label("already used")
             .help("let the other program use another name");
     }
 }
 
-fn trust(f: &mut Finder, key: &str, typed: String) -> Option<Named> {
-    let named = typed.parse::<Named>().ok();
+fn parse_trust_source(f: &mut Finder, key: &str, reference: String) -> Option<Named> {
+    let named = reference.parse::<Named>().ok();
     let named = named.filter(|named| [Kind::ConfigMap, Kind::Secret].contains(&named.kind));
     if named.is_none() {
         let key = format!("tls.existing.{key}");
@@ -109,7 +114,7 @@ fn trust(f: &mut Finder, key: &str, typed: String) -> Option<Named> {
 }
 
 /// Maps the name of each of the tool's certificate Secrets to its owner, as worded in error messages.
-pub(super) fn our_secrets(f: &Finder, stack: &str) -> BTreeMap<String, String> {
+pub(super) fn reserved_secrets(f: &Finder, stack: &str) -> BTreeMap<String, String> {
     let server = if f.given("inherited") { "server-tls" } else { "server" };
     ["client-ca", "peer-ca", server, "peer-tls", "operator"]
         .into_iter()

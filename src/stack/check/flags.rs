@@ -11,18 +11,18 @@ use crate::{
     value::version::{Feature, Known, Version, flag_known, flag_of_variable, flags, gate_of_flag, gates},
 };
 
-const FIXED: &str = "remove it; the tool sets it, and no other value would work";
-const NAMES: &str = "remove it; members find each other by names that the tool sets";
-const TLS: &str = "use `[tls]`";
-const QUORUM: &str = "remove it; acknowledged writes could be lost";
+const HELP_FIXED: &str = "remove it; the tool sets it, and no other value would work";
+const HELP_NAMES: &str = "remove it; members find each other by names that the tool sets";
+const HELP_TLS: &str = "use `[tls]`";
+const HELP_DATA_LOSS: &str = "remove it; acknowledged writes could be lost";
 
 /// Flags that users cannot set, and what to do instead. A `*` at the end matches
 /// any suffix.
-const OWNED: &[(&str, &str)] = &[
-    ("name", FIXED),
-    ("data-dir", FIXED),
-    ("wal-dir", FIXED),
-    ("config-file", FIXED),
+const RESERVED_FLAGS: &[(&str, &str)] = &[
+    ("name", HELP_FIXED),
+    ("data-dir", HELP_FIXED),
+    ("wal-dir", HELP_FIXED),
+    ("config-file", HELP_FIXED),
     (
         "listen-client-http-urls",
         "remove it; the Service and the NetworkPolicy have no port for it, so HTTP clients would be cut off",
@@ -31,25 +31,25 @@ const OWNED: &[(&str, &str)] = &[
     ("listen-peer-urls", "use `ports.peer`"),
     ("listen-metrics-urls", "use `ports.metrics`"),
     ("initial-cluster-token", "use `cluster.token`"),
-    ("initial-cluster", NAMES),
-    ("initial-cluster-state", NAMES),
-    ("initial-advertise-peer-urls", NAMES),
+    ("initial-cluster", HELP_NAMES),
+    ("initial-cluster-state", HELP_NAMES),
+    ("initial-advertise-peer-urls", HELP_NAMES),
     ("advertise-client-urls", "use `service.advertised_address`"),
-    ("discovery*", NAMES),
-    ("proxy*", NAMES),
-    ("cert-file", TLS),
-    ("key-file", TLS),
-    ("trusted-ca-file", TLS),
-    ("auto-tls", TLS),
-    ("client-cert-*", TLS),
-    ("client-key-file", TLS),
-    ("peer-auto-tls", TLS),
-    ("peer-cert-*", TLS),
-    ("peer-client-*", TLS),
-    ("peer-key-file", TLS),
-    ("peer-trusted-ca-file", TLS),
-    ("peer-skip-client-san-verification", TLS),
-    ("experimental-peer-skip-client-san-verification", TLS),
+    ("discovery*", HELP_NAMES),
+    ("proxy*", HELP_NAMES),
+    ("cert-file", HELP_TLS),
+    ("key-file", HELP_TLS),
+    ("trusted-ca-file", HELP_TLS),
+    ("auto-tls", HELP_TLS),
+    ("client-cert-*", HELP_TLS),
+    ("client-key-file", HELP_TLS),
+    ("peer-auto-tls", HELP_TLS),
+    ("peer-cert-*", HELP_TLS),
+    ("peer-client-*", HELP_TLS),
+    ("peer-key-file", HELP_TLS),
+    ("peer-trusted-ca-file", HELP_TLS),
+    ("peer-skip-client-san-verification", HELP_TLS),
+    ("experimental-peer-skip-client-san-verification", HELP_TLS),
     ("self-signed-cert-validity", "use `tls.validity`"),
     ("quota-backend-bytes", "use `etcd.quota`"),
     ("auto-compaction-*", "use `etcd.auto_compaction`"),
@@ -60,13 +60,13 @@ const OWNED: &[(&str, &str)] = &[
     ("log-level", "use `etcd.log_level`"),
     ("experimental-initial-corrupt-check", "use `etcd.initial_corrupt_check`"),
     ("experimental-compact-hash-check-enabled", "remove it; the tool always enables it"),
-    ("force-new-cluster", QUORUM),
-    ("unsafe-no-fsync", QUORUM),
-    ("strict-reconfig-check", QUORUM),
+    ("force-new-cluster", HELP_DATA_LOSS),
+    ("unsafe-no-fsync", HELP_DATA_LOSS),
+    ("strict-reconfig-check", HELP_DATA_LOSS),
 ];
 
 /// Environment variables that the tool sets in the etcd container.
-const OURS: [&str; 7] = [
+const RESERVED_VARIABLES: [&str; 7] = [
     "POD_NAME",
     "POD_NAMESPACE",
     "DATA_FOLDER",
@@ -77,31 +77,30 @@ const OURS: [&str; 7] = [
 ];
 
 /// Returns what to do instead if the flag is reserved, or `None` if users may set it.
-fn owned(f: &Finder, flag: &str) -> Option<&'static str> {
+fn reserved_flag_help(f: &Finder, flag: &str) -> Option<&'static str> {
     // The `*-cert-allowed-*` flags need external certificates, because the tool chooses the names in its own.
     if let Some((side, _)) = flag.split_once("-cert-allowed-") {
-        let is_theirs = f.given(&format!("tls.existing.{side}_secret"));
-        return (!is_theirs).then_some("remove it; it only works with certificates from `[tls.existing]`");
+        let is_external = f.given(&format!("tls.existing.{side}_secret"));
+        return (!is_external).then_some("remove it; it only works with certificates from `[tls.existing]`");
     }
     let matches = |pattern: &str| match pattern.strip_suffix('*') {
-        Some(start) => flag.starts_with(start),
+        Some(prefix) => flag.starts_with(prefix),
         None => flag == pattern,
     };
-    OWNED.iter().find(|row| matches(row.0)).map(|row| row.1)
+    RESERVED_FLAGS.iter().find(|row| matches(row.0)).map(|row| row.1)
 }
 
-/// Checks `etcd.extra_args`.
-pub(super) fn arguments(f: &mut Finder, version: Version, texts: &Texts) {
+pub(super) fn check_extra_args(f: &mut Finder, version: Version, texts: &Texts) {
     for (name, value) in texts {
         let key = join("etcd.extra_args", name);
         if name.starts_with('-') {
             f.key_error("stack::bad_text", &key, format!("`{key}` starts with a dash"))
                 .label("must not start with a dash")
                 .help(format!("write `{} = ...`", name.trim_start_matches('-')));
-        } else if let Some(instead) = owned(f, name) {
-            taken(f, &key, &format!("the flag `--{name}`"), instead);
+        } else if let Some(instead) = reserved_flag_help(f, name) {
+            report_reserved(f, &key, &format!("the flag `--{name}`"), instead);
         } else {
-            known(f, &key, name, name, version);
+            check_flag_exists(f, &key, name, name, version);
         }
         if value.chars().any(char::is_control) {
             f.error(
@@ -115,12 +114,11 @@ pub(super) fn arguments(f: &mut Finder, version: Version, texts: &Texts) {
         }
     }
     if let Some(gates) = texts.get("feature-gates") {
-        feature_gates(f, version, gates, texts);
+        check_feature_gates(f, version, gates, texts);
     }
 }
 
-/// Checks `etcd.extra_env`.
-pub(super) fn variables(f: &mut Finder, version: Version, texts: &Texts, arguments: &Texts) {
+pub(super) fn check_extra_env(f: &mut Finder, version: Version, texts: &Texts, arguments: &Texts) {
     for (name, value) in texts {
         let key = join("etcd.extra_env", name);
         check_execve_limits(f, &key, &format!("{name}={value}"));
@@ -129,15 +127,20 @@ pub(super) fn variables(f: &mut Finder, version: Version, texts: &Texts, argumen
                 .label(reason);
             continue;
         }
-        if OURS.contains(&name.as_str()) {
-            taken(f, &key, &format!("the variable `{name}`"), FIXED);
+        if RESERVED_VARIABLES.contains(&name.as_str()) {
+            report_reserved(f, &key, &format!("the variable `{name}`"), HELP_FIXED);
             continue;
         }
         let Some(flag) = flag_of_variable(name) else { continue };
-        if let Some(instead) = owned(f, &flag) {
-            taken(f, &key, &format!("the variable `{name}`"), instead);
+        if let Some(instead) = reserved_flag_help(f, &flag) {
+            report_reserved(f, &key, &format!("the variable `{name}`"), instead);
         } else if flag == "feature-gates" {
-            taken(f, &key, &format!("the variable `{name}`"), "use `etcd.extra_args.feature-gates`");
+            report_reserved(
+                f,
+                &key,
+                &format!("the variable `{name}`"),
+                "use `etcd.extra_args.feature-gates`",
+            );
         } else if arguments.contains_key(&flag) && flag_known(version, &flag) == Known::Yes {
             f.key_error(
                 "stack::duplicate",
@@ -147,41 +150,43 @@ pub(super) fn variables(f: &mut Finder, version: Version, texts: &Texts, argumen
             .label("ignored, because the flag takes precedence")
             .help("remove it");
         } else {
-            known(f, &key, name, &flag, version);
+            check_flag_exists(f, &key, name, &flag, version);
         }
     }
 }
 
 /// Reports an argument or environment variable that cannot be passed to `execve(2)` on Linux.
-fn check_execve_limits(f: &mut Finder, key: &str, whole: &str) {
-    const MOST: usize = (128 << 10) - 1;
-    if whole.len() > MOST {
-        let message = format!("`{key}` has {} bytes with its name, but the limit is {MOST}", whole.len());
+fn check_execve_limits(f: &mut Finder, key: &str, assignment: &str) {
+    const MAX_BYTES: usize = (128 << 10) - 1;
+    if assignment.len() > MAX_BYTES {
+        let message =
+            format!("`{key}` has {} bytes with its name, but the limit is {MAX_BYTES}", assignment.len());
         f.unworkable("stack::too_large", key, message)
             .label("Linux would not start etcd")
             .help("put it into a ConfigMap or Secret, and mount that with `pod.extra_volumes`");
-    } else if whole.contains('\0') {
+    } else if assignment.contains('\0') {
         f.unworkable("stack::bad_text", key, format!("`{key}` contains a NUL character"))
             .label("Linux would not start etcd")
             .help("remove it");
     }
 }
 
-fn taken(f: &mut Finder, key: &str, what: &str, instead: &str) {
+fn report_reserved(f: &mut Finder, key: &str, what: &str, instead: &str) {
     f.key_error("stack::reserved", key, format!("{what} cannot be set here")).label("reserved").help(instead);
 }
 
 /// Reports a flag that this etcd version lacks, under the flag or variable name that the user wrote.
-fn known(f: &mut Finder, key: &str, typed: &str, flag: &str, version: Version) {
-    let like_typed = |flag: &str| match typed.strip_prefix("ETCD_") {
+fn check_flag_exists(f: &mut Finder, key: &str, written_name: &str, flag: &str, version: Version) {
+    let in_written_style = |flag: &str| match written_name.strip_prefix("ETCD_") {
         Some(_) => format!("ETCD_{}", flag.to_uppercase().replace('-', "_")),
         None => flag.to_owned(),
     };
     let (label, help) = match flag_known(version, flag) {
         Known::Yes => return,
-        Known::Renamed(other) => {
-            ("has another name in this version".to_owned(), Some(format!("write `{}`", like_typed(&other))))
-        }
+        Known::Renamed(other) => (
+            "has another name in this version".to_owned(),
+            Some(format!("write `{}`", in_written_style(&other))),
+        ),
         Known::Gate(gate) => (
             "a feature gate in this version".to_owned(),
             Some(format!("write `extra_args.feature-gates = \"{gate}=true\"`")),
@@ -191,19 +196,19 @@ fn known(f: &mut Finder, key: &str, typed: &str, flag: &str, version: Version) {
             (format!("only in {}", minors.join(" and ")), Some("remove it".to_owned()))
         }
         Known::No => match nearest(flag, &flags(version)) {
-            Some(near) => (format!("did you mean `{}`?", like_typed(near)), None),
+            Some(near) => (format!("did you mean `{}`?", in_written_style(near)), None),
             None => ("no supported version has this flag".to_owned(), None),
         },
     };
     let finding = f
-        .key_error("stack::unknown_flag", key, format!("etcd {version} has no option `{typed}`"))
+        .key_error("stack::unknown_flag", key, format!("etcd {version} has no option `{written_name}`"))
         .label(label);
     finding.help = help;
 }
 
 /// Checks a list such as `Name=true,Other=false`. etcd exits on an unknown gate. etcd 3.6 also exits if a
 /// deprecated flag sets the same gate.
-fn feature_gates(f: &mut Finder, version: Version, text: &str, arguments: &BTreeMap<String, String>) {
+fn check_feature_gates(f: &mut Finder, version: Version, text: &str, arguments: &BTreeMap<String, String>) {
     let key = "etcd.extra_args.feature-gates";
     if !f.right(&[key]) {
         return;

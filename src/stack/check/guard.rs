@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use super::{annotations, optional, pod::seconds};
+use super::{check_annotations, check_optional, pod::parse_seconds};
 use crate::{
     stack::{Guard, GuardMode, Stack, StorageKind, file::GuardSection, finding::Finder, syntax},
     value::{canonical::sha256, repair::Repair},
 };
 
 /// Returns the smallest of `guard.sizes`, which a new cluster starts with, or `None` if no sizes are listed.
-pub(super) fn first_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
+pub(super) fn initial_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
     let (key, sizes) = ("guard.sizes", section?.sizes.as_ref()?);
     if sizes.is_empty() && f.right(&[key]) {
         f.error("stack::out_of_range", key, format!("`{key}` is empty"))
@@ -25,7 +25,12 @@ pub(super) fn first_size(f: &mut Finder, section: Option<&GuardSection>) -> Opti
 }
 
 /// Validates the guard and adds it to the stack. The stack must otherwise be complete, because this hashes it.
-pub(super) fn add(f: &mut Finder, stack: &mut Stack, section: GuardSection, bucket_secret: Option<String>) {
+pub(super) fn add_to_stack(
+    f: &mut Finder,
+    stack: &mut Stack,
+    section: GuardSection,
+    bucket_secret: Option<String>,
+) {
     let GuardSection {
         image,
         repairs,
@@ -37,17 +42,17 @@ pub(super) fn add(f: &mut Finder, stack: &mut Stack, section: GuardSection, buck
         service_account_annotations,
     } = section;
     let service_account_annotations = service_account_annotations.unwrap_or_default();
-    annotations(f, "guard.service_account_annotations", &service_account_annotations);
-    optional(f, "guard.image", &image, "a valid image name", syntax::image);
-    let (named, sizes) = (repairs.unwrap_or_default(), BTreeSet::from_iter(sizes.unwrap_or_default()));
-    let by_sizes = [Repair::Sizes, Repair::Replicas].into_iter().filter(|_| !sizes.is_empty());
+    check_annotations(f, "guard.service_account_annotations", &service_account_annotations);
+    check_optional(f, "guard.image", &image, "a valid image name", syntax::image);
+    let (listed, sizes) = (repairs.unwrap_or_default(), BTreeSet::from_iter(sizes.unwrap_or_default()));
+    let implied_by_sizes = [Repair::Sizes, Repair::Replicas].into_iter().filter(|_| !sizes.is_empty());
     let largest = sizes.last().copied().unwrap_or(stack.members);
     let mut guard = Guard {
         image: image.unwrap_or_default(),
         mode: mode.unwrap_or(GuardMode::Repair),
-        repairs: named.iter().copied().chain(by_sizes).collect(),
+        repairs: listed.iter().copied().chain(implied_by_sizes).collect(),
         max_replacements: max_replacements.unwrap_or(2 * u32::from(largest)),
-        wait: seconds(f, "guard.wait", wait.as_deref(), 300),
+        wait: parse_seconds(f, "guard.wait", wait.as_deref(), 300),
         skip_snapshot: skip_snapshot.unwrap_or(false),
         bucket_secret,
         service_account_annotations,
@@ -55,32 +60,34 @@ pub(super) fn add(f: &mut Finder, stack: &mut Stack, section: GuardSection, buck
         stack_sha256: String::new(),
     };
     if f.right(&["guard.repairs", "guard.sizes", "storage.kind", "cluster.members"]) {
-        for (index, repair) in named.iter().enumerate() {
-            can_happen(f, stack, &format!("guard.repairs[{index}]"), *repair);
+        for (index, repair) in listed.iter().enumerate() {
+            check_repair_applies(f, stack, &format!("guard.repairs[{index}]"), *repair);
         }
-        snapshots(f, stack, &guard, &named);
-        without_effect(f, stack, &guard);
+        check_snapshot_access(f, stack, &guard, &listed);
+        check_settings_match_repairs(f, stack, &guard);
     }
     stack.guard = Some(guard.clone());
     guard.stack_sha256 = sha256(&serde_json::json!(stack));
     stack.guard = Some(guard);
 }
 
-fn in_pods(stack: &Stack) -> bool {
+fn has_data_in_pods(stack: &Stack) -> bool {
     stack.storage.kind != StorageKind::Volume
 }
 
 /// Reports a repair that can never apply to this stack. This is an error because the user would rely on the
 /// repair.
-fn can_happen(f: &mut Finder, stack: &Stack, key: &str, repair: Repair) {
+fn check_repair_applies(f: &mut Finder, stack: &Stack, key: &str, repair: Repair) {
     let existing = &stack.tls.existing;
     let needs_three = repair.replaces() || repair.defragments() || repair == Repair::LostPod;
     let (why, help) = match repair {
-        Repair::LostPod if !in_pods(stack) => (
+        Repair::LostPod if !has_data_in_pods(stack) => (
             "members have volumes, and keep their data when they lose their pods",
             "use \"lost-volume\" instead",
         ),
-        _ if repair.replaces() && in_pods(stack) => ("members have no volumes", "use \"lost-pod\" instead"),
+        _ if repair.replaces() && has_data_in_pods(stack) => {
+            ("members have no volumes", "use \"lost-pod\" instead")
+        }
         _ if needs_three && stack.members < 3 => {
             ("it needs three or more members", "raise `cluster.members`, or remove it")
         }
@@ -94,12 +101,14 @@ fn can_happen(f: &mut Finder, stack: &Stack, key: &str, repair: Repair) {
 }
 
 /// Checks that the guard can save a snapshot before the repairs that need one.
-fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
-    let Some(repair) = guard.allowed().find(|repair| repair.needs_snapshot(in_pods(stack))) else { return };
+fn check_snapshot_access(f: &mut Finder, stack: &Stack, guard: &Guard, listed: &[Repair]) {
+    let Some(repair) = guard.allowed().find(|repair| repair.needs_snapshot(has_data_in_pods(stack))) else {
+        return;
+    };
     if guard.skip_snapshot || !f.right(&["backup", "guard.skip_snapshot", "guard.mode"]) {
         return;
     }
-    let index = named.iter().position(|one| *one == repair);
+    let index = listed.iter().position(|candidate| *candidate == repair);
     let key = index.map_or("guard.sizes".to_owned(), |index| format!("guard.repairs[{index}]"));
     let Some(backup) = &stack.backup else {
         f.contradiction(&key, format!("`{repair}` needs `backup.bucket`"))
@@ -126,8 +135,10 @@ fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
     );
 }
 
-fn without_effect(f: &mut Finder, stack: &Stack, guard: &Guard) {
-    let any = |is: fn(Repair, bool) -> bool| guard.repairs.iter().any(|repair| is(*repair, in_pods(stack)));
+fn check_settings_match_repairs(f: &mut Finder, stack: &Stack, guard: &Guard) {
+    let any = |predicate: fn(Repair, bool) -> bool| {
+        guard.repairs.iter().any(|repair| predicate(*repair, has_data_in_pods(stack)))
+    };
     let keys = [
         ("guard.max_replacements", any(Repair::deletes_claims), "no repair deletes PVCs"),
         ("guard.skip_snapshot", any(Repair::needs_snapshot), "no repair saves a snapshot"),
@@ -137,7 +148,7 @@ fn without_effect(f: &mut Finder, stack: &Stack, guard: &Guard) {
             f.misplaced(key, format!("`{key}` has no effect")).label(why).help("remove it");
         }
     }
-    if in_pods(stack) && stack.members >= 3 && !guard.repairs.contains(&Repair::LostPod) {
+    if has_data_in_pods(stack) && stack.members >= 3 && !guard.repairs.contains(&Repair::LostPod) {
         f.warning(
             "stack::unguarded",
             "storage.kind",

@@ -1,6 +1,6 @@
 //! Validates `[image]` and `cluster.version`, which together determine the members' image and etcd version.
 
-use super::{each, optional, text};
+use super::{check_each, check_optional, check_syntax};
 use crate::{
     stack::{DEFAULT_REPOSITORY, Image, file::ImageSection, finding::Finder, syntax},
     value::version::Version,
@@ -11,9 +11,9 @@ use crate::{
 /// A tag that starts with a version also pins the version, because the flags must match the etcd binary.
 pub(super) fn image(version: Option<&str>, section: ImageSection, f: &mut Finder) -> (Version, bool, Image) {
     let ImageSection { repository, tag, digest, pull_policy, pull_secrets } = section;
-    let named = version.and_then(|text| named_version(f, text));
+    let declared = version.and_then(|text| parse_version(f, text));
     let tagged = tag.as_deref().and_then(Version::of_tag);
-    let version = named.or(tagged).unwrap_or(Version::DEFAULT);
+    let version = declared.or(tagged).unwrap_or(Version::DEFAULT);
     let image = Image {
         repository: repository.unwrap_or_else(|| DEFAULT_REPOSITORY.to_owned()),
         tag: tag.unwrap_or_else(|| format!("v{version}")),
@@ -21,16 +21,16 @@ pub(super) fn image(version: Option<&str>, section: ImageSection, f: &mut Finder
         pull_policy: pull_policy.unwrap_or_else(|| "IfNotPresent".to_owned()),
         pull_secrets: pull_secrets.unwrap_or_default(),
     };
-    forms(f, &image);
-    of_bitnami(f, &image);
-    agreement(f, named, tagged, &image);
-    (version, named.or(tagged).is_some(), image)
+    check_image_syntax(f, &image);
+    warn_about_bitnami_image(f, &image);
+    check_tag_matches_version(f, declared, tagged, &image);
+    (version, declared.or(tagged).is_some(), image)
 }
 
-fn named_version(f: &mut Finder, text: &str) -> Option<Version> {
+fn parse_version(f: &mut Finder, text: &str) -> Option<Version> {
     let key = "cluster.version";
     match text.parse::<Version>() {
-        Ok(version) => supported(f, key, version).then_some(version),
+        Ok(version) => check_supported(f, key, version).then_some(version),
         Err(reason) => {
             let label = Version::newest(text)
                 .map_or(reason.to_string(), |_| "the patch release is missing".to_owned());
@@ -43,7 +43,7 @@ fn named_version(f: &mut Finder, text: &str) -> Option<Version> {
     }
 }
 
-fn supported(f: &mut Finder, key: &str, version: Version) -> bool {
+fn check_supported(f: &mut Finder, key: &str, version: Version) -> bool {
     let is_supported = version.supported() || version.is_on_the_way() && f.given("inherited");
     if !is_supported {
         let known = Version::MINORS.map(|minor| format!("3.{minor}")).join(", ");
@@ -67,16 +67,16 @@ fn supported(f: &mut Finder, key: &str, version: Version) -> bool {
     is_supported
 }
 
-fn forms(f: &mut Finder, image: &Image) {
-    text(f, "image.repository", &image.repository, "a valid image name", syntax::image_repository);
-    text(f, "image.tag", &image.tag, "a valid image tag", syntax::image_tag);
-    optional(f, "image.digest", &image.digest, "a valid digest", syntax::image_digest);
-    each(f, "image.pull_secrets", &image.pull_secrets, "a valid Secret name", syntax::dns_subdomain);
+fn check_image_syntax(f: &mut Finder, image: &Image) {
+    check_syntax(f, "image.repository", &image.repository, "a valid image name", syntax::image_repository);
+    check_syntax(f, "image.tag", &image.tag, "a valid image tag", syntax::image_tag);
+    check_optional(f, "image.digest", &image.digest, "a valid digest", syntax::image_digest);
+    check_each(f, "image.pull_secrets", &image.pull_secrets, "a valid Secret name", syntax::dns_subdomain);
 }
 
 /// Warns about a Bitnami image. Bitnami's chart also has `image.repository` and `image.tag`, so users may copy
 /// their values from there.
-fn of_bitnami(f: &mut Finder, image: &Image) {
+fn warn_about_bitnami_image(f: &mut Finder, image: &Image) {
     let key = match () {
         () if image.repository.split('/').any(|part| part.starts_with("bitnami")) => "image.repository",
         () if image.tag.contains("-debian-") => "image.tag",
@@ -91,23 +91,28 @@ fn of_bitnami(f: &mut Finder, image: &Image) {
     .help("remove `image.repository` and `image.tag`, and set `cluster.version`");
 }
 
-fn agreement(f: &mut Finder, named: Option<Version>, tagged: Option<Version>, image: &Image) {
+fn check_tag_matches_version(
+    f: &mut Finder,
+    declared: Option<Version>,
+    tagged: Option<Version>,
+    image: &Image,
+) {
     let (version_key, tag_key) = ("cluster.version", "image.tag");
     if !f.right(&[version_key, tag_key]) {
         return;
     }
     let tag = &image.tag;
-    match (named, tagged) {
-        (Some(named), Some(tagged)) if named != tagged => {
+    match (declared, tagged) {
+        (Some(declared), Some(tagged)) if declared != tagged => {
             f.contradiction(
                 tag_key,
-                format!("`{tag_key}` is for etcd {tagged}, but `{version_key}` is {named}"),
+                format!("`{tag_key}` is for etcd {tagged}, but `{version_key}` is {declared}"),
             )
-            .label(format!("not {named}"))
+            .label(format!("not {declared}"))
             .help(format!("remove `{tag_key}`: it follows `{version_key}` by default"));
         }
         (None, Some(tagged)) => {
-            supported(f, tag_key, tagged);
+            check_supported(f, tag_key, tagged);
         }
         (_, None) if f.given(tag_key) && image.digest.is_none() => {
             f.warning(
@@ -120,8 +125,8 @@ fn agreement(f: &mut Finder, named: Option<Version>, tagged: Option<Version>, im
         }
         _ => {}
     }
-    let told = named.or(tagged).is_some();
-    if !told && (f.given("image.digest") || f.given(tag_key)) {
+    let is_version_known = declared.or(tagged).is_some();
+    if !is_version_known && (f.given("image.digest") || f.given(tag_key)) {
         let key = if f.given("image.digest") { "image.digest" } else { tag_key };
         f.warning("stack::unknown_version", key, format!("`{key}` does not say which etcd version it is"))
             .label(format!("the flags of {} will be used", Version::DEFAULT))

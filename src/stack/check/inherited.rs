@@ -5,7 +5,7 @@ use crate::{
     value::options::holds,
 };
 
-use super::{optional, text};
+use super::{check_optional, check_syntax};
 
 pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) -> Inherited {
     let InheritedSection { peer_service, client_service, claim, data_dir, wal_dir, labels, root_password } =
@@ -15,24 +15,24 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
         ("inherited.client_service", &client_service),
         ("inherited.claim", &claim),
     ] {
-        optional(f, key, name, "a valid name", |it| syntax::dns_label(it, 63));
+        check_optional(f, key, name, "a valid name", |value| syntax::dns_label(value, 63));
     }
-    optional(f, "inherited.data_dir", &data_dir, "a folder on the volume", below_the_volume);
+    check_optional(f, "inherited.data_dir", &data_dir, "a folder on the volume", require_path_in_volume);
     if let Some(folder) = &wal_dir {
-        let is_apart = |it: &str| {
-            let has_data = holds(it, data_dir.as_deref().unwrap_or("data"));
+        let require_separate_from_data = |value: &str| {
+            let has_data = holds(value, data_dir.as_deref().unwrap_or("data"));
             syntax::require(!has_data, "must not contain the data: etcd empties it when a member joins")?;
-            below_the_volume(it)
+            require_path_in_volume(value)
         };
-        text(f, "inherited.wal_dir", folder, "a folder on the volume", is_apart);
+        check_syntax(f, "inherited.wal_dir", folder, "a folder on the volume", require_separate_from_data);
     }
     let what = "a reference to a key in a Secret";
-    optional(f, "inherited.root_password", &root_password, what, place_in_secret);
+    check_optional(f, "inherited.root_password", &root_password, what, require_secret_key_ref);
     let labels = labels.unwrap_or_default();
     for (name, value) in &labels {
         let key = join("inherited.labels", name);
-        text(f, &key, name, "a label", syntax::label_key);
-        text(f, &key, value, "a valid label value", syntax::label_value);
+        check_syntax(f, &key, name, "a label", syntax::label_key);
+        check_syntax(f, &key, value, "a valid label value", syntax::label_value);
     }
     if labels.is_empty() && f.given("inherited.labels") {
         f.error("stack::bad_text", "inherited.labels", "`inherited.labels` is empty")
@@ -45,13 +45,13 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
             .label("already used")
             .help(format!("set `inherited.client_service`, for example to \"{stack}-client\""));
     }
-    let usual = Inherited::default();
-    let claim = claim.unwrap_or(usual.claim);
+    let defaults = Inherited::default();
+    let claim = claim.unwrap_or(defaults.claim);
     Inherited { peer_service, client_service, claim, data_dir, wal_dir, labels, root_password }
 }
 
 /// Reports CronJobs that would need the root password. They can only authenticate with the admin certificate.
-pub(super) fn jobs_without_password(f: &mut Finder, inherited: &Inherited, clients: ClientTls) {
+pub(super) fn check_jobs_can_log_in(f: &mut Finder, inherited: &Inherited, clients: ClientTls) {
     let needs_password = inherited.root_password.is_some() && clients != ClientTls::Mutual;
     for key in ["backup.schedule", "maintenance.defragment"] {
         if needs_password && f.given(key) {
@@ -63,20 +63,20 @@ pub(super) fn jobs_without_password(f: &mut Finder, inherited: &Inherited, clien
 }
 
 /// Accepts `SECRET/KEY`, such as `cache-etcd/etcd-root-password`.
-fn place_in_secret(place: &str) -> Result<(), String> {
-    match place.split_once('/') {
+fn require_secret_key_ref(reference: &str) -> Result<(), String> {
+    match reference.split_once('/') {
         Some((secret, key)) if !key.is_empty() && !key.contains('/') => syntax::dns_subdomain(secret),
         _ => Err("write it as `SECRET/KEY`".to_owned()),
     }
 }
 
 /// Accepts a path inside the volume, such as `default.etcd`, `a/b`, or `.` for its root.
-fn below_the_volume(folder: &str) -> Result<(), String> {
-    let is_fine = |part: &str| {
+fn require_path_in_volume(folder: &str) -> Result<(), String> {
+    let is_valid_segment = |part: &str| {
         !part.is_empty()
             && part != ".."
             && part.chars().all(|c| c.is_ascii_alphanumeric() || ['.', '_', '-'].contains(&c))
     };
-    let stays_inside = folder.split('/').all(is_fine);
+    let stays_inside = folder.split('/').all(is_valid_segment);
     syntax::require(stays_inside, "must be relative to the volume, such as \"default.etcd\"")
 }

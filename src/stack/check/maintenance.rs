@@ -2,7 +2,7 @@
 
 use crate::stack::{Maintenance, file::MaintenanceSection, finding::Finder};
 
-use super::{pod::seconds, schedule};
+use super::{check_schedule, pod::parse_seconds};
 
 pub(super) fn maintenance(f: &mut Finder, section: MaintenanceSection) -> Option<Maintenance> {
     let MaintenanceSection { defragment, timeout } = section;
@@ -14,6 +14,6 @@ pub(super) fn maintenance(f: &mut Finder, section: MaintenanceSection) -> Option
     }
     let defragment = defragment?;
     let key = "maintenance.defragment";
-    schedule(f, key, &defragment);
-    Some(Maintenance { defragment, timeout: seconds(f, timeout_key, timeout.as_deref(), 600) })
+    check_schedule(f, key, &defragment);
+    Some(Maintenance { defragment, timeout: parse_seconds(f, timeout_key, timeout.as_deref(), 600) })
 }

@@ -6,13 +6,19 @@ pub(super) fn monitoring(section: MonitoringSection, f: &mut Finder) -> Monitori
     let MonitoringSection { pod_monitor, rules, labels, separate_job_labels, alert_labels, runbook_url } =
         section;
     let (labels, alert_labels) = (labels.unwrap_or_default(), alert_labels.unwrap_or_default());
-    super::labels(f, "monitoring.labels", &labels, syntax::label_value);
+    super::check_labels(f, "monitoring.labels", &labels, syntax::label_value);
     for name in alert_labels.keys() {
-        super::text(f, &join("monitoring.alert_labels", name), name, "a label of Prometheus", |name| {
-            let is_plain = name.starts_with(|c: char| c.is_ascii_alphabetic())
-                && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-            syntax::require(is_plain, "its name must be a letter, and then letters, digits or `_`")
-        });
+        super::check_syntax(
+            f,
+            &join("monitoring.alert_labels", name),
+            name,
+            "a label of Prometheus",
+            |name| {
+                let is_plain = name.starts_with(|c: char| c.is_ascii_alphabetic())
+                    && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+                syntax::require(is_plain, "its name must be a letter, and then letters, digits or `_`")
+            },
+        );
     }
     if rules == Some(true) && pod_monitor.is_none() {
         f.warning(

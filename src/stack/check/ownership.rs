@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::each;
+use super::check_each;
 use crate::{
     stack::{
         Ownership,
@@ -16,32 +16,41 @@ use crate::{
 pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership {
     let OwnershipSection { take, tolerate, finalizers } = section;
     let finalizers = finalizers.unwrap_or_default();
-    each(f, "ownership.finalizers", &finalizers, "a valid finalizer", syntax::label_key);
-    let take = fields("ownership.take", take.unwrap_or_default(), f);
-    let tolerate = fields("ownership.tolerate", tolerate.unwrap_or_default(), f);
-    for (index, one) in &tolerate {
+    check_each(f, "ownership.finalizers", &finalizers, "a valid finalizer", syntax::label_key);
+    let take = parse_fields("ownership.take", take.unwrap_or_default(), f);
+    let tolerate = parse_fields("ownership.tolerate", tolerate.unwrap_or_default(), f);
+    for (index, owned) in &tolerate {
         let key = format!("ownership.tolerate[{index}].field");
-        if take.iter().any(|(_, other)| other == one) {
-            f.contradiction(&key, format!("`{}` cannot be both taken and tolerated", one.field))
+        if take.iter().any(|(_, other)| other == owned) {
+            f.contradiction(&key, format!("`{}` cannot be both taken and tolerated", owned.field))
                 .label("also under `ownership.take`");
         }
-        if let Some(why) = one.needed() {
-            f.error("stack::reserved", &key, format!("`{}` cannot be left to {}", one.field, one.manager))
-                .label(why)
-                .help("set the value that you want in the stack file, or take the field back");
+        if let Some(why) = owned.needed() {
+            f.error(
+                "stack::reserved",
+                &key,
+                format!("`{}` cannot be left to {}", owned.field, owned.manager),
+            )
+            .label(why)
+            .help("set the value that you want in the stack file, or take the field back");
         }
     }
-    let only = |all: Vec<(usize, Owned)>| all.into_iter().map(|(_, one)| one).collect::<BTreeSet<_>>();
-    Ownership { take: only(take), tolerate: only(tolerate), finalizers: finalizers.into_iter().collect() }
+    let without_indexes =
+        |entries: Vec<(usize, Owned)>| entries.into_iter().map(|(_, owned)| owned).collect::<BTreeSet<_>>();
+    Ownership {
+        take: without_indexes(take),
+        tolerate: without_indexes(tolerate),
+        finalizers: finalizers.into_iter().collect(),
+    }
 }
 
 /// Returns the valid fields, each with its index in the list.
-fn fields(table: &str, all: Vec<FieldSection>, f: &mut Finder) -> Vec<(usize, Owned)> {
+fn parse_fields(table: &str, entries: Vec<FieldSection>, f: &mut Finder) -> Vec<(usize, Owned)> {
     let mut found = Vec::new();
-    for (index, FieldSection { object, field, manager }) in all.into_iter().enumerate() {
+    for (index, FieldSection { object, field, manager }) in entries.into_iter().enumerate() {
         let (Some(object), Some(field), Some(manager)) = (object, field, manager) else { continue };
         match Owned::of(&object, &field, &manager) {
-            Ok(one) => found.push((index, one)),
+            Ok(owned) => found.push((index, owned)),
             Err(reason) => {
                 f.error(
                     "stack::bad_text",

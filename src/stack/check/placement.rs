@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Texts, text};
+use super::{Texts, check_syntax};
 use crate::{
     stack::{
         Placement, Spread,
@@ -20,46 +20,61 @@ pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) 
     let spreads = section.topology_spread.unwrap_or_default();
     let zones = section.zones.unwrap_or(Spread::Preferred);
     let node_selector = section.node_selector.unwrap_or_default();
-    selector(f, "placement.node_selector", &node_selector);
+    check_node_selector(f, "placement.node_selector", &node_selector);
     if let Some(class) = &section.priority_class {
-        text(f, "placement.priority_class", class, "a valid PriorityClass name", syntax::dns_subdomain);
+        check_syntax(
+            f,
+            "placement.priority_class",
+            class,
+            "a valid PriorityClass name",
+            syntax::dns_subdomain,
+        );
     }
     for (index, toleration) in tolerations.iter().enumerate() {
-        self::toleration(f, &format!("placement.tolerations[{index}]"), toleration);
+        check_toleration(f, &format!("placement.tolerations[{index}]"), toleration);
     }
     for (index, spread) in spreads.iter().enumerate() {
-        topology(f, &format!("placement.topology_spread[{index}]"), spread, &spreads[..index], zones);
+        check_duplicate_spread(
+            f,
+            &format!("placement.topology_spread[{index}]"),
+            spread,
+            &spreads[..index],
+            zones,
+        );
     }
-    let by_affinity = section.affinity.is_some();
-    if by_affinity && section.nodes.is_some_and(|nodes| nodes != Spread::Off) {
+    let has_affinity = section.affinity.is_some();
+    if has_affinity && section.nodes.is_some_and(|nodes| nodes != Spread::Off) {
         f.contradiction("placement.nodes", "`placement.affinity` replaces `placement.nodes`")
             .label("has no effect")
             .help("remove `nodes`, and add its rule to `affinity` if you need it");
     }
     Placement {
-        nodes: section.nodes.unwrap_or(if by_affinity { Spread::Off } else { Spread::Required }),
+        nodes: section.nodes.unwrap_or(if has_affinity { Spread::Off } else { Spread::Required }),
         zones,
         autoscaler: section.autoscaler.unwrap_or(false),
         node_selector,
         tolerations: tolerations.iter().map(canonical).collect(),
         affinity: section.affinity.as_ref().map(canonical),
         priority_class: section.priority_class,
-        topology_spread: spreads.into_iter().map(|spread| canonical(&counted(stack, spread))).collect(),
+        topology_spread: spreads
+            .into_iter()
+            .map(|spread| canonical(&with_default_selector(stack, spread)))
+            .collect(),
     }
 }
 
-fn selector(f: &mut Finder, table: &str, texts: &Texts) {
+fn check_node_selector(f: &mut Finder, table: &str, texts: &Texts) {
     for (name, value) in texts {
         let key = join(table, name);
         if let Err(reason) = syntax::label_key(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid label key")).label(reason);
         }
-        text(f, &key, value, "a valid label value", syntax::label_value);
+        check_syntax(f, &key, value, "a valid label value", syntax::label_value);
     }
 }
 
 /// Repeats the API server's validation of a toleration, so that errors point to a line in the file.
-fn toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
+fn check_toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
     let Toleration { key, operator, value, effect, toleration_seconds } = toleration;
     let exists = operator.as_deref() == Some("Exists");
     if key.as_deref().unwrap_or_default().is_empty() && !exists {
@@ -85,11 +100,17 @@ fn toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
 
 /// Reports spread constraints with the same `topologyKey` and `whenUnsatisfiable`, which the API server
 /// rejects.
-fn topology(f: &mut Finder, path: &str, spread: &TopologySpread, earlier: &[TopologySpread], zones: Spread) {
-    let same = |other: &TopologySpread| {
+fn check_duplicate_spread(
+    f: &mut Finder,
+    path: &str,
+    spread: &TopologySpread,
+    earlier: &[TopologySpread],
+    zones: Spread,
+) {
+    let is_duplicate = |other: &TopologySpread| {
         other.topology_key == spread.topology_key && other.when_unsatisfiable == spread.when_unsatisfiable
     };
-    if earlier.iter().any(same) {
+    if earlier.iter().any(is_duplicate) {
         f.error(
             "stack::duplicate",
             path,
@@ -97,10 +118,10 @@ fn topology(f: &mut Finder, path: &str, spread: &TopologySpread, earlier: &[Topo
         )
         .label("duplicate");
     }
-    let Some(ours) = zones.when_unsatisfiable() else { return };
-    let clash =
-        spread.topology_key.as_deref() == Some(ZONE) && spread.when_unsatisfiable.as_deref() == Some(ours);
-    if clash && f.right(&["placement.zones"]) {
+    let Some(zone_policy) = zones.when_unsatisfiable() else { return };
+    let repeats_zone_rule = spread.topology_key.as_deref() == Some(ZONE)
+        && spread.when_unsatisfiable.as_deref() == Some(zone_policy);
+    if repeats_zone_rule && f.right(&["placement.zones"]) {
         f.contradiction(path, format!("`{path}` repeats the rule that `placement.zones` creates"))
             .label("two rules for zones")
             .help("set `zones = \"off\"` under `[placement]`");
@@ -108,7 +129,7 @@ fn topology(f: &mut Finder, path: &str, spread: &TopologySpread, earlier: &[Topo
 }
 
 /// Defaults a spread constraint's selector to the stack's label. Without a selector, it would count no pods.
-fn counted(stack: &str, spread: TopologySpread) -> TopologySpread {
+fn with_default_selector(stack: &str, spread: TopologySpread) -> TopologySpread {
     let members = || LabelSelector {
         match_labels: Some(BTreeMap::from([(STACK_LABEL.to_owned(), stack.to_owned())])),
         match_expressions: None,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{annotations, bytes, duration, labels, text};
+use super::{check_annotations, check_labels, check_syntax, parse_bytes, parse_duration};
 use crate::{
     stack::{
         Pod,
@@ -15,32 +15,33 @@ use crate::{
 };
 
 /// The volume names that the tool uses in member pods, besides that of the data volume.
-const OUR_VOLUMES: [&str; 4] = ["tls-server", "tls-peer", "existing-server", "existing-peer"];
+const RESERVED_VOLUMES: [&str; 4] = ["tls-server", "tls-peer", "existing-server", "existing-peer"];
 
 /// The directories where the tool mounts the data and the certificates.
-const OUR_PATHS: [&str; 2] = [DATA_MOUNT, "/etc/etcd"];
+const RESERVED_PATHS: [&str; 2] = [DATA_MOUNT, "/etc/etcd"];
 
 /// The user and group that distroless images, such as etcd's, call `nonroot`.
 const NONROOT: i64 = 65532;
 
-pub(super) fn pod(section: PodSection, data: &str, f: &mut Finder) -> Pod {
-    let (given, notes) = (section.labels.unwrap_or_default(), section.annotations.unwrap_or_default());
-    labels(f, "pod.labels", &given, syntax::label_value);
-    annotations(f, "pod.annotations", &notes);
+pub(super) fn pod(section: PodSection, data_volume: &str, f: &mut Finder) -> Pod {
+    let (pod_labels, pod_annotations) =
+        (section.labels.unwrap_or_default(), section.annotations.unwrap_or_default());
+    check_labels(f, "pod.labels", &pod_labels, syntax::label_value);
+    check_annotations(f, "pod.annotations", &pod_annotations);
     if let Some(account) = &section.service_account {
-        text(f, "pod.service_account", account, "a valid ServiceAccount name", syntax::dns_subdomain);
+        check_syntax(f, "pod.service_account", account, "a valid ServiceAccount name", syntax::dns_subdomain);
     }
     let extra_volumes = section.extra_volumes.unwrap_or_default();
     let mounts = section.extra_volume_mounts.unwrap_or_default();
-    volumes(f, &extra_volumes, &mounts, data);
-    self::mounts(f, &extra_volumes, &mounts);
+    check_volumes(f, &extra_volumes, &mounts, data_volume);
+    check_mounts(f, &extra_volumes, &mounts);
     let platform_ids = section.platform_ids.unwrap_or(false);
     if platform_ids {
-        no_own_ids(f);
+        report_explicit_ids(f);
     }
     Pod {
-        labels: given,
-        annotations: notes,
+        labels: pod_labels,
+        annotations: pod_annotations,
         sidecars_in_jobs: section.sidecars_in_jobs.unwrap_or(false),
         service_account: section.service_account,
         run_as_user: section.run_as_user.unwrap_or(NONROOT),
@@ -49,13 +50,18 @@ pub(super) fn pod(section: PodSection, data: &str, f: &mut Finder) -> Pod {
         // does when the user later switches back to non-root.
         fs_group: section.fs_group.unwrap_or(if section.run_as_user == Some(0) { 0 } else { NONROOT }),
         platform_ids,
-        termination_grace: seconds(f, "pod.termination_grace", section.termination_grace.as_deref(), 60),
+        termination_grace: parse_seconds(
+            f,
+            "pod.termination_grace",
+            section.termination_grace.as_deref(),
+            60,
+        ),
         extra_volumes: extra_volumes.iter().map(canonical).collect(),
         extra_volume_mounts: mounts.iter().map(canonical).collect(),
     }
 }
 
-fn no_own_ids(f: &mut Finder) {
+fn report_explicit_ids(f: &mut Finder) {
     for key in ["pod.run_as_user", "pod.fs_group"] {
         if f.given(key) {
             f.misplaced(key, format!("`{key}` cannot be used with `pod.platform_ids`"))
@@ -66,8 +72,8 @@ fn no_own_ids(f: &mut Finder) {
 }
 
 /// Parses a duration into whole seconds, the unit that Kubernetes uses. Reports values outside 1 to 3600.
-pub(super) fn seconds(f: &mut Finder, key: &str, value: Option<&str>, default: u64) -> u32 {
-    let milliseconds = duration(f, key, value).unwrap_or(default * 1000);
+pub(super) fn parse_seconds(f: &mut Finder, key: &str, value: Option<&str>, default: u64) -> u32 {
+    let milliseconds = parse_duration(f, key, value).unwrap_or(default * 1000);
     if !milliseconds.is_multiple_of(1000) || !(1000..=3_600_000).contains(&milliseconds) {
         f.error(
             "stack::out_of_range",
@@ -79,15 +85,15 @@ pub(super) fn seconds(f: &mut Finder, key: &str, value: Option<&str>, default: u
     u32::try_from(milliseconds / 1000).unwrap_or(u32::MAX)
 }
 
-fn volumes(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount], data: &str) {
+fn check_volumes(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount], data_volume: &str) {
     let mut names = BTreeSet::new();
     for (index, volume) in volumes.iter().enumerate() {
         let path = format!("pod.extra_volumes[{index}]");
-        sources(f, &path, volume);
+        check_volume_source(f, &path, volume);
         let Some(name) = &volume.name else { continue };
         let key = format!("{path}.name");
-        text(f, &key, name, "a valid volume name", |it| syntax::dns_label(it, 63));
-        if name == data || OUR_VOLUMES.contains(&name.as_str()) {
+        check_syntax(f, &key, name, "a valid volume name", |name| syntax::dns_label(name, 63));
+        if name == data_volume || RESERVED_VOLUMES.contains(&name.as_str()) {
             f.error("stack::reserved", &key, format!("the volume name `{name}` is used by the tool"))
                 .label("reserved")
                 .help("choose another name");
@@ -106,7 +112,7 @@ fn volumes(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount], data: &st
 }
 
 /// Checks that a volume has exactly one source, and that any `emptyDir` size limit is valid.
-fn sources(f: &mut Finder, path: &str, volume: &Volume) {
+fn check_volume_source(f: &mut Finder, path: &str, volume: &Volume) {
     let fields = canonical(volume);
     let count = fields.as_object().into_iter().flatten().filter(|(key, _)| *key != "name").count();
     if count != 1 && f.right(&[path]) {
@@ -114,48 +120,48 @@ fn sources(f: &mut Finder, path: &str, volume: &Volume) {
             .label("set one of `configMap`, `secret`, `emptyDir`, `hostPath`, ...");
     }
     let limit = volume.empty_dir.as_ref().and_then(|source| source.size_limit.as_deref());
-    bytes(f, &format!("{path}.emptyDir.sizeLimit"), limit);
+    parse_bytes(f, &format!("{path}.emptyDir.sizeLimit"), limit);
 }
 
 /// Returns the reserved directory that equals or contains `path`, if any.
 pub fn reserved_folder(path: &str) -> Option<&'static str> {
-    OUR_PATHS.into_iter().find(|ours| path == *ours || path.starts_with(&format!("{ours}/")))
+    RESERVED_PATHS.into_iter().find(|reserved| path == *reserved || path.starts_with(&format!("{reserved}/")))
 }
 
-fn mounts(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount]) {
+fn check_mounts(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount]) {
     let mut paths = BTreeSet::new();
     for (index, mount) in mounts.iter().enumerate() {
         let path = format!("pod.extra_volume_mounts[{index}]");
         if let Some(name) = &mount.name {
-            named(f, &format!("{path}.name"), name, volumes);
+            check_volume_exists(f, &format!("{path}.name"), name, volumes);
         }
         let Some(mount_path) = &mount.mount_path else { continue };
         let key = format!("{path}.mountPath");
-        text(f, &key, mount_path, "an absolute path", syntax::absolute_path);
-        let plain = mount_path.trim_end_matches('/');
-        if let Some(ours) = reserved_folder(plain) {
+        check_syntax(f, &key, mount_path, "an absolute path", syntax::absolute_path);
+        let trimmed = mount_path.trim_end_matches('/');
+        if let Some(reserved) = reserved_folder(trimmed) {
             f.error(
                 "stack::reserved",
                 &key,
-                format!("`{mount_path}` is inside `{ours}`, which the tool uses"),
+                format!("`{mount_path}` is inside `{reserved}`, which the tool uses"),
             )
             .label("reserved")
             .help("mount it somewhere else");
         }
-        if plain.is_empty() {
+        if trimmed.is_empty() {
             f.error("stack::reserved", &key, "a volume cannot be mounted at `/`")
                 .label("would hide etcd itself");
         }
-        if !paths.insert(plain) {
-            f.error("stack::duplicate", &key, format!("two volumes are mounted at `{plain}`"))
+        if !paths.insert(trimmed) {
+            f.error("stack::duplicate", &key, format!("two volumes are mounted at `{trimmed}`"))
                 .label("used again here");
         }
     }
 }
 
-fn named(f: &mut Finder, key: &str, name: &str, volumes: &[Volume]) {
-    let known = volumes.iter().any(|volume| volume.name.as_deref() == Some(name));
-    if !known && f.right(&["pod.extra_volumes"]) {
+fn check_volume_exists(f: &mut Finder, key: &str, name: &str, volumes: &[Volume]) {
+    let is_defined = volumes.iter().any(|volume| volume.name.as_deref() == Some(name));
+    if !is_defined && f.right(&["pod.extra_volumes"]) {
         f.contradiction(key, format!("there is no volume `{name}`"))
             .label("not in `pod.extra_volumes`")
             .help("add it to `pod.extra_volumes`");

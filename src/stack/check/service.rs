@@ -7,7 +7,7 @@ use crate::stack::{
     syntax,
 };
 
-use super::{annotations, each, optional};
+use super::{check_annotations, check_each, check_optional};
 
 pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
     let PortsSection { client, peer, metrics } = section;
@@ -21,10 +21,10 @@ pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
     for (index, (key, port)) in named.iter().enumerate() {
         for (other, _) in named[..index].iter().filter(|(_, earlier)| earlier == port) {
             // Point to a key that is in the file: the other may be a default.
-            let (typed, rest) = if f.given(key) { (key, other) } else { (other, key) };
+            let (blamed, conflicting) = if f.given(key) { (key, other) } else { (other, key) };
             if f.right(&[key, other]) {
-                f.contradiction(typed, format!("`{key}` and `{other}` are both {port}"))
-                    .label(format!("already used by `{rest}`"))
+                f.contradiction(blamed, format!("`{key}` and `{other}` are both {port}"))
+                    .label(format!("already used by `{conflicting}`"))
                     .help("use a different port for each");
             }
         }
@@ -42,19 +42,21 @@ pub(super) fn service(section: ServiceSection, ports: Ports, f: &mut Finder) -> 
         load_balancer_class: section.load_balancer_class,
         source_ranges: section.source_ranges.unwrap_or_default(),
         ip_family_policy: section.ip_family_policy,
-        advertised: section.advertised_address.and_then(|address| advertised(f, &address, outside_port)),
+        advertised: section
+            .advertised_address
+            .and_then(|address| parse_advertised_address(f, &address, outside_port)),
     };
-    annotations(f, "service.annotations", &service.annotations);
-    only_with(f, &service.kind, "service.node_port", &["NodePort", "LoadBalancer"]);
-    only_with(f, &service.kind, "service.load_balancer_class", &["LoadBalancer"]);
-    only_with(f, &service.kind, "service.source_ranges", &["LoadBalancer"]);
+    check_annotations(f, "service.annotations", &service.annotations);
+    check_service_type_allows(f, &service.kind, "service.node_port", &["NodePort", "LoadBalancer"]);
+    check_service_type_allows(f, &service.kind, "service.load_balancer_class", &["LoadBalancer"]);
+    check_service_type_allows(f, &service.kind, "service.source_ranges", &["LoadBalancer"]);
     let class = &service.load_balancer_class;
-    optional(f, "service.load_balancer_class", class, "a valid load balancer class", syntax::label_key);
-    each(f, "service.source_ranges", &service.source_ranges, "a valid CIDR block", syntax::cidr);
+    check_optional(f, "service.load_balancer_class", class, "a valid load balancer class", syntax::label_key);
+    check_each(f, "service.source_ranges", &service.source_ranges, "a valid CIDR block", syntax::cidr);
     service
 }
 
-fn advertised(f: &mut Finder, address: &str, default_port: Option<u16>) -> Option<Advertised> {
+fn parse_advertised_address(f: &mut Finder, address: &str, default_port: Option<u16>) -> Option<Advertised> {
     let key = "service.advertised_address";
     let report = |reason| {
         f.error("stack::bad_text", key, format!("`{key}` is not an address that clients can use"))
@@ -63,7 +65,7 @@ fn advertised(f: &mut Finder, address: &str, default_port: Option<u16>) -> Optio
     Advertised::parse(address, default_port).map_err(report).ok()
 }
 
-fn only_with(f: &mut Finder, kind: &str, key: &str, kinds: &[&str]) {
+fn check_service_type_allows(f: &mut Finder, kind: &str, key: &str, kinds: &[&str]) {
     if !f.given(key) || kinds.contains(&kind) || !f.right(&["service.type"]) {
         return;
     }

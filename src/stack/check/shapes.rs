@@ -14,7 +14,7 @@ use crate::stack::{
     syntax::{self, Rule, require},
 };
 
-pub(super) fn shapes(f: &mut Finder, stack: &Stack) {
+pub(super) fn check_kubernetes_fields(f: &mut Finder, stack: &Stack) {
     let (placement, network) = (&stack.placement, stack.network.as_ref());
     let lists = [
         ("placement.tolerations", Some(&placement.tolerations)),
@@ -26,18 +26,18 @@ pub(super) fn shapes(f: &mut Finder, stack: &Stack) {
     ];
     for (path, items) in lists {
         for (index, item) in items.into_iter().flatten().enumerate() {
-            table(f, &format!("{path}[{index}]"), path.rsplit('.').next().unwrap_or(path), item);
+            check_table(f, &format!("{path}[{index}]"), path.rsplit('.').next().unwrap_or(path), item);
         }
     }
     if let Some(affinity) = &placement.affinity {
-        table(f, "placement.affinity", "affinity", affinity);
+        check_table(f, "placement.affinity", "affinity", affinity);
     }
 }
 
 /// Checks a table recursively. `name` is the key of the table, or of the list that contains it.
-fn table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
-    if let Some((key, reason)) = contradiction(name, fields) {
-        refuse(f, &join(path, key), reason);
+fn check_table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
+    if let Some((key, reason)) = find_conflict(name, fields) {
+        report_rejected(f, &join(path, key), reason);
     }
     for (key, value) in fields.as_object().into_iter().flatten() {
         let inner = join(path, key);
@@ -45,22 +45,23 @@ fn table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
             Value::String(text) => {
                 let is_label = name == "matchLabels";
                 let checked = if is_label { syntax::label_key(key) } else { Ok(()) };
-                if let Err(reason) = checked.and_then(|()| rule(name, key).map_or(Ok(()), |rule| rule(text)))
+                if let Err(reason) =
+                    checked.and_then(|()| syntax_rule(name, key).map_or(Ok(()), |rule| rule(text)))
                 {
-                    refuse(f, &inner, reason);
+                    report_rejected(f, &inner, reason);
                 }
             }
             Value::Array(items) => {
                 for (index, item) in items.iter().enumerate() {
-                    table(f, &format!("{inner}[{index}]"), key, item);
+                    check_table(f, &format!("{inner}[{index}]"), key, item);
                 }
             }
-            _ => table(f, &inner, key, value),
+            _ => check_table(f, &inner, key, value),
         }
     }
 }
 
-fn refuse(f: &mut Finder, key: &str, reason: String) {
+fn report_rejected(f: &mut Finder, key: &str, reason: String) {
     // Skip selectors that the tool added. They are only invalid if `stack.name` is, which has its own error.
     if f.right(&[key]) && (f.given(key) || !key.contains(".matchLabels.")) {
         f.unworkable("stack::bad_text", key, format!("Kubernetes does not accept this `{key}`"))
@@ -69,7 +70,7 @@ fn refuse(f: &mut Finder, key: &str, reason: String) {
 }
 
 /// Returns the syntax rule for a key in the named table, if there is one.
-fn rule(table: &str, key: &str) -> Option<Rule> {
+fn syntax_rule(table: &str, key: &str) -> Option<Rule> {
     Some(match (table, key) {
         ("matchLabels", _) => syntax::label_value,
         ("volumeAttributes", _) => return None,
@@ -78,11 +79,13 @@ fn rule(table: &str, key: &str) -> Option<Rule> {
         (_, "topologyKey") => syntax::label_key,
         ("tolerations", "key") => |key| if key.is_empty() { Ok(()) } else { syntax::label_key(key) },
         ("tolerations", "value") => syntax::label_value,
-        (_, "subPath") => relative,
+        (_, "subPath") => require_relative_path,
         ("items" | "serviceAccountToken", "path") => {
-            |path| require(!path.is_empty(), "must not be empty").and(relative(path))
+            |path| require(!path.is_empty(), "must not be empty").and(require_relative_path(path))
         }
-        ("hostPath", "path") => |path| require(!path.is_empty(), "must not be empty").and(stays_inside(path)),
+        ("hostPath", "path") => {
+            |path| require(!path.is_empty(), "must not be empty").and(require_no_parent_segment(path))
+        }
         ("nfs", "path") => |path| require(path.starts_with('/'), "must start with `/`"),
         (_, "mountPropagation") => {
             |mode| require(mode != "Bidirectional", "only for privileged containers, which members are not")
@@ -92,7 +95,7 @@ fn rule(table: &str, key: &str) -> Option<Rule> {
 }
 
 /// Finds a key that conflicts with the rest of its table, and returns it with the reason.
-fn contradiction(table: &str, fields: &Value) -> Option<(&'static str, String)> {
+fn find_conflict(table: &str, fields: &Value) -> Option<(&'static str, String)> {
     let list = |key: &str| fields[key].as_array().map_or(&[][..], Vec::as_slice);
     match table {
         "matchExpressions" | "matchFields" => {
@@ -101,7 +104,9 @@ fn contradiction(table: &str, fields: &Value) -> Option<(&'static str, String)> 
             let needs = match operator {
                 "In" | "NotIn" if values.is_empty() => "needs at least one value",
                 "Exists" | "DoesNotExist" if !values.is_empty() => "takes no values",
-                "Gt" | "Lt" if !matches!(values, [one] if is_number(one)) => "needs exactly one whole number",
+                "Gt" | "Lt" if !matches!(values, [value] if is_number(value)) => {
+                    "needs exactly one whole number"
+                }
                 _ => return None,
             };
             Some(("values", format!("the operator `{operator}` {needs}")))
@@ -112,7 +117,7 @@ fn contradiction(table: &str, fields: &Value) -> Option<(&'static str, String)> 
         "ipBlock" => {
             let block = fields["cidr"].as_str()?;
             let mut parts = list("except").iter().filter_map(Value::as_str);
-            let outside = parts.find(|part| is_within(part, block) == Some(false))?;
+            let outside = parts.find(|part| is_proper_subnet(part, block) == Some(false))?;
             Some(("except", format!("`{outside}` is not a smaller block inside `{block}`")))
         }
         _ if fields["nodeSelectorTerms"].as_array().is_some_and(Vec::is_empty) => {
@@ -123,8 +128,8 @@ fn contradiction(table: &str, fields: &Value) -> Option<(&'static str, String)> 
 }
 
 /// Returns whether `part` is a strictly smaller CIDR block inside `block`, or `None` if `block` is invalid.
-fn is_within(part: &str, block: &str) -> Option<bool> {
-    let read = |text: &str| {
+fn is_proper_subnet(part: &str, block: &str) -> Option<bool> {
+    let parse_cidr = |text: &str| {
         syntax::cidr(text).ok()?;
         let (address, length) = text.split_once('/')?;
         let (is_v4, bits) = match address.parse().ok()? {
@@ -133,18 +138,18 @@ fn is_within(part: &str, block: &str) -> Option<bool> {
         };
         Some((is_v4, bits, length.parse::<u32>().ok()?))
     };
-    let (is_v4, bits, length) = read(block)?;
+    let (is_v4, bits, length) = parse_cidr(block)?;
     Some(
-        read(part).is_some_and(|part| {
+        parse_cidr(part).is_some_and(|part| {
             part.0 == is_v4 && part.2 > length && (part.1 ^ bits).leading_zeros() >= length
         }),
     )
 }
 
-fn relative(path: &str) -> Result<(), String> {
-    require(!path.starts_with('/'), "must not start with `/`").and(stays_inside(path))
+fn require_relative_path(path: &str) -> Result<(), String> {
+    require(!path.starts_with('/'), "must not start with `/`").and(require_no_parent_segment(path))
 }
 
-fn stays_inside(path: &str) -> Result<(), String> {
+fn require_no_parent_segment(path: &str) -> Result<(), String> {
     require(path.split('/').all(|part| part != ".."), "must not contain `..`")
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Texts, bytes, quantity, text};
+use super::{Texts, check_syntax, parse_bytes, parse_quantity};
 use crate::{
     stack::{
         OnScaleDown, Resources, Storage, StorageKind,
@@ -20,12 +20,12 @@ pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut F
         section;
     let metadata =
         ClaimMetadata { labels: labels.unwrap_or_default(), annotations: annotations.unwrap_or_default() };
-    super::labels(f, "storage.labels", &metadata.labels, syntax::label_value);
-    super::annotations(f, "storage.annotations", &metadata.annotations);
+    super::check_labels(f, "storage.labels", &metadata.labels, syntax::label_value);
+    super::check_annotations(f, "storage.annotations", &metadata.annotations);
     let kind = kind.unwrap_or_default();
     let default = Quantity::mebi(if kind == StorageKind::Memory { 1024 } else { 8 * 1024 });
     let key = "storage.size";
-    let given = bytes(f, key, size.as_deref());
+    let given = parse_bytes(f, key, size.as_deref());
     if let Some(size) = given.filter(|size| *size < Quantity::mebi(1024)) {
         f.warning(
             "stack::small_volume",
@@ -39,16 +39,16 @@ pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut F
         .help("beside its database, etcd needs at least 3 log files of 61Mi, and room for 30 s of writes");
     }
     if let Some(class) = class.as_deref().filter(|class| !class.is_empty()) {
-        text(f, "storage.class", class, "a valid StorageClass name", syntax::dns_subdomain);
+        check_syntax(f, "storage.class", class, "a valid StorageClass name", syntax::dns_subdomain);
     }
     if kind != StorageKind::Volume {
-        check_claim_keys(f);
+        report_pvc_keys(f);
     }
     Storage {
         kind,
         size: given.unwrap_or(default),
         class,
-        folder: own_folder(f, folder).filter(|_| kind == StorageKind::Volume),
+        folder: check_data_folder(f, folder).filter(|_| kind == StorageKind::Volume),
         access_mode: access_mode.unwrap_or_else(|| "ReadWriteOnce".to_owned()),
         on_scale_down: on_scale_down.unwrap_or(OnScaleDown::Retain),
         on_destroy: on_destroy.unwrap_or(OnScaleDown::Retain),
@@ -56,9 +56,9 @@ pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut F
     }
 }
 
-fn own_folder(f: &mut Finder, folder: Option<String>) -> Option<String> {
+fn check_data_folder(f: &mut Finder, folder: Option<String>) -> Option<String> {
     let key = "cluster.data_folder";
-    super::optional(f, key, &folder, "a valid name", |it| syntax::dns_label(it, 63));
+    super::check_optional(f, key, &folder, "a valid name", |name| syntax::dns_label(name, 63));
     if folder.is_some() && f.given("inherited") {
         f.misplaced(key, format!("`{key}` is only for a new cluster"))
             .label("cannot be used with `[inherited]`")
@@ -68,7 +68,7 @@ fn own_folder(f: &mut Finder, folder: Option<String>) -> Option<String> {
 }
 
 /// Reports PVC settings in a stack whose members have no PVCs.
-fn check_claim_keys(f: &mut Finder) {
+fn report_pvc_keys(f: &mut Finder) {
     let keys = ["class", "access_mode", "on_scale_down", "on_destroy", "labels", "annotations"]
         .map(|key| format!("storage.{key}"));
     for key in keys.iter().filter(|key| f.given(key)).collect::<Vec<_>>() {
@@ -80,7 +80,7 @@ fn check_claim_keys(f: &mut Finder) {
 
 /// Requires at least 3 members if there are no PVCs, because a recreated pod must copy its data from the
 /// others.
-pub(super) fn in_pods(f: &mut Finder, kind: StorageKind, members: u8) {
+pub(super) fn check_members_without_pvcs(f: &mut Finder, kind: StorageKind, members: u8) {
     if kind != StorageKind::Volume && members < 3 {
         let (key, typed) = ("cluster.members", f.given("cluster.members"));
         f.contradiction(
@@ -102,11 +102,11 @@ pub(super) fn resources(
     let (mut requests, in_memory) = (requests.unwrap_or_default(), storage.in_memory());
     let requests_disk = storage.is_on_node() && !requests.contains_key(DISK);
     requests.retain(|name, amount| name != DISK || amount != "none");
-    let mut requests = amounts(f, "resources.requests", requests);
+    let mut requests = parse_resource_amounts(f, "resources.requests", requests);
     let mut limits = limits.unwrap_or_default();
     let is_unlimited = limits.get("memory").is_some_and(|amount| amount == "none");
     limits.retain(|_, amount| amount != "none");
-    let mut limits = amounts(f, "resources.limits", limits);
+    let mut limits = parse_resource_amounts(f, "resources.limits", limits);
     for (name, request) in &requests {
         if let Some(limit) = limits.get(name).filter(|limit| *limit < request) {
             let key = join("resources.requests", name);
@@ -115,16 +115,16 @@ pub(super) fn resources(
                 .help(format!("lower it to {limit}, or raise `{}`", join("resources.limits", name)));
         }
     }
-    let typed = limits.get("memory").copied();
-    typed.into_iter().for_each(|limit| memory_limit(f, limit, in_memory, quota));
+    let explicit_limit = limits.get("memory").copied();
+    explicit_limit.into_iter().for_each(|limit| check_memory_limit(f, limit, in_memory, quota));
     // Defaults adapt to the explicit values: a default limit is never less than the request, and a default
     // request is never more than the limit.
     let former =
         (Quantity::mebi(2048) + in_memory).max(requests.get("memory").copied().unwrap_or(Quantity::ZERO));
     limits.entry("memory".to_owned()).or_insert(memory::default_limit(quota, in_memory).max(former));
-    for (name, usual) in [("cpu", Quantity::milli(250)), ("memory", Quantity::mebi(512) + in_memory)] {
-        let most = limits.get(name).copied().unwrap_or(usual);
-        requests.entry(name.to_owned()).or_insert(usual.min(most));
+    for (name, default) in [("cpu", Quantity::milli(250)), ("memory", Quantity::mebi(512) + in_memory)] {
+        let limit = limits.get(name).copied().unwrap_or(default);
+        requests.entry(name.to_owned()).or_insert(default.min(limit));
     }
     if is_unlimited {
         limits.remove("memory");
@@ -133,27 +133,27 @@ pub(super) fn resources(
     Resources {
         requests,
         limits,
-        former_memory_limit: (typed.is_none() && !is_unlimited).then_some(former),
+        former_memory_limit: (explicit_limit.is_none() && !is_unlimited).then_some(former),
         disk_for_data: requests_disk.then_some(disk),
     }
 }
 
 /// Reports a memory limit that members would exceed before their database is full.
-fn memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64) {
-    let (key, ample) = ("resources.limits.memory", memory::rounded_up_limit(quota, in_memory));
+fn check_memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64) {
+    let (key, suggested) = ("resources.limits.memory", memory::rounded_up_limit(quota, in_memory));
     if limit <= in_memory {
         f.contradiction(
             key,
             format!("`{key}` is {limit}, but the data alone can take {in_memory} of memory"),
         )
         .label("must be more than `storage.size`")
-        .help(format!("raise it to {ample}, or lower `storage.size`"));
+        .help(format!("raise it to {suggested}, or lower `storage.size`"));
     } else if limit < memory::needed(quota, in_memory) && f.right(&["etcd.quota", "storage.size"]) {
         let help = match memory::largest_quota(limit, in_memory) {
             Some(quota) => format!(
-                "set `etcd.quota` to \"{quota}\" if the database stays smaller than that, or raise the limit to {ample}"
+                "set `etcd.quota` to \"{quota}\" if the database stays smaller than that, or raise the limit to {suggested}"
             ),
-            None => format!("raise it to {ample}"),
+            None => format!("raise it to {suggested}"),
         };
         f.warning(
             "stack::small_memory",
@@ -165,29 +165,29 @@ fn memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64
     }
 }
 
-fn amounts(f: &mut Finder, table: &str, texts: Texts) -> BTreeMap<String, Quantity> {
+fn parse_resource_amounts(f: &mut Finder, table: &str, texts: Texts) -> BTreeMap<String, Quantity> {
     let mut amounts = BTreeMap::new();
     for (name, value) in texts {
         let key = join(table, &name);
-        let known = ["cpu", "memory", DISK].contains(&name.as_str())
+        let is_known = ["cpu", "memory", DISK].contains(&name.as_str())
             || name.starts_with("hugepages-")
             || name.contains('/') && syntax::label_key(&name).is_ok();
-        if !known {
+        if !is_known {
             f.key_error("stack::unknown_key", &key, format!("`{name}` is not a resource"))
                 .label("not known to Kubernetes")
                 .help("use `cpu`, `memory`, `ephemeral-storage`, or a name with a domain, such as \"example.com/gpu\"");
         }
         let amount = match name.as_str() {
-            "memory" | DISK => bytes(f, &key, Some(&value)),
-            _ => positive(f, &key, &value),
+            "memory" | DISK => parse_bytes(f, &key, Some(&value)),
+            _ => parse_positive_quantity(f, &key, &value),
         };
         amounts.extend(amount.map(|amount| (name, amount)));
     }
     amounts
 }
 
-fn positive(f: &mut Finder, key: &str, value: &str) -> Option<Quantity> {
-    let amount = quantity(f, key, Some(value))?;
+fn parse_positive_quantity(f: &mut Finder, key: &str, value: &str) -> Option<Quantity> {
+    let amount = parse_quantity(f, key, Some(value))?;
     if !amount.is_positive() {
         f.error("stack::out_of_range", key, format!("`{key}` is {amount}, which is out of range"))
             .label("must be more than 0");
@@ -196,7 +196,7 @@ fn positive(f: &mut Finder, key: &str, value: &str) -> Option<Quantity> {
 }
 
 /// Rejects hibernation without PVCs, because stopping all pods would delete the data.
-pub fn hibernates(f: &mut Finder, kind: StorageKind, hibernate: bool) {
+pub fn check_hibernation(f: &mut Finder, kind: StorageKind, hibernate: bool) {
     if hibernate && kind != StorageKind::Volume {
         let what =
             "a cluster whose members keep their data in their pods cannot hibernate: it would lose all data";

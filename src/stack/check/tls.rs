@@ -15,8 +15,8 @@ use crate::stack::{
 use crate::value::object::{Kind, ObjectKey};
 
 use super::{
-    existing::{self, our_secrets},
-    text,
+    check_syntax,
+    existing::{self, reserved_secrets},
 };
 
 pub(super) fn tls(stack: &str, namespace: &str, section: TlsSection, f: &mut Finder) -> Tls {
@@ -33,19 +33,23 @@ pub(super) fn tls(stack: &str, namespace: &str, section: TlsSection, f: &mut Fin
         accept_plain: accept_plain.unwrap_or(false),
         peers: peers.unwrap_or(PeerTls::Mutual),
         check_peer_addresses: check_addresses,
-        server: names(f, "tls.server", server.unwrap_or_default()),
-        peer: names(f, "tls.peer", peer),
-        client: names(f, "tls.client", client),
+        server: parse_extra_names(f, "tls.server", server.unwrap_or_default()),
+        peer: parse_extra_names(f, "tls.peer", peer),
+        client: parse_extra_names(f, "tls.client", client),
         ca_days: ca_days.unwrap_or(3650),
         leaf_days: leaf_days.unwrap_or(365),
         renew_before_days: renew_before_days.unwrap_or(120),
-        users: self::users(f, stack, namespace, users.unwrap_or_default()),
-        authority: existing::authority(f, stack, ca.unwrap_or_default()),
+        users: parse_users(f, stack, namespace, users.unwrap_or_default()),
+        authority: existing::ca_secret(f, stack, ca.unwrap_or_default()),
         existing: existing::existing(f, stack, existing.unwrap_or_default()),
     };
-    let days = |name: &'static str| -> String { format!("tls.validity.{name}") };
-    less(f, (&days("renew_before_days"), tls.renew_before_days), (&days("leaf_days"), tls.leaf_days));
-    less(f, (&days("leaf_days"), tls.leaf_days), (&days("ca_days"), tls.ca_days));
+    let validity_key = |name: &'static str| -> String { format!("tls.validity.{name}") };
+    check_fewer_days(
+        f,
+        (&validity_key("renew_before_days"), tls.renew_before_days),
+        (&validity_key("leaf_days"), tls.leaf_days),
+    );
+    check_fewer_days(f, (&validity_key("leaf_days"), tls.leaf_days), (&validity_key("ca_days"), tls.ca_days));
     if tls.clients == ClientTls::Off && tls.accept_plain {
         let key = "tls.client.accept_plain";
         f.contradiction(key, format!("`{key}` has no effect, because `tls.client.mode` is `off`"))
@@ -55,7 +59,7 @@ pub(super) fn tls(stack: &str, namespace: &str, section: TlsSection, f: &mut Fin
     tls
 }
 
-fn less(f: &mut Finder, (key, days): (&str, u32), (limit_key, limit): (&str, u32)) {
+fn check_fewer_days(f: &mut Finder, (key, days): (&str, u32), (limit_key, limit): (&str, u32)) {
     if days < limit || !f.right(&[key, limit_key]) {
         return;
     }
@@ -72,12 +76,12 @@ fn less(f: &mut Finder, (key, days): (&str, u32), (limit_key, limit): (&str, u32
     .help(format!("set both, so that `{key}` is less than `{limit_key}`"));
 }
 
-fn names(f: &mut Finder, table: &str, section: NamesSection) -> ExtraNames {
+fn parse_extra_names(f: &mut Finder, table: &str, section: NamesSection) -> ExtraNames {
     let NamesSection { extra_dns_names, extra_ip_addresses } = section;
     let mut names = ExtraNames::default();
     for (index, name) in extra_dns_names.into_iter().flatten().enumerate() {
         let key = format!("{table}.extra_dns_names[{index}]");
-        text(f, &key, &name, "a valid DNS name", syntax::certificate_dns_name);
+        check_syntax(f, &key, &name, "a valid DNS name", syntax::certificate_dns_name);
         names.dns_names.insert(name);
     }
     for (index, address) in extra_ip_addresses.into_iter().flatten().enumerate() {
@@ -96,26 +100,26 @@ fn names(f: &mut Finder, table: &str, section: NamesSection) -> ExtraNames {
     names
 }
 
-fn users(f: &mut Finder, stack: &str, own: &str, sections: Vec<UserSection>) -> Vec<User> {
-    let (mut names, mut secrets) = (BTreeSet::new(), our_secrets(f, stack));
+fn parse_users(f: &mut Finder, stack: &str, stack_namespace: &str, sections: Vec<UserSection>) -> Vec<User> {
+    let (mut names, mut secrets) = (BTreeSet::new(), reserved_secrets(f, stack));
     let mut users: Vec<User> = Vec::new();
     for (index, UserSection { name, secret, login, namespace, labels, annotations }) in
         sections.into_iter().enumerate()
     {
         let Some(name) = name else { continue };
         let table = format!("tls.users[{index}]");
-        user_name(f, &format!("{table}.name"), &name, &mut names);
-        super::optional(f, &format!("{table}.namespace"), &namespace, "a valid namespace", |it| {
-            syntax::dns_label(it, 63)
+        check_user_name(f, &format!("{table}.name"), &name, &mut names);
+        super::check_optional(f, &format!("{table}.namespace"), &namespace, "a valid namespace", |name| {
+            syntax::dns_label(name, 63)
         });
         let (labels, annotations) = (labels.unwrap_or_default(), annotations.unwrap_or_default());
-        super::labels(f, &format!("{table}.labels"), &labels, syntax::label_value);
-        super::annotations(f, &format!("{table}.annotations"), &annotations);
+        super::check_labels(f, &format!("{table}.labels"), &labels, syntax::label_value);
+        super::check_annotations(f, &format!("{table}.annotations"), &annotations);
         let mut secret = secret.unwrap_or_else(|| format!("{stack}-user-{name}"));
         let mounted = namespace.map(|namespace| ObjectKey::new(Kind::Secret, &namespace, &secret));
-        if let Some(copy) = mounted.as_ref().filter(|key| key.namespace.as_deref() != Some(own)) {
-            check_copy(f, &table, copy, &users);
-            secret = kept_secret(stack, &name);
+        if let Some(copy) = mounted.as_ref().filter(|key| key.namespace.as_deref() != Some(stack_namespace)) {
+            check_mounted_secret(f, &table, copy, &users);
+            secret = derived_secret_name(stack, &name);
         }
         let user = User {
             secret,
@@ -126,23 +130,23 @@ fn users(f: &mut Finder, stack: &str, own: &str, sections: Vec<UserSection>) -> 
             labels,
             annotations,
         };
-        user_secret(f, &table, &user, &mut secrets);
+        check_user_secret(f, &table, &user, &mut secrets);
         users.push(user);
     }
     users
 }
 
 /// Derives a Secret name from a user name, for Secrets in the stack's namespace that the file does not name.
-pub(super) fn kept_secret(stack: &str, user: &str) -> String {
+pub(super) fn derived_secret_name(stack: &str, user: &str) -> String {
     format!(
         "{stack}-user-{}",
         user.to_lowercase().replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-")
     )
 }
 
-fn check_copy(f: &mut Finder, table: &str, copy: &ObjectKey, others: &[User]) {
+fn check_mounted_secret(f: &mut Finder, table: &str, copy: &ObjectKey, others: &[User]) {
     let key = format!("{table}.secret");
-    text(f, &key, &copy.name, "a valid Secret name", syntax::dns_subdomain);
+    check_syntax(f, &key, &copy.name, "a valid Secret name", syntax::dns_subdomain);
     if let Some(other) = others.iter().find(|other| other.mounted.as_ref() == Some(copy)) {
         f.error("stack::duplicate", &key, format!("`{copy}` is already used by the user `{}`", other.name))
             .label("already used")
@@ -150,7 +154,7 @@ fn check_copy(f: &mut Finder, table: &str, copy: &ObjectKey, others: &[User]) {
     }
 }
 
-fn user_name(f: &mut Finder, key: &str, name: &str, names: &mut BTreeSet<String>) {
+fn check_user_name(f: &mut Finder, key: &str, name: &str, names: &mut BTreeSet<String>) {
     if name == "root" {
         f.error("stack::reserved", key, "the user `root` is reserved for the operator")
             .label("always issued")
@@ -165,7 +169,7 @@ fn user_name(f: &mut Finder, key: &str, name: &str, names: &mut BTreeSet<String>
     }
 }
 
-fn user_secret(f: &mut Finder, table: &str, user: &User, secrets: &mut BTreeMap<String, String>) {
+fn check_user_secret(f: &mut Finder, table: &str, user: &User, secrets: &mut BTreeMap<String, String>) {
     let (key, name_key) = (format!("{table}.secret"), format!("{table}.name"));
     if !f.right(&["stack.name", &name_key]) {
         return;
