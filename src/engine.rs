@@ -1,4 +1,4 @@
-//! Reads a live stack, plans it, and carries the plan out. It neither prints nor asks.
+//! Observes a live stack, plans changes and applies them. The engine never prints or prompts.
 //!
 //! Start with [`handle::Handle`].
 

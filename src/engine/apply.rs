@@ -1,13 +1,12 @@
-//! From an approved plan to its report: create the namespace, take the lock, plan
-//! again, compare, carry out, and check that nothing is left.
+//! Applies an approved plan and reports the result.
 //!
 //! ```text
-//! Runner::begin     the namespace, which the lock lives in; then the lock
-//! Locked::run       plan again: still the approved plan? carry it out, check
-//! Locked::unlock
+//! Runner::begin     creates the namespace, which the lock lives in, and acquires the lock
+//! Locked::run       replans, compares with the approved plan, executes, and verifies the result
+//! Locked::unlock    releases the lock
 //! ```
 //!
-//! It does not print, prompt or handle signals: its caller does.
+//! Printing, prompting and signal handling are left to the caller.
 
 use std::{path::PathBuf, time::Duration};
 
@@ -35,30 +34,31 @@ mod old_source;
 
 pub(super) use lock_wait::LockWait;
 
-/// How long a plan may still have steps after the last one was done.
+/// How long to wait for a run's changes to take effect, while a fresh plan still has steps.
 const TAKES_EFFECT: Duration = Duration::from_secs(5);
-/// How long that plan may be blocked or incomplete. Well below the time for which the lock is held.
+/// How long to keep replanning after a problem that may be transient, such as a blocked plan or a failed
+/// read. This is well below the time it takes the lock to expire.
 const PASSES: Duration = Duration::from_secs(12);
 
 /// One run of an approved plan.
 pub struct Runner<'a, P> {
-    /// The cluster.
+    /// The Kubernetes cluster that hosts the stack.
     pub cluster: &'a Cluster,
-    /// Makes the plan again.
+    /// Computes a fresh plan from the live cluster.
     pub plan: P,
     /// The one-time operations that were requested.
     pub intent: Intent,
-    /// The permissions that the user gave.
+    /// The allowances that the user granted.
     pub permissions: &'a Allowances,
-    /// Who runs this, and how long a step may take.
+    /// The executor's options, such as the run's identity and the step timeout.
     pub options: Options,
-    /// How long to wait for another run.
+    /// How long to wait for another run to release the lock.
     pub lock_timeout: Duration,
     /// Where snapshots are saved.
     pub snapshots: Option<PathBuf>,
-    /// Tells the time.
+    /// Returns the local time.
     pub clock: fn() -> Timestamp,
-    /// Whether the run that holds the lock is known to be over.
+    /// Returns true if the lock holder with the given identity is known to have exited.
     pub is_dead: fn(&str) -> bool,
 }
 
@@ -66,17 +66,17 @@ pub struct Runner<'a, P> {
 pub struct Locked<'a, P> {
     runner: Runner<'a, P>,
     pub(crate) world: LiveWorld,
-    /// Who has chosen the folder for snapshots.
+    /// Where the setting for the local snapshot directory came from.
     pub(crate) folder_from: FolderFrom,
-    /// Whether the run stops if its snapshot cannot get into the bucket.
+    /// Whether the run stops if its snapshot cannot be uploaded to the bucket.
     pub(crate) strict_snapshot: bool,
 }
 
-/// The plan that was made under the lock. It is not blocked.
+/// The result of replanning under the lock. The new plan is never blocked.
 pub(crate) enum Replanned {
-    /// The approved one, or what is left of it.
+    /// The approved plan, or its remaining steps.
     Approved(Planned),
-    /// Another one. Its allowances have not been checked.
+    /// A plan that differs from the approved plan. Its allowances have not been checked.
     Changed(Planned),
 }
 
@@ -88,7 +88,8 @@ pub enum Refused {
     Blocked(Box<Planned>),
     /// The plan has changed since it was approved.
     Changed,
-    /// The API server would not store an object as predicted: which, and where.
+    /// The API server would store an object differently than predicted. The message names the object and the
+    /// field.
     Prediction(String),
     /// The plan needs an allowance that was not given.
     NotAllowed(Box<Planned>),
@@ -98,9 +99,10 @@ impl<'a, P> Runner<'a, P>
 where
     P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
 {
-    /// Creates the namespace, if that is the first step, and takes the lock.
-    /// Waits for another run as long as the user said, and always long enough to
-    /// see that it has died.
+    /// Creates the namespace if that is the plan's first step, then acquires the lock.
+    ///
+    /// If another run holds the lock, this calls `waits_for` once and waits for up to `lock_timeout`. It may
+    /// wait longer for a guard, or for a holder that has stopped renewing the lock.
     pub async fn begin(
         mut self,
         approved: &Planned,
@@ -110,7 +112,7 @@ where
         let Runner { cluster, clock, is_dead, lock_timeout, .. } = self;
         let (names, who, step_timeout) =
             (&approved.desired.names, &self.options.who, self.options.step_timeout);
-        // One writer for all attempts: it remembers how long the lock has not been renewed.
+        // All attempts share one writer, because it tracks how long the lock has gone without renewal.
         let writer = cluster.writer();
         let lock = async || {
             let (reader, folder) = (cluster.reader(), self.snapshots.clone());
@@ -123,7 +125,7 @@ where
         Ok(Locked { folder_from, strict_snapshot: false, runner: self, world })
     }
 
-    /// Creates the namespace, and returns true, if that is the plan's first step.
+    /// Creates the namespace if that is the plan's first step. Returns false if the plan has no such step.
     async fn make_namespace(&self, plan: &Plan) -> Result<bool, kubernetes::Error> {
         let first = plan.steps.first().and_then(|step| step.actions.first());
         let Some(Action::CreateNamespace { object }) = first else { return Ok(false) };
@@ -138,12 +140,12 @@ impl<P> Locked<'_, P>
 where
     P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
 {
-    /// How many steps were done before the lock was taken.
+    /// Returns the number of steps that were completed before the lock was acquired.
     pub fn steps_before(&self) -> usize {
         self.runner.options.steps_before
     }
 
-    /// Carries the plan out, if it is still the approved one.
+    /// Replans under the lock, and applies the new plan if it still matches `approved`.
     pub async fn run(
         &self,
         approved: &Planned,
@@ -156,8 +158,8 @@ where
         Ok(self.carry_out(approved, &planned, &self.runner.options.approved, stop, events).await)
     }
 
-    /// Carries out a plan that was made under the lock, and records it with this digest. `first` is the plan
-    /// that the lock was taken for.
+    /// Applies `planned`, which was computed under the lock, and records the run with `digest`. `first` is
+    /// the plan that the lock was acquired for.
     pub(crate) async fn carry_out(
         &self,
         first: &Planned,
@@ -176,7 +178,8 @@ where
         self.world.follow(route.strict_if(self.strict_snapshot)).await;
         let mut report = Box::pin(execute(plan, names, &self.world, &options, stop, events)).await;
         let mut last = plan.clone();
-        // Then the stack is meant to stay without a cluster.
+        // After a move is rolled back to its source, the stack is meant to have no cluster, so the checks
+        // below do not apply.
         if plan.steps.iter().any(|step| step.actions.contains(&Action::GiveSourceBack)) {
             return report;
         }
@@ -239,9 +242,10 @@ where
         self.world.unlock().await;
     }
 
-    /// Plans again while holding the lock, and compares.
+    /// Replans under the lock, and compares the result with the approved plan.
     pub(crate) async fn plan_again(&self, approved: &Planned) -> Result<Replanned, Refused> {
-        // A member that an interrupted run has started cannot be asked for a moment, as its pod comes up.
+        // If an interrupted run has just started a member, that member is briefly unreachable while its pod
+        // comes up.
         let resumes = unfinished(&approved.plan, &approved.observed.live, self.world.now()).is_some();
         let began = tokio::time::Instant::now();
         let planned = loop {
@@ -274,8 +278,8 @@ where
         Ok(Replanned::Approved(planned))
     }
 
-    /// Checks that nothing is left to do, except what the plan said another plan
-    /// would follow up on. Returns the titles of those steps, or else a reason and its details.
+    /// Checks that no work remains after `plan`. A plan that is not `complete` may leave steps for the next
+    /// plan, and their titles are returned. If it leaves none, the run is recorded as finished.
     async fn check_again(
         &self,
         plan: &Plan,
@@ -295,8 +299,8 @@ where
         Err((describe_leftovers(&left), help))
     }
 
-    /// The plan for what is left, after the changes have had time to take effect.
-    /// One-time operations are done, so they are not requested again.
+    /// Plans the remaining work, giving the run's changes time to take effect. One-time operations have been
+    /// done, so they are not requested again.
     async fn left(&self) -> Result<Plan, String> {
         let intent = Intent { end: self.runner.intent.end, ..Intent::default() };
         let began = tokio::time::Instant::now();
@@ -317,7 +321,7 @@ where
     }
 }
 
-/// What is in a plan that should be empty.
+/// Explains why a plan that should be empty is not.
 fn describe_leftovers(plan: &Plan) -> String {
     if !plan.is_applicable() {
         return format!("all steps are done, but the next plan is blocked: {}", reasons(plan).join("; "));

@@ -1,14 +1,16 @@
-//! The guard of one stack, from a pod beside its members: observe, decide, and repair under the lock.
+//! The guard's main loop. A guard runs in a pod next to one stack's members, observes them, and makes repairs
+//! under the stack's lock.
 //!
 //! ```text
 //! round      reads the mandate and the stack, and does what `plan::guard` decides
-//! repair     one task under the lock; the simulator runs this too
-//! bucket     whether a snapshot could be stored
-//! pace       when the next round is due
-//! telling    Events, for each change and while it lasts
+//! repair     runs one task under the lock (also used by the simulator)
+//! bucket     tests that a snapshot can be stored
+//! pace       schedules the next round
+//! telling    publishes Events, and repeats them while a problem persists
 //! ```
 //!
-//! There is no leader election: the stack's lock keeps two guards apart, and is only held during a task.
+//! There is no leader election. The lock prevents two guards from acting at once, and is only held during a
+//! task.
 
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -37,10 +39,10 @@ use pace::Pace;
 pub use repair::{Ended, carry_out};
 use telling::Told;
 
-/// How often the members are asked whether anything has changed.
+/// How often to poll the members' status between rounds.
 const PULSE: Duration = Duration::from_secs(5);
 
-/// What a guard knows, for whoever serves its metrics.
+/// The guard's status, shared with the metrics server.
 #[derive(Clone, Debug)]
 pub(crate) struct Shared(Arc<Mutex<GuardStatus>>);
 
@@ -57,26 +59,26 @@ impl Shared {
 struct Guard<'a> {
     handle: &'a Handle,
     reader: Reader,
-    /// Always the same one: it remembers for how long a lock has not been renewed.
+    /// Reused across rounds, because it tracks how long a lock has gone without renewal.
     writer: Writer,
-    /// Until the mandate is read, only the names that no stack file can change are right.
+    /// Holds the default names until the mandate is read, so names that a stack file can override may be
+    /// wrong.
     names: Names,
     who: String,
     status: &'a Shared,
     log: &'a dyn Fn(&str),
-    /// Turns true when the pod is to end.
+    /// Becomes true when the pod is shutting down.
     ends: watch::Receiver<bool>,
     waits: Waits,
     told: Told,
-    /// What it may list outside its namespace, as last checked.
+    /// What the guard has permission to list outside its namespace, as of the last check.
     view: ClusterView,
     bucket: &'a BucketTest,
     since: Since,
     pulse: Pulse,
 }
 
-/// Guards the stack that `status` is about, until `ends` turns true. `log` gets a line for everything that
-/// happens.
+/// Guards the stack named in `status` until `ends` becomes true. All activity is reported to `log`.
 pub(crate) async fn run(handle: &Handle, status: &Shared, log: &dyn Fn(&str), ends: watch::Receiver<bool>) {
     let names = {
         let status = status.get();
@@ -127,7 +129,7 @@ impl Guard<'_> {
         }
     }
 
-    /// Returns once a member answers otherwise than it did. That needs no API server.
+    /// Polls the members until their status changes. This does not involve the API server.
     async fn while_steady(&self) {
         loop {
             sleep(PULSE).await;

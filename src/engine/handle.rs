@@ -1,9 +1,10 @@
-//! One Kubernetes cluster: its connection, its clock, and who works on it.
+//! The entry point for planning and applying. A handle holds the connection to one Kubernetes cluster, a
+//! clock, and the identity used for locks.
 //!
 //! ```text
-//! Handle::propose    the plan, or the rest of the run that an approval began
-//! Proposal::ready    the checks before a run
-//! Handle::apply      lock, plan again, compare, carry out, unlock
+//! Handle::propose    computes the plan, or the remainder of an approved run
+//! Proposal::ready    runs the checks that do not need the lock
+//! Handle::apply      locks, replans, compares, executes and unlocks
 //! ```
 //!
 //! Handles share nothing, and one handle serves any number of stacks at once. Its futures are not
@@ -47,7 +48,7 @@ pub struct Handle {
 
 /// A plan that is meant to be applied.
 pub struct Proposal<'a> {
-    /// The plan, and what it is based on.
+    /// The plan, with the desired and observed state behind it.
     pub planned: Planned,
     file: &'a StackFile,
     intent: Intent,
@@ -63,13 +64,13 @@ pub struct Ready<'a> {
 /// How a plan is applied.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// What the plan may cost.
+    /// The costs that the user accepts, such as downtime or data loss.
     pub allowances: Allowances,
-    /// How long one wait may take.
+    /// The timeout for each wait within a step.
     pub step_timeout: Duration,
-    /// How long to wait for another run.
+    /// How long to wait for another run to release the lock.
     pub lock_timeout: Duration,
-    /// The folder for snapshots. Without one, a pod saves them in the stack's bucket.
+    /// The local directory for snapshots. If `None`, a pod saves them in the stack's bucket.
     pub snapshots: Option<PathBuf>,
 }
 
@@ -77,61 +78,61 @@ pub struct Settings {
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum NotReady {
-    /// The API server cannot be asked.
+    /// A request to the API server failed.
     #[error("{0}")]
     Cluster(#[from] Error),
-    /// This machine's clock is too far off.
+    /// The local clock differs too much from the API server's.
     #[error("{0}")]
     Clock(String),
-    /// The plan says what could not be read.
+    /// Part of the live state could not be read. The plan's `unread` has the details.
     #[error("not everything could be read")]
     Unread,
-    /// The approval is for something else.
+    /// The approval does not cover this plan.
     #[error("the approval does not cover this plan")]
     NotApproved(NotApproved),
-    /// The plan says why.
+    /// The plan is blocked. Its `blocked` field has the reasons.
     #[error("the plan is blocked")]
     Blocked,
-    /// The snapshot to restore is not at this path.
+    /// The snapshot to restore is missing from this path, or has changed.
     #[error("`{0}` is not on this machine, or has changed since the plan was made")]
     NoSnapshot(String),
 }
 
 impl Handle {
-    /// Connects as kubectl would. From now on the API server corrects the clock.
+    /// Connects as kubectl would. From then on, `clock` is corrected to match the API server's time.
     ///
     /// # Errors
     ///
-    /// Those of [`Cluster::connect`].
+    /// Fails if [`Cluster::connect`] does.
     pub async fn connect(options: &Connect, clock: Clock) -> Result<Self, Error> {
         let cluster = Cluster::connect(options).await?.correcting(&clock);
         Ok(Handle { cluster, who: identity::of_this_run(clock.now()), clock, snapshots: None })
     }
 
-    /// Lets plans know of the snapshots in this folder, besides those in a stack's bucket.
+    /// Makes plans consider the snapshots in this local directory, as well as those in the stack's bucket.
     #[must_use]
     pub fn with_snapshots_in(self, folder: Option<PathBuf>) -> Self {
         Handle { snapshots: folder, ..self }
     }
 
-    /// A handle for one look at many stacks, which asks only once what they have in common. It does not
-    /// notice when that changes, so do not apply with it.
+    /// Returns a handle that caches the responses that stacks have in common, for reading many stacks in one
+    /// pass. The cache is never refreshed, so do not apply with this handle.
     #[must_use]
     pub fn sharing(self, answers: &Answers) -> Self {
         Handle { cluster: self.cluster.sharing(answers), ..self }
     }
 
-    /// The API server's time, once it has answered.
+    /// Returns the current time, corrected to the API server's clock after its first response.
     pub fn now(&self) -> Timestamp {
         self.clock.now()
     }
 
-    /// The name under which runs hold locks.
+    /// Returns the identity under which runs hold locks.
     pub fn who(&self) -> &str {
         &self.who
     }
 
-    /// What this machine's clock says.
+    /// Returns the uncorrected local clock.
     pub(crate) fn machine_clock(&self) -> fn() -> Timestamp {
         self.clock.machine()
     }
@@ -157,11 +158,11 @@ impl Handle {
         }
     }
 
-    /// Reads everything and makes the plan.
+    /// Observes the stack and computes a plan.
     ///
     /// # Errors
     ///
-    /// If the stack is for another context, or the API server cannot be asked at all.
+    /// Fails if the stack is for another context, or the API server cannot be queried at all.
     pub async fn plan(&self, file: &StackFile, intent: &Intent) -> Result<Planned, Error> {
         self.is_for(&file.checked.stack)?;
         let (folder, stack) = (self.snapshots.as_deref(), &file.checked.stack);
@@ -172,7 +173,7 @@ impl Handle {
         Ok(planned)
     }
 
-    /// Makes the plan to apply. Without an approval, whoever applies it approves it.
+    /// Computes the plan to apply. If `approval` is `None`, applying the plan counts as approving it.
     ///
     /// # Errors
     ///
@@ -187,7 +188,8 @@ impl Handle {
         if let Some(what) = self.clock.is_wrong() {
             return Err(NotReady::Clock(what));
         }
-        // A plan that was approved earlier is no reason to stop a repair, unless it still holds.
+        // An earlier approval may be stale, so we do not interrupt a repair for it here. If the approval is
+        // still valid, the guard is asked to yield when the run acquires the lock.
         if approval.is_none() && self.take_over_from_guard(&file.names(), &planned.observed.live).await? {
             planned = self.plan(file, &intent).await?;
         }
@@ -200,11 +202,11 @@ impl Handle {
         Ok(Proposal { planned, file, intent, approval })
     }
 
-    /// Carries out a plan.
+    /// Acquires the lock, applies the plan and releases the lock.
     ///
     /// # Errors
     ///
-    /// If none of the steps was carried out. How far a run got is in its report.
+    /// Fails if the run was refused before its steps began. Later failures are in the report.
     pub async fn apply(
         &self,
         ready: &Ready<'_>,
@@ -229,7 +231,8 @@ impl Handle {
         ended
     }
 
-    /// The first part of [`Handle::apply`], for a caller that reports on the lock.
+    /// Performs only the locking phase of [`Handle::apply`], for callers that report on the wait for the
+    /// lock.
     pub(crate) async fn lock<'a>(
         &'a self,
         ready: &'a Ready<'a>,
@@ -260,7 +263,7 @@ impl Handle {
 }
 
 impl<'a> Proposal<'a> {
-    /// The digest that a run records, if the plan is approved and can be applied.
+    /// Returns the digest for the run to record. Fails unless the plan is approved and can be applied.
     pub(crate) fn digest(&self) -> Result<String, NotReady> {
         let Planned { plan, observed, .. } = &self.planned;
         if !plan.unread.is_empty() {
@@ -275,17 +278,17 @@ impl<'a> Proposal<'a> {
         if plan.is_applicable() { Ok(digest) } else { Err(NotReady::Blocked) }
     }
 
-    /// Checks what can be checked without the lock. `None` for a stack that has ended already: a
-    /// run would create its lock and its journal again.
+    /// Runs the checks that do not need the lock. Returns `None` if the stack has already been destroyed or
+    /// released, because a run would create its lock and journal again.
     ///
     /// # Errors
     ///
-    /// If the plan cannot be applied, or is not the approved one.
+    /// Fails if the plan cannot be applied, or the approval does not cover it.
     pub fn ready(self) -> Result<Option<Ready<'a>>, NotReady> {
         let digest = self.digest()?;
         let Planned { plan, desired, observed } = &self.planned;
         let is_begun = observed.live.journal.found().and_then(Journal::unfinished).is_some();
-        // Even without a step, `destroy` records that this copy is given up.
+        // Even if it has no steps, `destroy` must record that the data from an unfinished move was abandoned.
         let has_copy = Unfinished::of(desired, observed)
             .is_some_and(|moving| matches!(moving.stage, Stage::Stopped | Stage::CopyLost(_)));
         if plan.is_empty() && self.intent.end.is_some() && !is_begun && !has_copy {
@@ -299,35 +302,35 @@ impl<'a> Proposal<'a> {
 }
 
 impl<'a> Ready<'a> {
-    /// The plan, and what it is based on.
+    /// The plan, with the desired and observed state behind it.
     pub fn planned(&self) -> &Planned {
         &self.proposal.planned
     }
 
-    /// What was requested once.
+    /// Returns the one-time operations that were requested.
     pub(crate) fn intent(&self) -> &Intent {
         &self.proposal.intent
     }
 
-    /// The digest that its run records.
+    /// Returns the digest that the run records.
     pub(crate) fn digest(&self) -> &str {
         &self.digest
     }
 
-    /// A later plan for the same request, which no earlier approval covers.
+    /// Proposes a newer plan for the same file and intent. The earlier approval does not carry over.
     pub(crate) fn instead(&self, planned: Planned) -> Proposal<'a> {
         Proposal { planned, file: self.proposal.file, intent: self.proposal.intent.clone(), approval: None }
     }
 }
 
-/// The first snapshot that a plan restores, and that this machine does not have. All members
-/// would stop for nothing.
+/// Returns the path of the first local snapshot to restore that is missing or has changed. Without this
+/// check, the restore would stop all members before failing.
 fn missing_snapshot(plan: &Plan) -> Option<&str> {
     let restored = plan.steps.iter().flat_map(|step| &step.actions).filter_map(|action| match action {
         Action::Restore { snapshot, .. } => snapshot.as_ref(),
         _ => None,
     });
-    // A pod verifies one in a bucket.
+    // Snapshots in a bucket are verified by a pod instead.
     let is_missing = |file: &&SnapshotFile| {
         Cloud::of(&file.path).is_none() && !snapshot::is_there(Path::new(&file.path), &file.sha256)
     };

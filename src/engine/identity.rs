@@ -1,8 +1,8 @@
-//! Who runs this: written into the lock, and read back from it.
+//! The identity that a run writes into the lock.
 //!
-//! `user@host/pid.start.machine`: the process by its id and start time, and the
-//! machine by its boot and its namespace of process IDs. If a run was killed on this
-//! machine, that is known, and nobody has to wait for its lock to expire.
+//! The format is `user@host/pid.start.machine`. The PID and start time identify the process, and the boot ID
+//! and PID namespace identify the machine. This lets us detect that a run on this machine was killed, and
+//! take its lock without waiting for it to expire.
 
 use std::fs;
 
@@ -14,13 +14,13 @@ mod process;
 
 use process::start_time;
 
-/// The identity of this process.
+/// Returns the identity of this process.
 pub fn of_this_run(now: Timestamp) -> String {
     let user = ["USER", "LOGNAME"].into_iter().find_map(|name| std::env::var(name).ok());
     of_user(user.as_deref().unwrap_or("somebody"), now)
 }
 
-/// The same under another name.
+/// Returns the identity of this process with the given user name.
 pub fn of_user(user: &str, now: Timestamp) -> String {
     let (host, pid) = (host(), std::process::id());
     match (start_time(pid), machine()) {
@@ -29,41 +29,41 @@ pub fn of_user(user: &str, now: Timestamp) -> String {
     }
 }
 
-/// An identity that does not reveal whether this process has ended, so its lock is held until it
-/// expires.
+/// Returns an identity whose liveness cannot be checked, so that its lock outlives this process and is held
+/// until it expires.
 pub fn outliving_this_run(now: Timestamp) -> String {
     format!("{}-unlock", of_this_run(now))
 }
 
-/// What is known of a run by its identity.
+/// Whether the process behind an identity is still running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Liveness {
-    /// Its process is running on this machine.
+    /// The process is running on this machine.
     Alive,
-    /// It ran on this machine and has ended.
+    /// The process ran on this machine and has exited.
     Over,
-    /// It runs elsewhere, or hidden.
+    /// The process belongs to another machine, or is not visible to us.
     Unknown,
 }
 
-/// Whether a holder of the lock is known to have ended.
+/// Returns true if the lock holder is known to have exited.
 pub fn is_dead(identity: &str) -> bool {
     liveness(identity) == Liveness::Over
 }
 
-/// What is known of a holder of the lock.
+/// Checks whether a lock holder is still running.
 pub fn liveness(identity: &str) -> Liveness {
     liveness_by(identity, start_time).unwrap_or(Liveness::Unknown)
 }
 
-/// The same, with what tells when a process started. `/proc` may hide those of
-/// other users (`hidepid`), so that it says nothing is not enough.
+/// Implements `liveness`, with a `start_time` lookup that tests can replace. A missing start time does not
+/// prove that the process has exited, because `/proc` may hide other users' processes (`hidepid`).
 fn liveness_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option<Liveness> {
     let (who, run) = identity.rsplit_once('/')?;
     let parts: Vec<&str> = run.splitn(3, '.').collect();
     let [pid, start, on] = parts.as_slice() else { return None };
     let pid = pid.parse().ok()?;
-    // Machines cloned while running share a boot ID.
+    // Compare host names too, because machines that were cloned while running share a boot ID.
     if machine()? != *on || who.rsplit_once('@')?.1 != host() {
         return None;
     }
@@ -78,8 +78,7 @@ fn host() -> String {
     input::text("/proc/sys/kernel/hostname", limit::SYSTEM_FILE).unwrap_or_default().trim().to_owned()
 }
 
-/// This boot of this machine, and the namespace in which process ids mean
-/// something.
+/// Identifies the current boot and PID namespace, outside of which a PID is meaningless.
 fn machine() -> Option<String> {
     let boot = input::text("/proc/sys/kernel/random/boot_id", limit::SYSTEM_FILE).ok()?;
     let namespace = fs::read_link("/proc/self/ns/pid").ok()?;

@@ -1,6 +1,6 @@
-//! Reads a stack for each purpose: a plan, `status`, a recording, a guard.
+//! Reads the live state of a stack for plans, `status`, recordings and the guard.
 //!
-//! `plan::reads` says what each of them needs, and `survey` reads it.
+//! `plan::reads` decides which data each caller needs, and `survey` fetches it.
 
 mod beside;
 mod guard;
@@ -33,23 +33,24 @@ use survey::Survey;
 pub(crate) use their_cluster::refused_adoption;
 pub use their_cluster::stack_file_of;
 
-/// A plan, and what it is based on.
+/// A plan, with the desired and observed state behind it.
 pub struct Planned {
     /// The plan.
     pub plan: Plan,
-    /// The desired state, with what the live cluster keeps.
+    /// The desired state, including the values that are kept from the live cluster.
     pub desired: Desired,
     /// The observed state.
     pub observed: Observed,
 }
 
 impl Planned {
-    /// What to do instead, if this plan for this intent is blocked, or leaves the cluster unwell.
+    /// Suggests a fix if the plan is blocked or would leave the cluster unhealthy. `intent` must be the
+    /// intent that the plan was made for.
     pub fn remedy(&self, intent: &Intent, now: Timestamp) -> Option<Remedy> {
         self.advice(intent, now).map(|advice| advice.remedy)
     }
 
-    /// Like [`remedy`](Self::remedy), but keeps a last resort apart from the harmless step that comes first.
+    /// Like [`remedy`](Self::remedy), but separates a last resort from the harmless step to try first.
     pub(crate) fn advice(&self, intent: &Intent, now: Timestamp) -> Option<Advice> {
         let Planned { plan: made, desired, observed } = self;
         if *intent == Intent::default() {
@@ -59,19 +60,19 @@ impl Planned {
         is_stuck.then(|| advice(desired, observed, &plan(desired, observed, &Intent::default(), now), now))?
     }
 
-    /// The desired state with the defaults of this release, if the plan restarts every member.
+    /// Returns the desired state with this release's new defaults, if the plan restarts every member anyway.
     fn renewed(&self, stack: &Stack, intent: &Intent) -> Option<Desired> {
         let wanted = (!self.desired.waiting.is_empty()).then(|| desired(stack))?;
         new_defaults::renewed(&wanted, &self.desired, &self.plan, &self.observed.live, intent)
     }
 }
 
-/// Reads everything and makes the plan. The clock is read only after the API server has
-/// answered, because a caller may set it from that answer.
+/// Observes the stack and computes a plan. The clock is only read after the API server has responded, because
+/// a caller may set it from that response.
 ///
 /// # Errors
 ///
-/// Only if the API server cannot be asked at all. Other failures are in the plan.
+/// Fails only if the API server cannot be queried at all. Other failures are reported in the plan.
 pub async fn observe(
     reader: &Reader,
     stack: &Stack,
@@ -81,7 +82,7 @@ pub async fn observe(
     with_snapshots_in(None, reader, stack, intent, clock).await
 }
 
-/// The same on a machine that has a folder for snapshots.
+/// Like `observe`, but also considers the snapshots in a local directory.
 pub(crate) async fn with_snapshots_in(
     folder: Option<&Path>,
     reader: &Reader,
@@ -93,7 +94,8 @@ pub(crate) async fn with_snapshots_in(
     survey.folder = folder;
     let mut kept = read_and_plan(&mut survey, reader, stack, clock).await?;
     let Some(desired) = kept.renewed(stack, intent) else { return Ok(kept) };
-    // What the members have said still holds. Everything that was asked about objects does not.
+    // The members' responses are still valid, but the reads that depend on the desired objects must be
+    // repeated.
     let mut observed = Observed { proposals: Default::default(), ..kept.observed.clone() };
     survey.done.retain(|read| [Read::Peers, Read::Vitals].contains(read));
     let mut again = &reads::for_changes(&observed.live) - &survey.done;
@@ -104,11 +106,11 @@ pub(crate) async fn with_snapshots_in(
     Ok(if new_defaults::choose(&mut kept.plan, &renewed.plan) { renewed } else { kept })
 }
 
-/// The same with the defaults that the members have, even if all of them restart.
+/// Like [`observe()`], but keeps the members' current defaults even if the plan restarts all of them.
 ///
 /// # Errors
 ///
-/// Only if the API server cannot be asked at all. Other failures are in the plan.
+/// Fails only if the API server cannot be queried at all. Other failures are reported in the plan.
 pub async fn with_kept_defaults(
     reader: &Reader,
     stack: &Stack,
@@ -131,8 +133,8 @@ async fn read_and_plan(
     Ok(Planned { plan, desired, observed })
 }
 
-/// If everything is as it was last applied, there may be nothing to do, and the API server's answers
-/// are known. Otherwise they are asked for at once.
+/// Returns the additional reads that planning a change requires. If the stack is as it was last applied, the
+/// dry-run results are already known, so this adds them to `observed` and skips most reads.
 fn unless_as_applied(desired: &Desired, observed: &mut Observed, intent: &Intent) -> Reads {
     if *intent == Intent::default()
         && let Some(known) = as_applied(desired, &observed.live)
@@ -143,11 +145,11 @@ fn unless_as_applied(desired: &Desired, observed: &mut Observed, intent: &Intent
     reads::for_changes(&observed.live)
 }
 
-/// Reads what `status` needs but a plan without changes skips.
+/// Reads the data that `status` needs and that a plan without changes skips.
 ///
 /// # Errors
 ///
-/// Only if the API server cannot be asked at all.
+/// Fails only if the API server cannot be queried at all.
 pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), kubernetes::Error> {
     let Planned { desired, observed, .. } = planned;
     Survey::new(reader, &Intent::default())
@@ -159,20 +161,20 @@ pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), ku
     Ok(())
 }
 
-/// Reads everything, without any dry-run.
+/// Observes the whole stack without making any dry runs.
 ///
 /// # Errors
 ///
-/// Only if the API server cannot be asked at all. Other failures are in the result.
+/// Fails only if the API server cannot be queried at all. Other failures are reported in the result.
 pub async fn look(reader: &Reader, stack: &Stack) -> Result<Observed, kubernetes::Error> {
     without_a_plan(reader, &desired(stack), reads::LOOK).await
 }
 
-/// Reads only enough to show the members. Not for plans.
+/// Reads just enough to display the members. The result is too incomplete for planning.
 ///
 /// # Errors
 ///
-/// Only if the API server cannot be asked at all.
+/// Fails only if the API server cannot be queried at all.
 pub async fn glance(reader: &Reader, desired: &Desired) -> Result<Observed, kubernetes::Error> {
     without_a_plan(reader, desired, &[]).await
 }
@@ -185,7 +187,7 @@ async fn without_a_plan(
     Ok(Survey::new(reader, &Intent::default()).begin(wanted, set, |_, _, _| Reads::new()).await?.1)
 }
 
-/// Makes the plan from a recording, without a cluster.
+/// Computes a plan from a recording, without contacting a cluster.
 pub fn from_recording(
     stack: &Stack,
     observed: Observed,

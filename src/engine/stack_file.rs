@@ -1,4 +1,4 @@
-//! A stack file that was read and checked, and what it adds to a plan.
+//! Loads and validates stack files, and adds file names, source locations and warnings to their plans.
 
 use std::{cell::LazyCell, collections::BTreeSet, fs, path::Path};
 
@@ -20,44 +20,45 @@ use crate::{
 
 pub(crate) mod shared;
 
-/// A stack file that was read and found good.
+/// A validated stack file.
 #[derive(Clone, Debug)]
 pub struct StackFile {
-    /// Its path, as advice should name it.
+    /// The path to show in messages and suggested commands.
     pub file: String,
-    /// Its text; with `extends`, merged with that of its shared files.
+    /// The file's text, merged with any shared files that it `extends`.
     pub text: String,
-    /// What it says.
+    /// The parsed and validated contents.
     pub checked: Checked,
 }
 
 impl StackFile {
-    /// Checks the text of the file at this path, together with the shared files that it extends.
+    /// Validates `text` as the contents of `file`, together with the shared files that it extends.
     ///
     /// # Errors
     ///
-    /// If any of them has a mistake, or cannot be read.
+    /// Fails if any of the files is invalid or cannot be read.
     pub fn of(file: &str, text: &str) -> Result<Self, Findings> {
         let Extended { text, checked, .. } = extended(file, text)?;
         Ok(StackFile { file: file.to_owned(), text, checked })
     }
 
-    /// The same for a file that may be anything else.
+    /// Tries to load an arbitrary file. Returns `None` if it is not a valid stack file.
     pub(crate) fn peek(path: &Path) -> Option<Self> {
         StackFile::of(&path.display().to_string(), &input::peek(path, limit::STACK_FILE)?).ok()
     }
 
-    /// Whether it was read from the output of `helm template`, so that no command can name it as a file.
+    /// Returns true if the stack came from the output of `helm template`, so commands cannot refer to it by
+    /// path.
     pub(crate) fn is_rendered(&self) -> bool {
         self.file.starts_with(crate::stack::helm::RENDERED)
     }
 
-    /// What the stack's objects are called.
+    /// Returns the names of the stack's objects.
     pub fn names(&self) -> Names {
         Names::of(&self.checked.stack)
     }
 
-    /// Makes the plan from what was recorded, without a cluster.
+    /// Computes a plan from a recording, without contacting a cluster.
     pub fn plan_offline(
         &self,
         recorded: Observed,
@@ -70,7 +71,7 @@ impl StackFile {
         planned
     }
 
-    /// Adds to the plan for a live cluster what only the file and its folder can tell.
+    /// Adds the source locations and warnings that depend on this file or on others in its directory.
     pub(super) fn complete(&self, planned: &mut Planned, intent: &Intent) {
         let Planned { plan, desired, observed } = planned;
         self.locate(plan);
@@ -86,7 +87,7 @@ impl StackFile {
         }
     }
 
-    /// The stacks in the same namespace that the files in this folder describe.
+    /// Returns the names of the stacks in this namespace that have a file in the same directory.
     fn beside(&self) -> BTreeSet<String> {
         let files = fs::read_dir(folder_of(Path::new(&self.file))).into_iter().flatten().flatten();
         let files = files.map(|file| file.path()).filter(|path| is_stack_file(path));
@@ -94,12 +95,13 @@ impl StackFile {
         stacks.filter(|one| one.namespace == self.checked.stack.namespace).map(|one| one.name).collect()
     }
 
-    /// A text whose commands name this file.
+    /// Inserts this file's path into the commands in `text`.
     fn named_in(&self, text: &str) -> String {
         with_stack(text, &quoted(&self.file))
     }
 
-    /// Adds where the stack file sets the key that blocks the plan, and its name to commands.
+    /// Adds the source location of each key that blocks the plan, and inserts the file's path into suggested
+    /// commands.
     fn locate(&self, plan: &mut Plan) {
         plan.warnings.iter_mut().for_each(|warning| *warning = self.named_in(warning));
         for blocked in &mut plan.blocked {
@@ -110,30 +112,30 @@ impl StackFile {
     }
 }
 
-/// Reads the shared files of a stack file from disk, and checks all of them as one.
+/// Reads the shared files that a stack file extends, and validates the merged result.
 pub(crate) fn extended(file: &str, text: &str) -> Result<Extended, Findings> {
     parse_extended(file, text, |path| shared::read(Path::new(file), path))
 }
 
-/// Whether a file that cannot be used may be meant to have a wave.
+/// Returns true if an invalid or unreadable stack file might set a wave.
 pub(crate) fn may_have_wave(file: &Path) -> bool {
     let text = input::peek(file, limit::STACK_FILE);
     text.is_none_or(|text| crate::stack::may_have_wave(&text, |path| shared::read(file, path)))
 }
 
-/// Whether a file in a folder of stacks counts as one.
+/// Returns true if a file found in a directory should be treated as a stack file.
 pub(crate) fn is_stack_file(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension == "toml") && !is_shared_file(path)
 }
 
-/// Whether a file holds defaults for stacks.
+/// Returns true if the file holds shared defaults for stacks.
 pub(crate) fn is_shared_file(path: &Path) -> bool {
     is_shared(&path.file_name().unwrap_or_default().to_string_lossy(), || {
         input::peek(path, limit::STACK_FILE)
     })
 }
 
-/// The folder that a file is in.
+/// Returns the file's directory, or `.` for a bare file name.
 pub(crate) fn folder_of(file: &Path) -> &Path {
     file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }

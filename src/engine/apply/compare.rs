@@ -1,4 +1,4 @@
-//! Whether a new plan is still the one that was approved.
+//! Checks whether a fresh plan still matches the approved plan.
 
 use std::collections::BTreeSet;
 
@@ -12,16 +12,16 @@ use crate::{
     world::observed::Proposal,
 };
 
-/// Whether a plan is the approved one, except for the steps that are done.
+/// Returns true if the fresh plan equals the approved plan without its first `steps_before` steps.
 pub fn is_same(approved: &Planned, now: &Planned, steps_before: usize) -> bool {
-    // The digest names the members and claims to delete. Creating the namespace
-    // changes it, but then there is nothing to delete.
+    // The digest identifies the members and PVCs to delete. Creating the namespace changes the digest, but a
+    // new namespace has nothing to delete.
     let digest = steps_before > 0 || now.plan.digest == approved.plan.digest;
     digest && action_hashes(&now.plan.steps) == action_hashes(&approved.plan.steps[steps_before..])
 }
 
-/// Whether a plan is part of the approved one, which resumes an interrupted run:
-/// what that run began may have taken effect in the meantime.
+/// Returns true if the approved plan resumes an interrupted run and the fresh plan is a subset of it. Steps
+/// can disappear because work that the interrupted run started may have taken effect since.
 pub fn is_less(approved: &Planned, now: &Planned, time: Timestamp) -> bool {
     let is_interrupted = unfinished(&approved.plan, &approved.observed.live, time).is_some();
     let known: BTreeSet<Id> = removed(&approved.plan.steps).collect();
@@ -32,7 +32,8 @@ pub fn is_less(approved: &Planned, now: &Planned, time: Timestamp) -> bool {
         && not_ours(&now.plan).keys().all(|field| shown.contains_key(field))
 }
 
-/// An owned field that the API server would store differently than predicted.
+/// Describes the first owned field that the API server would store differently than predicted. This only
+/// applies to plans made before the namespace existed, when no dry run was possible.
 pub fn broken_prediction(approved: &Planned, now: &Planned) -> Option<String> {
     if approved.plan.namespace_exists {
         return None;

@@ -1,4 +1,4 @@
-//! The one wait for the lock. A person always wins: a guard that holds the lock is asked to yield.
+//! Waits for a stack's lock. Users have priority, so a guard that holds the lock is asked to yield.
 
 use std::time::Duration;
 
@@ -12,10 +12,10 @@ use crate::{
     world::observed::guard::{Pause, is_guard},
 };
 
-/// How long a guard stays away after a person has asked for the lock.
+/// How long the guard is paused when a user asks for the lock.
 const GUARD_STAYS_AWAY: SignedDuration = SignedDuration::from_mins(5);
 
-/// Who waits for the lock of which stack, and how long.
+/// The parameters for waiting on one stack's lock.
 pub struct LockWait<'a> {
     pub cluster: &'a Cluster,
     pub clock: fn() -> Timestamp,
@@ -23,15 +23,15 @@ pub struct LockWait<'a> {
     pub who: &'a str,
     /// How long to wait while a guard holds the lock.
     pub for_guard: Duration,
-    /// How long to wait while another person's run holds it.
+    /// How long to wait while another user's run holds the lock.
     pub for_person: Duration,
     /// The time between two attempts.
     pub pause: Duration,
 }
 
 impl LockWait<'_> {
-    /// Repeats an attempt while it finds the lock held, and always long enough to see that the holder has
-    /// died. `announce` hears why, before the first pause.
+    /// Retries `attempt` while the lock is held. No timeout applies if the holder has stopped renewing the
+    /// lock, so that we can find out whether it has died. `announce` is called once, before the first retry.
     pub async fn until<T>(
         &self,
         mut attempt: impl AsyncFnMut() -> Result<T, Error>,
@@ -62,7 +62,7 @@ impl LockWait<'_> {
         }
     }
 
-    /// Pauses the guard, unless it is paused for long enough. The guard then stops after its step.
+    /// Pauses the guard, unless it is already paused for long enough. The guard stops after its current step.
     async fn ask_guard_to_yield(&self) -> Result<(), Error> {
         let now = self.cluster.reader().corrected((self.clock)());
         let until = now.saturating_add(GUARD_STAYS_AWAY).unwrap_or(Timestamp::MAX);

@@ -1,7 +1,7 @@
-//! Asks the source of a finished move whether it has stayed stopped.
+//! Checks that the source cluster stays stopped after a move.
 //!
-//! A supervisor restarts what was killed. The fence then still refuses writes, but clients at that member read old
-//! data and renew leases that have ended in the stack.
+//! A supervisor may restart a member that was killed. The fence (a CORRUPT alarm) still blocks writes, but
+//! that member's clients read stale data and renew leases that have expired in the stack.
 
 use std::time::Duration;
 
@@ -14,10 +14,11 @@ use crate::{
     world::rules::source::is_old_member,
 };
 
-/// How long after its stop the source is watched. The kubelet restarts a container after ten seconds.
+/// How long to watch the source after it was stopped. The kubelet restarts a container after ten seconds.
 const WATCHED: Duration = Duration::from_secs(15);
 
-/// Turns the run into a stopped one if an old member answers. The move stays finished. It has this many `steps`.
+/// Changes the report's outcome to `Stopped` if a member of the source responds. The move itself remains
+/// finished. Does nothing unless the run was a move and completed all of its `steps`.
 pub(super) async fn check(
     world: &LiveWorld,
     planned: &Planned,

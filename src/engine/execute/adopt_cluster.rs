@@ -10,8 +10,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Records the cluster's ID in the journal, which makes the cluster this stack's. Fails if the members or the
-    /// journal name another cluster than the plan does.
+    /// Records the cluster ID in the journal, which makes the stack its owner. Fails if the members or the
+    /// journal have a different ID than the plan.
     pub(super) async fn adopt_cluster(&mut self, cluster_id: Id) -> Result<(), Halt> {
         let live_id = self.list().await?.cluster_id;
         let recorded = self.journal.cluster_id.unwrap_or(cluster_id);
@@ -24,11 +24,11 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Makes the stop hook of a member's pod fail, if the pod has such a hook, so that the member stays in the
-    /// cluster when the pod stops. Fails for a hook that this tool does not know.
+    /// Makes the pod's preStop hook fail, if it has one, so that stopping the pod does not remove its member
+    /// from the cluster. Returns an error for an unrecognised hook.
     ///
-    /// Disarming changes files in the container, and a container that restarts has its files back. So a restart
-    /// calls this again just before it deletes the pod.
+    /// Disarming edits files in the container, and a container restart undoes those edits. A restart step
+    /// therefore calls this again just before it deletes the pod.
     pub(super) async fn disarm_stop_hook(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         match armed_now(&pod) {
@@ -44,8 +44,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Creates a member's claim and pod, unless they exist. The StatefulSet's controller does not create them,
-    /// because it stops at the first pod that lacks the claim of its template.
+    /// Creates a member's PVC and pod if they are missing. The StatefulSet controller will not create them,
+    /// because it stops at the first pod that lacks the PVC from its template.
     pub(super) async fn create_pod(
         &mut self,
         ordinal: usize,
@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
             pod.body["metadata"]["labels"]["controller-revision-hash"] = json!(revision);
         }
         match self.world.create(&pod).await {
-            // The controller may have been faster after all.
+            // Ignore the error if the controller created the pod first.
             Err(failure) if self.pod(ordinal).await?.is_none() => Err(failure.into()),
             _ => Ok(()),
         }

@@ -1,7 +1,7 @@
-//! The `World` of a real run: the API server, and each member through a port-forward.
+//! Implements `World` for a real cluster, using the API server and a port-forward to each member.
 //!
-//! The trait says what each call does. Most calls go straight to a client; the modules below this one have the
-//! longer ones. This file also keeps the run's lock, which has to be renewed while a call takes long.
+//! The methods are documented on the trait. Most delegate to a client, and the longer ones are in submodules.
+//! This file also manages the run's lock, which must be renewed during long calls.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -83,14 +83,14 @@ pub struct LiveWorld {
     move_source: std::sync::OnceLock<Result<etcd::Source, String>>,
     /// When this run was told that the source has stopped.
     pub(crate) source_stopped_at: Mutex<Option<tokio::time::Instant>>,
-    /// Who agrees to the fence of a move, and stops its source; `None` if nobody can be asked.
+    /// Asks the user to approve blocking writes on a move's source, and to stop the source. `None` if there
+    /// is nobody to ask.
     pub(crate) person: Option<Person>,
 }
 
 impl LiveWorld {
-    /// Takes the lock. `clock` tells the time, and `is_dead` whether the run that
-    /// holds the lock is known to have ended. `snapshots` is the folder where
-    /// snapshots are saved.
+    /// Acquires the lock as `identity`. `is_dead` reports whether the current holder is known to have exited,
+    /// and `snapshots` is the local directory for snapshots.
     ///
     /// # Errors
     ///
@@ -380,8 +380,8 @@ impl World for LiveWorld {
         writes: Writes,
         take: &[Conflict],
     ) -> Result<(), Failure> {
-        // The Secret is claimed before anything is signed, so the write only succeeds at
-        // the version that was read here.
+        // Call `claim_secret` before signing anything, so that the write only succeeds at the version read
+        // here.
         let claimed = self.writer.claim_secret(object, uid).await?;
         if writes == Writes::First && claimed.holds_a_certificate {
             return Ok(());
@@ -463,7 +463,7 @@ impl World for LiveWorld {
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
         let changing = self.ask(via, async |member| member.change(change).await);
         let changed = self.holding(async || self.hold_lock().await, changing).await?;
-        // The first three errors may mean that the change is done already, which the next read decides.
+        // The first three errors may mean that the change has already been made. The next read will tell.
         changed.map_err(|error| match (change, error) {
             (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
             | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
@@ -599,8 +599,8 @@ impl World for LiveWorld {
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure> {
         let mut version = self.journal.lock().await;
         let new_version = match self.writer.write_journal(&self.names, journal, version.as_ref()).await {
-            // The answer to this run's own last write may have been lost. This run holds the lock, so a journal
-            // that already has the wanted content is its own.
+            // The response to our last write may have been lost. We hold the lock, so if the journal already
+            // has the intended content, we wrote it.
             Err(error) if error.is_stale() => match self.reader.journal(&self.names).await? {
                 Lookup::Found((stored, new_version)) if stored == *journal => new_version,
                 _ => {

@@ -1,4 +1,5 @@
-//! Tests whether the guard can store a snapshot, long before a repair needs one. Rounds do not wait for that.
+//! Tests that the guard can store a snapshot, long before a repair needs to. The test runs concurrently with
+//! the guard's rounds and never delays them.
 
 use std::{convert::Infallible, future::pending, path::Path, time::Duration};
 
@@ -14,20 +15,20 @@ use crate::{
     stack::{Backup, Stack},
 };
 
-/// How long after a failure the bucket is tested again, and how long it may take to answer.
+/// The delay before a failed test is repeated. Also used as the timeout for the test write.
 const AGAIN: Duration = Duration::from_secs(120);
 
-/// The test, and its last result.
+/// The background test of the bucket, and its latest result.
 #[derive(Default)]
 pub struct BucketTest {
-    /// The stack, if its guard saves snapshots.
+    /// The stack whose bucket is tested, or `None` if its guard saves no snapshots.
     stack: watch::Sender<Option<Stack>>,
-    /// Why the last test has failed.
+    /// The error from the latest test, if it failed.
     failure: watch::Sender<Option<String>>,
 }
 
 impl BucketTest {
-    /// Tests the bucket of this stack, unless that was done.
+    /// Sets the stack to test. A new test only starts if the stack has changed.
     pub fn follow(&self, stack: &Stack) {
         let wanted = Some(stack).filter(|stack| stack.guard_saves_snapshots());
         self.stack.send_if_modified(|known| std::mem::replace(known, wanted.cloned()).as_ref() != wanted);
@@ -37,7 +38,7 @@ impl BucketTest {
         self.failure.borrow().clone()
     }
 
-    /// Reports each later change of the result.
+    /// Subscribes to changes of the test result.
     pub fn results(&self) -> watch::Receiver<Option<String>> {
         self.failure.subscribe()
     }
@@ -50,7 +51,8 @@ impl BucketTest {
                 Some((Stack { namespace, name, .. }, backup)) => {
                     let name = format!("{namespace}_{name}.test-{}", handle.now().as_millisecond());
                     let tested = test(backup, &name, log).await;
-                    // The same failure must give the same text, or each would be a new Event.
+                    // Strip the timestamped name from the error. Otherwise every retry would produce a new
+                    // Event.
                     tested
                         .inspect(|()| log("the bucket accepts snapshots"))
                         .err()
@@ -68,14 +70,14 @@ impl BucketTest {
     }
 }
 
-/// Writes as a repair would, which needs no permission to read or list.
+/// Writes a sample object the way a repair would, which needs no permission to read or list.
 async fn test(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
     let (bucket, address) =
         (own_bucket(backup).map_err(|error| error.to_string())?, backup.bucket.below(name));
     bucket.await_admission(&backup.bucket, log).await;
     let written = timeout(AGAIN, bucket.put_sample(Path::new(SNAPSHOTS), &address)).await;
     written.map_err(|_| format!("{} does not answer", backup.bucket))?.map_err(|error| error.to_string())?;
-    // A locked bucket keeps it.
+    // Ignore errors, because a locked bucket refuses the deletion.
     drop(bucket.delete(&address).await);
     Ok(())
 }

@@ -1,5 +1,7 @@
-//! When a guard observes again. A change wakes it earlier, so these times are for what nothing reports:
-//! a certificate that becomes due, a node that is deleted, a pause that ends.
+//! Schedules the guard's next round.
+//!
+//! Most changes wake the guard early. These intervals cover those that trigger no notification, such as a
+//! certificate becoming due for renewal, a node being deleted or a pause expiring.
 
 use std::{
     collections::VecDeque,
@@ -9,28 +11,29 @@ use std::{
 
 use jiff::{SignedDuration, Timestamp};
 
-/// While all is well. An observation takes about 30 requests, and there may be hundreds of guards.
+/// The interval for a healthy stack. A round makes about 30 requests, and there may be hundreds of guards.
 const IDLE: Duration = Duration::from_secs(20 * 60);
 
-/// While it has stood down, and at most after failures.
+/// The interval while the guard is inactive. Also the maximum backoff after failed tasks.
 const ASIDE: Duration = Duration::from_secs(2 * 60);
 
-/// While something is wrong: at first, and at most.
+/// The initial and maximum intervals while the stack is unhealthy.
 const WORRIED: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(30)];
 
-/// How many observations in a minute may follow each other at once. One eviction takes about six.
+/// How many rounds may run in one minute before they are throttled. One eviction causes about six.
 const BURST: usize = 15;
 
-/// What a round has found, as far as the next one depends on it.
+/// The result of a round, which determines when the next round starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// It has changed something.
+    /// The round ran a task or found that the stack had changed, so observe again immediately.
     AtOnce,
-    /// Its task has failed. The journal limits that too, but it may be what cannot be written.
+    /// The task failed, so back off. The journal also limits retries, but writing the journal may be what
+    /// failed.
     Failed,
-    /// Something is wrong, and may be due for a repair at this time.
+    /// The stack is unhealthy. Holds the time at which a repair may become due, if known.
     Soon(Option<Timestamp>),
-    /// It has stood down.
+    /// The guard is inactive, or is waiting for a permission.
     Aside,
     /// Nothing is wrong.
     Idle,
@@ -38,16 +41,16 @@ pub enum Next {
 
 #[derive(Debug, Default)]
 pub struct Pace {
-    /// The rounds of the last minute.
+    /// The times of the rounds in the last minute.
     recent: VecDeque<Timestamp>,
-    /// The last wait while something was wrong.
+    /// The previous interval, if the previous round found the stack unhealthy.
     worried: Option<Duration>,
-    /// The last wait after a failure, if the round before has failed.
+    /// The previous backoff, if the previous round's task failed.
     rested: Option<Duration>,
 }
 
 impl Pace {
-    /// The least and the most time until the next round.
+    /// Returns the minimum and maximum delay before the next round.
     pub fn after(&mut self, next: Next, now: Timestamp) -> (Duration, Duration) {
         self.recent.retain(|round| now.duration_since(*round) < SignedDuration::from_mins(1));
         self.recent.push_back(now);
@@ -65,7 +68,7 @@ impl Pace {
                 due.map_or(worried, |due| due.min(worried))
             }
             Next::Aside => ASIDE,
-            // Guards that started together drift apart.
+            // Add jitter, so that guards that started together drift apart.
             Next::Idle => IDLE + Duration::from_secs(RandomState::new().hash_one(()) % 240),
         };
         (least, most.max(least))

@@ -1,4 +1,4 @@
-//! One task of a guard, under the lock: an ordinary run, and what is recorded of how it ended.
+//! Executes a guard's task under the lock as an ordinary run, and records the outcome.
 
 use std::time::Duration;
 
@@ -17,25 +17,26 @@ use crate::{
     },
 };
 
-/// How long one wait may take, as by default for a person.
+/// The timeout for each wait. Matches the default for a user's run.
 pub(super) const STEP_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
-/// How a task has ended.
+/// The outcome of a guard's task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Ended {
-    /// All of it is done.
+    /// The task finished successfully.
     Completed,
-    /// It has stopped for a person, another guard or the end of its pod.
+    /// The task gave way to a user or another guard, or the guard's pod is shutting down.
     Yielded,
-    /// It has met the next fault, or someone has scaled the StatefulSet. That is no failure.
+    /// Another fault interrupted the task, or someone scaled the StatefulSet. This does not count as a
+    /// failure.
     Disturbed(String),
-    /// It has stopped with this error.
+    /// The task failed with this error.
     Failed(String),
 }
 
 impl Ended {
-    /// As the label of a metric.
+    /// Returns the outcome as a metric label.
     pub fn label(&self) -> &'static str {
         match self {
             Ended::Completed => "completed",
@@ -45,7 +46,8 @@ impl Ended {
         }
     }
 
-    /// The same, if the bootstrap list may still be open.
+    /// Adds a warning that the bootstrap list may still be open. Any outcome but `Failed` becomes
+    /// `Disturbed`.
     fn unsealed(self) -> Self {
         const OPEN: &str = "the bootstrap list could not be sealed, and may stay open until the next run";
         match self {
@@ -55,7 +57,7 @@ impl Ended {
         }
     }
 
-    /// What people are told of it.
+    /// Returns a notice of this outcome for each repair.
     pub(super) fn notices(&self, proofs: &Proofs) -> Vec<Notice> {
         let (reason, words) = match self {
             Ended::Completed => (Reason::RepairCompleted, "is done".to_owned()),
@@ -75,7 +77,7 @@ impl Ended {
     }
 }
 
-/// Carries out a task as `who`, who holds the lock.
+/// Executes a task under the identity `who`, which must hold the lock.
 pub async fn carry_out<W: World>(
     task: &Task,
     names: &Names,
@@ -110,7 +112,7 @@ async fn repair<W: World>(
     let set = world.object(&names.stateful_set()).await;
     let outcome = match plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard
     {
-        // What was left of it has happened by itself, or is no longer needed.
+        // The rest of the unfinished run has happened by itself, or is no longer needed.
         true => {
             world.hold_lock().await?;
             finished(world).await.map(|()| Outcome::Completed)?
@@ -132,7 +134,8 @@ async fn repair<W: World>(
     };
     let is_sealed = ended == Ended::Completed || seal(plan, names, world, &options).await;
     let ended = if is_sealed { ended } else { ended.unsealed() };
-    // A pod is recreated before each attempt at its replacement, which says nothing of how that will end.
+    // A pod is recreated before each attempt to replace its member. That must not reset the failure count,
+    // because the replacement may still fail.
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
     let only_recreates = actions.any(|action| matches!(action, Action::Restart { .. }));
     let count = |journal: &mut Journal| match &ended {
@@ -147,8 +150,8 @@ async fn repair<W: World>(
     Ok(ended)
 }
 
-/// The run applies the same stack file as the last one. If it resumes that one, it keeps its digest, and
-/// with that its snapshot.
+/// Builds the options for a repair, which uses the same stack file as the previous run. A repair that resumes
+/// that run keeps its digest, and therefore its snapshot.
 fn options(journal: &Journal, plan: &Plan, who: &str) -> Options {
     let resumed = journal.unfinished().filter(|run| resumes(&run.actions, &action_hashes(&plan.steps)));
     let digest = resumed.map(|run| &run.digest).or(plan.digest.as_ref().map(|digest| &digest.0));
@@ -162,7 +165,7 @@ fn options(journal: &Journal, plan: &Plan, who: &str) -> Options {
     }
 }
 
-/// Changes the journal, and writes it if that makes a difference.
+/// Applies `change` to the journal, and skips the write if nothing changed.
 async fn record<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Result<(), Failure> {
     let before = world.journal().await?;
     let mut after = before.clone();
@@ -174,8 +177,8 @@ async fn record<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Resul
     world.write_journal(&after).await
 }
 
-/// Leaves no bootstrap list open for whoever comes next, and says whether that worked. The last one of
-/// every plan is the sealed one.
+/// Seals the bootstrap list after an incomplete repair, by applying the plan's last version of the list,
+/// which is always sealed. Returns false if the list may still be open.
 async fn seal<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options) -> bool {
     let is_list =
         |action: &&Action| matches!(action, Action::Apply { object, .. } if object.key == names.bootstrap());
@@ -185,13 +188,13 @@ async fn seal<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options
         || act_alone(sealing, names, world, options).await
 }
 
-/// The pods of the recorded members.
+/// Reads the pods of the members in the journal, with their ordinals.
 async fn pods<W: World>(journal: &Journal, names: &Names, world: &W) -> Vec<(usize, Lookup<Pod>)> {
     let ordinals = journal.members.keys().filter_map(|name| names.ordinal_named(name));
     futures::future::join_all(ordinals.map(async |ordinal| (ordinal, world.pod(ordinal).await))).await
 }
 
-/// Whether something else has taken a pod away during the run, as the next eviction of a drain does.
+/// Returns true if something other than the run has deleted a pod, such as the next eviction of a node drain.
 async fn is_disturbed<W: World>(
     plan: &Plan,
     names: &Names,

@@ -1,4 +1,4 @@
-//! One round of a guard: it reads what was approved, observes, and does the task that is due.
+//! One round of the guard: read the approved stack file, observe the stack, and run the task that is due.
 
 use std::time::Duration;
 
@@ -25,7 +25,8 @@ use crate::{
     world::observed::{Lookup, guard::ClusterView},
 };
 
-/// How long a step may go on after a person has asked for the lock. Its pod may be waiting for a node.
+/// How long a step may continue after a user asks for the lock. Without a limit, a pod that is waiting for a
+/// node could hold the user up.
 const GRACE: Duration = Duration::from_secs(15);
 
 /// Why the guard does nothing in this round.
@@ -49,7 +50,7 @@ impl Guard<'_> {
             Ok(next) => return next,
             Err(stood_down) => stood_down,
         };
-        // The same change would wake it again and again.
+        // Reset the watches, or the same change would keep waking the guard.
         self.since = Since::default();
         self.status.get().stand_down(why);
         self.tell_changes([Notice::stood_down(words)], false).await;
@@ -63,7 +64,7 @@ impl Guard<'_> {
             return Ok(match decision.inactive {
                 _ if !decision.is_calm => Next::Soon(decision.again_at),
                 Some(_) => Next::Aside,
-                // Nothing wakes it when the permission is granted.
+                // Keep polling, because granting the permission does not wake the guard.
                 None if matches!(self.view, ClusterView::Lacks(_)) => Next::Aside,
                 None => Next::Idle,
             });
@@ -93,7 +94,7 @@ impl Guard<'_> {
         done
     }
 
-    /// Observes and decides. `None` while a person's run is about to write another mandate.
+    /// Observes the stack and decides what to do. Returns `None` if a user's run is changing the mandate.
     async fn look(&mut self) -> Result<Option<(Desired, Decision)>, StoodDown> {
         let Some(stack) = self.approved().await? else { return Ok(None) };
         self.names = Names::of(&stack);
@@ -119,8 +120,8 @@ impl Guard<'_> {
         Ok((is_approved || decision.task.is_none()).then_some((desired, decision)))
     }
 
-    /// Says which repairs could not be made, long before they are needed. During a fault, the lists
-    /// themselves show whether a permission is gone.
+    /// Warns in advance about repairs that lack permissions outside the namespace. Granted permissions are
+    /// not rechecked during a fault, because the list requests would reveal their loss.
     async fn check_view(&mut self, desired: &Desired, decision: &mut Decision) {
         if decision.is_calm || self.view != ClusterView::Granted {
             self.view = self.reader.own_view(desired).await;
@@ -131,7 +132,8 @@ impl Guard<'_> {
         }
     }
 
-    /// The stack that was last applied, if its mandate allows this program to act on it.
+    /// Returns the last applied stack if its mandate allows this guard to act on it. Returns `None` if the
+    /// mandate does not match while a run is in progress.
     async fn approved(&mut self) -> Result<Option<Stack>, StoodDown> {
         let (key, unreadable) = (self.names.guard(Kind::ConfigMap), Inactive::Unreadable);
         let (journal, mandate) = join(self.reader.journal(&self.names), self.reader.object(&key)).await;
@@ -160,7 +162,7 @@ impl Guard<'_> {
         Err(StoodDown(Inactive::Mandate, why))
     }
 
-    /// A run that would be refused halfway does not begin.
+    /// Checks the task's permissions up front, so that a repair is not refused halfway through.
     async fn has_permissions(&self, desired: &Desired, task: &Task) -> Result<(), StoodDown> {
         let repairs: Vec<Repair> = match task {
             Task::Repair(proofs, _) => proofs.keys().copied().collect(),
@@ -175,7 +177,7 @@ impl Guard<'_> {
         Err(Error::Forbidden(format!("a repair is due, but the guard may not {}", lacking.join(", "))).into())
     }
 
-    /// Decides again, now that nobody else can change anything, and does that.
+    /// Decides again now that no other run can change the stack, and runs the resulting task.
     async fn under_the_lock(&mut self, locked_for: &Desired, world: &LiveWorld) -> Result<Next, StoodDown> {
         let again = self.look().await?.filter(|(desired, _)| desired.stack == locked_for.stack);
         let Some(task) = again.and_then(|(_, decision)| decision.task) else { return Ok(Next::AtOnce) };
@@ -183,7 +185,8 @@ impl Guard<'_> {
             Task::Repair(proofs, _) => proofs.clone(),
             Task::OpenBreaker(..) => Default::default(),
         };
-        // A repair that was planned without a quorum stays open until a plan finds nothing left. That is no news.
+        // A repair that was planned without a quorum stays unfinished until a later plan is empty. Closing it
+        // needs no notice.
         let only_closes =
             matches!(&task, Task::Repair(_, plan) if plan.steps.is_empty() && proofs == self.told.completed);
         for (repair, proof) in proofs.iter().filter(|_| !only_closes) {
@@ -212,7 +215,8 @@ impl Guard<'_> {
         Ok(if matches!(ended, Ended::Failed(_)) { Next::Failed } else { Next::AtOnce })
     }
 
-    /// Stops the run after its step if a person asks for that, and at once if the pod is to end.
+    /// Stops the run after its current step if a user pauses the guard. Stops it immediately if that step
+    /// outlasts the grace period, or if the pod is shutting down.
     async fn listen(&self, stop: &Stop) -> std::convert::Infallible {
         let asked = async {
             let pause = async || self.reader.lease_and_pause(&self.names).await.1;

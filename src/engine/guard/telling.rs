@@ -1,5 +1,5 @@
-//! Events on the StatefulSet, and the same in the log: each once, and again before it expires if the
-//! trouble lasts.
+//! Publishes the guard's notices to its log and as Events on the StatefulSet. A notice is published once, and
+//! repeated before its Event expires if the problem persists.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,16 +8,18 @@ use jiff::{SignedDuration, Timestamp};
 use super::Guard;
 use crate::{plan::guard::Notice, world::observed::guard::Proofs};
 
-/// More than any one incident has. Reasons that quote a server may differ every time.
+/// The number of remembered notices above which outdated ones are dropped. No single incident has this many,
+/// but a notice that quotes a server's error may differ every time.
 const MOST: usize = 64;
 
-/// The API server deletes an Event after an hour by default, and rounds are up to 24 minutes apart.
+/// How long to wait before repeating a notice. By default, the API server deletes Events after an hour, and
+/// rounds are up to 24 minutes apart.
 const AGAIN: SignedDuration = SignedDuration::from_mins(30);
 
-/// What was told since all was well.
+/// The notices published since the stack was last healthy.
 #[derive(Debug, Default)]
 pub struct Told {
-    /// With the last time of each.
+    /// When each notice was last published.
     notices: BTreeMap<Notice, Timestamp>,
     /// The repairs that the last task has completed.
     pub completed: Proofs,
@@ -26,9 +28,10 @@ pub struct Told {
 }
 
 impl Told {
-    /// Those of the things that hold now which are new, or were told long ago.
+    /// Returns the current notices that are new or due to be repeated.
     fn due(&mut self, mut holding: BTreeSet<Notice>, is_calm: bool, now: Timestamp) -> BTreeSet<Notice> {
-        // A pod that keeps crashing proves nothing while it tries again, and that is no news.
+        // A crash-looping pod's notice disappears during each restart. Remember it, so that it is not
+        // published again after the next crash.
         let keeps_all = !is_calm && self.notices.len() <= MOST;
         self.notices
             .retain(|notice, at| now.duration_since(*at) < AGAIN && (keeps_all || holding.contains(notice)));
@@ -38,7 +41,7 @@ impl Told {
 }
 
 impl Guard<'_> {
-    /// Tells what is due of the things that hold now.
+    /// Publishes the current notices, except those that were published recently.
     pub(super) async fn tell_changes(&mut self, holding: impl IntoIterator<Item = Notice>, is_calm: bool) {
         let now = self.handle.now();
         for notice in self.told.due(holding.into_iter().collect(), is_calm, now) {
@@ -48,7 +51,8 @@ impl Guard<'_> {
         }
     }
 
-    /// Returns whether that is done with: if the API server does not answer, it is tried again.
+    /// Logs a notice and writes its Event. Returns false if the API server did not respond, so the write
+    /// should be retried.
     pub(super) async fn tell(&self, notice: &Notice) -> bool {
         let (reason, set) = (notice.reason.to_string(), self.names.stateful_set());
         let message = self.names.in_commands(&notice.message);

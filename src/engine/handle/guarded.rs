@@ -1,4 +1,5 @@
-//! What a person can do about a stack's guard. A person always wins.
+//! Lets users pause and resume a stack's guard, or take over from it. Users always have priority over the
+//! guard.
 
 use std::time::Duration;
 
@@ -17,11 +18,11 @@ use crate::{
     },
 };
 
-/// How long a guard may take to give the lock back: it stops waiting for its step well before that.
+/// How long to wait for a guard to release the lock. The guard abandons its step well before this.
 const YIELDS_WITHIN: Duration = Duration::from_secs(60);
 
 impl Handle {
-    /// Keeps the guard from repairing for this long. A guard that is at work stops after its step.
+    /// Pauses repairs for the given time. A repair in progress stops after its current step.
     ///
     /// # Errors
     ///
@@ -33,12 +34,13 @@ impl Handle {
         self.writer().change_pause(names, |_| Some(pause.clone())).await.map(|_| pause)
     }
 
-    /// Closes the guard's breakers and ends its pause. Returns those of both that there were.
+    /// Closes the guard's circuit breakers and lifts its pause. Returns the repairs whose breakers were open,
+    /// and the pause if one was active.
     ///
     /// # Errors
     ///
-    /// [`Error::Locked`] if a breaker is open, and a person's run holds the lock, or a guard that does
-    /// not give it back.
+    /// [`Error::Locked`] if a breaker is open and the lock is held by a user's run, or by a guard that does
+    /// not release it in time.
     pub async fn resume_guard(&self, names: &Names) -> Result<(Vec<Repair>, Option<Pause>), Error> {
         let reader = self.reader();
         let journal = reader.journal(names).await?;
@@ -67,8 +69,8 @@ impl Handle {
         closed
     }
 
-    /// If the guard is at work, asks it to stop and waits for that. Returns whether it was: a plan that was
-    /// made meanwhile is out of date.
+    /// Asks the guard to release the lock, and waits for it to do so. Returns true if the guard held the
+    /// lock, in which case any plan based on `live` is out of date.
     pub(super) async fn take_over_from_guard(&self, names: &Names, live: &Live) -> Result<bool, Error> {
         let is_away = |lease: &Lookup<LeaseHolder>| match lease.found() {
             Some(holder @ LeaseHolder { identity, .. })
@@ -79,7 +81,7 @@ impl Handle {
             _ => Ok(()),
         };
         let Err(at_work) = is_away(&live.lease) else { return Ok(false) };
-        // The plan has read the Lease for the first attempt.
+        // The first attempt reuses the Lease that was read for the plan.
         let mut known = Some(at_work);
         let look = async || match known.take() {
             Some(at_work) => Err(at_work),
@@ -88,12 +90,12 @@ impl Handle {
         let mut was_asked = false;
         match self.wait_for_guard(names, Duration::from_millis(500)).until(look, |_| was_asked = true).await {
             Err(error) if !was_asked => Err(error),
-            // A guard that has not yielded yet is waited for again when the run takes the lock.
+            // If the guard has not yielded yet, the run waits for it again when acquiring the lock.
             _ => Ok(true),
         }
     }
 
-    /// A wait for the guard, but not for another person.
+    /// Returns a `LockWait` that waits for the guard, but not for another user.
     fn wait_for_guard<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
         let (cluster, clock, who) = (&self.cluster, self.clock.machine(), &self.who);
         LockWait { cluster, clock, names, who, for_guard: YIELDS_WITHIN, for_person: Duration::ZERO, pause }

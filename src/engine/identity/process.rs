@@ -1,31 +1,31 @@
-//! Whether another process runs, and since when.
+//! Looks up the state and start time of local processes.
 
 use rustix::process::{Pid, test_kill_process};
 
 use crate::{clients::input, value::limit};
 
-/// Whether a process with this ID runs, no matter whose it is. It does not if there
-/// is none (`kill(2)`, signal 0) or if it is a zombie.
+/// Returns true if the process exists and is not a zombie. Uses `kill(2)` with signal 0, which also detects
+/// other users' processes.
 pub fn runs(id: u32) -> bool {
     let none = |id| test_kill_process(id) == Err(rustix::io::Errno::SRCH);
     !i32::try_from(id).ok().and_then(Pid::from_raw).is_some_and(none) && !has_ended(id)
 }
 
-/// Whether a process is a zombie. In a container without an init process it remains
-/// one for as long as its parent runs.
+/// In a container without an init process, a zombie persists for as long as its parent runs.
 fn has_ended(id: u32) -> bool {
     stat(id)
         .and_then(|stat| stat.into_iter().next())
         .is_some_and(|state| ["Z", "X"].contains(&state.as_str()))
 }
 
-/// When a process started, in ticks since the boot; `None` when there is none.
+/// Returns the process's start time in clock ticks since boot, or `None` if `/proc` does not show the
+/// process.
 pub fn start_time(id: u32) -> Option<String> {
     stat(id)?.into_iter().nth(19)
 }
 
-/// What `/proc/PID/stat` says after the name: the state comes first, which is
-/// field 3 of `proc(5)`.
+/// Returns the fields of `/proc/PID/stat` that follow the command name, starting with the state (field 3 in
+/// `proc(5)`).
 fn stat(id: u32) -> Option<Vec<String>> {
     let stat = input::text(format!("/proc/{id}/stat"), limit::SYSTEM_FILE).ok()?;
     Some(stat.rsplit_once(')')?.1.split_whitespace().map(str::to_owned).collect())

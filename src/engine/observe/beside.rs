@@ -1,5 +1,5 @@
-//! Reads a stack as its guard does: from a pod beside the members, without a dry-run, the peer port or
-//! anything outside the namespace that it does not need.
+//! Observes a stack from the guard's pod. The guard makes no dry runs, does not use the peer port, and reads
+//! as little as possible outside its namespace.
 
 use std::collections::BTreeMap;
 
@@ -18,11 +18,12 @@ use crate::{
     },
 };
 
-/// Open connections to the members, to ask them again without the API server.
+/// Open connections for polling the members without going through the API server.
 #[derive(Default)]
 pub struct Pulse(Clients);
 
-/// The stack adjusted to the cluster, and everything that is observed of it.
+/// Returns the desired state adjusted to the live cluster, the observed state, and the connections to the
+/// members.
 pub async fn from_beside(reader: &Reader, stack: &Stack) -> Result<(Desired, Observed, Pulse), Error> {
     let (wanted, intent) = (desired(stack), Intent::default());
     let mut survey = Survey::new(reader, &intent);
@@ -34,14 +35,15 @@ pub async fn from_beside(reader: &Reader, stack: &Stack) -> Result<(Desired, Obs
 }
 
 impl Pulse {
-    /// What the members say now, with their latest numbers; `None` unless all else is as it was.
+    /// Polls the members and returns their updated status. Returns `None` if the stack must be observed
+    /// again, for example because a member's reachability, role, leader or errors have changed.
     pub async fn if_steady(&self, before: &Members) -> Option<Members> {
         let asked = self.0.iter().map(async |(name, client)| (name.clone(), client.status().await.ok()));
         let answers: BTreeMap<String, Option<Status>> = join_all(asked).await.into_iter().collect();
         let Members::Read(mut reading) = before.clone() else {
             return answers.values().all(Option::is_none).then(|| before.clone());
         };
-        // No status shows that a cut has ended.
+        // The etcd status does not show whether a failed peer connection has recovered.
         if !links::cuts(&reading).is_empty() {
             return None;
         }

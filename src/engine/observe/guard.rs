@@ -1,4 +1,4 @@
-//! Asks a stack's guard what keeps it from its work.
+//! Asks a stack's guard what prevents it from making repairs.
 
 use crate::{
     clients::{etcd, kubernetes::Reader, tunnel},
@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// Absent if no guard runs, which its Deployment shows.
+/// Returns `Absent` if no guard pod is running, since the Deployment already shows that problem.
 pub async fn obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obstacle>> {
     let pod = match reader.running_pod(&names.namespace, &pod_labels(names)).await {
         Ok(Some(pod)) => pod,

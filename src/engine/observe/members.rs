@@ -1,4 +1,4 @@
-//! Asks the members: status, member list, alarms, users, and what they say in a TLS handshake.
+//! Queries the members for their status, member list, alarms, users and TLS handshake details.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -21,10 +21,10 @@ use crate::{
     world::observed::{EtcdReading, Handshakes, Journal, Lookup, Members, Mixup, Observed, Pod, each_once},
 };
 
-/// The members that could be asked, by name.
+/// The etcd clients, keyed by member name.
 pub type Clients = BTreeMap<String, etcd::Client>;
 
-/// A voter of a cluster that has a quorum: one that does not lead, if there is any.
+/// Returns the client of a voter, preferring a follower to the leader. Returns `None` without a quorum.
 pub fn follower<'a>(observed: &Observed, clients: &'a Clients) -> Option<&'a etcd::Client> {
     let Members::Read(reading) = &observed.members else { return None };
     let answers = reading
@@ -36,8 +36,8 @@ pub fn follower<'a>(observed: &Observed, clients: &'a Clients) -> Option<&'a etc
     Some(voters.min_by_key(|(_, status)| status.leader == status.member_id)?.0)
 }
 
-/// Reads etcd's users and roles, if the stack has anything to do with them. That needs a
-/// quorum, and a voter.
+/// Reads etcd's users and roles from a voter. Returns `Absent` if they do not affect the stack, or if there
+/// is no quorum.
 pub async fn auth(
     Observed { members, live, .. }: &Observed,
     clients: &Clients,
@@ -45,11 +45,12 @@ pub async fn auth(
 ) -> Lookup<Auth> {
     let Members::Read(reading) = members else { return Lookup::Absent };
     let is_ours = live.journal.found().is_some_and(|journal| !journal.auth.is_nothing());
-    // Whether auth is enabled decides if a cluster can be adopted, and it stays as it was.
+    // The auth setting determines whether a cluster can be adopted, and adoption preserves it.
     let is_theirs = !live.former.is_absent() || !stack.inherited.is_nothing();
-    // It also decides whether members may stop checking certificates.
+    // The auth setting also determines whether members may stop verifying client certificates.
     let is_open = stack.tls.clients != ClientTls::Mutual;
-    // Auth may have come with other data, or by hand, and refuse the users of these certificates.
+    // Auth may have been enabled manually or by restored data, and may reject the users in these
+    // certificates.
     let has_users = stack.auth.is_some() || !stack.tls.users.is_empty();
     if !reading.linearizable || !(has_users || is_ours || is_theirs || is_open) {
         return Lookup::Absent;
@@ -69,28 +70,27 @@ pub async fn auth(
     Lookup::Failed(reason)
 }
 
-/// Whether a member may run etcd 3.4 or older. In an adopted cluster, any member that does not
-/// answer may: even if its pod has a newer image, it can still go back.
+/// Returns true if any member might run etcd 3.4 or older. In an adopted cluster, that includes every
+/// unresponsive member: even if its pod has a newer image, it can still be rolled back.
 fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool) -> bool {
     let reported = reading.versions();
-    // They would not work together.
+    // etcd 3.4 cannot be in the same cluster as 3.6 or later.
     if reported.iter().any(|version| version.minor > 5) {
         return false;
     }
     (is_adopted && reading.is_anybody_silent()) || reported.into_iter().any(Version::is_before_3_5)
 }
 
-/// What members say to one side in TLS handshakes, by name.
+/// TLS handshake results, each with the member's name and the side (client or peer) that was probed.
 pub type Said = Vec<(String, Side, Handshake)>;
 
-/// Adds what members have said.
 pub fn note(handshakes: &mut Handshakes, said: Said) {
     for (name, side, said) in said {
         handshakes.entry(name).or_default().insert(side, said);
     }
 }
 
-/// Asks every pod concurrently which authorities it has loaded for other members.
+/// Probes every pod's peer port concurrently to find out which CAs it has loaded.
 pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> Said {
     let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return Said::new() };
     reader.expect_forwards(pods.len());
@@ -102,17 +102,16 @@ pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>
     join_all(asked).await.into_iter().flatten().collect()
 }
 
-/// What the pods have answered.
+/// The results of querying every pod's client port.
 pub struct Asked {
     pub members: Members,
     pub said: Said,
-    /// Who can be asked further questions.
+    /// Clients that later requests can reuse.
     pub clients: Clients,
     pub mixups: BTreeMap<String, Mixup>,
 }
 
-/// Asks every pod concurrently as a client: its status, its member list, and which authorities it
-/// has loaded.
+/// Queries every pod's client port concurrently for its status, member list and loaded CAs.
 pub async fn ask_as_client(
     reader: &Reader,
     desired: &Desired,
@@ -159,7 +158,7 @@ pub async fn ask_as_client(
         clients.iter().zip(&answers).zip(&known).map(async |(((ordinal, client), answer), (_, pod))| {
             let said = match (client, &answer.status) {
                 (Ok(client), Ok(_)) => tunnel::heard(client),
-                // It may have refused the certificate.
+                // The member may have rejected our certificate, so probe the handshake separately.
                 _ => {
                     let credentials = operator.credentials.as_ref();
                     tunnel::said(reader, &desired.names, pod, Side::Client, credentials).await?
@@ -179,7 +178,7 @@ pub async fn ask_as_client(
     Asked { members, said, clients, mixups }
 }
 
-/// A client for each of these pods. Nothing is dialled yet.
+/// Creates a client for each pod, without connecting yet.
 pub async fn connect(reader: &Reader, names: &Names, pods: &[Pod]) -> Result<Clients, String> {
     let operator = operator(reader, names, async { pods.to_vec() }).await?;
     let client = |pod: &Pod| {
@@ -189,7 +188,7 @@ pub async fn connect(reader: &Reader, names: &Names, pods: &[Pod]) -> Result<Cli
     Ok(pods.iter().filter_map(client).collect())
 }
 
-/// How to log in to the pods, or what is missing for that. The Secrets are read beside the pods.
+/// Reads the credentials for logging in to the pods. The Secrets are fetched concurrently with `pods`.
 async fn operator(
     reader: &Reader,
     names: &Names,
@@ -210,8 +209,8 @@ async fn operator(
     }
 }
 
-/// Asks voters again that had not yet applied what was committed, until they have or take
-/// too long. If there are no writes, no member is asked twice.
+/// Polls lagging voters until they have applied the committed entries or time out. On a cluster without
+/// writes, this makes no requests.
 async fn look_again(reading: &mut EtcdReading, clients: &Clients) {
     let EtcdReading { membership, statuses, due, .. } = reading;
     let (membership, due) = (&*membership, *due);
@@ -238,9 +237,11 @@ struct Answer {
     list: Result<(Membership, bool), String>,
 }
 
-/// Drops the answers of pods that are not who the journal says, and returns who they are.
+/// Replaces a pod's response with an error if its identity contradicts the journal. Returns the mismatches by
+/// member name.
 fn identify(answers: &mut [Answer], names: &Names, journal: Option<&Journal>) -> BTreeMap<String, Mixup> {
-    // If a whole cluster has taken the place of the recorded one, the journal may be what is wrong. A plan says so.
+    // If an entirely different cluster has replaced the recorded one, the journal may be wrong instead. Keep
+    // the responses, and let the plan report the conflict.
     let is_successor = |answer: &Answer| {
         let (Ok(status), Ok((list, _))) = (&answer.status, &answer.list) else { return true };
         journal.is_some_and(|journal| journal.cluster_id != Some(status.cluster_id))
@@ -258,11 +259,11 @@ fn identify(answers: &mut [Answer], names: &Names, journal: Option<&Journal>) ->
     identified.collect()
 }
 
-/// How long members may take to agree on a leader before that counts against them.
+/// How long to wait for the members to agree on a leader before accepting their responses as they are.
 const ELECTION: Duration = Duration::from_secs(3);
 
-/// Whether the answers may have been given during an election: enough voters answer, but they do
-/// not agree on a leader, or none could confirm the list.
+/// Returns true if an election may be in progress: a quorum of voters responded, but they do not agree on a
+/// leader or none returned a linearizable member list.
 fn is_electing(answers: &[Answer]) -> bool {
     let statuses = answers.iter().flat_map(|answer| &answer.status);
     let leaders: Vec<Id> = statuses.filter(|one| one.role == Role::Voter).map(|one| one.leader).collect();
@@ -282,7 +283,7 @@ async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Answ
     let (status, list) = client.status_and_members().await;
     let list = match (&status, list) {
         (_, Ok(membership)) => Ok((membership, true)),
-        // No member answers there.
+        // Both requests failed, so there is no point in trying a non-linearizable read.
         (Err(_), Err(error)) => Err(error),
         (Ok(_), Err(_)) => client.members(false).await.map(|membership| (membership, false)),
     };
@@ -290,8 +291,8 @@ async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Answ
     Answer { ordinal, status: status.map_err(describe), list: list.map_err(describe) }
 }
 
-/// The alarms that are raised. Every member repeats them in its status, and asking for
-/// them writes an entry to the log, so they are only requested if there are any.
+/// Returns the active alarms. Listing alarms writes an entry to the Raft log, so we only do it if a member's
+/// status mentions an alarm.
 async fn alarms(
     clients: &[(usize, Result<etcd::Client, etcd::Error>)],
     answers: &[Answer],
@@ -306,8 +307,7 @@ async fn alarms(
     told.find_map(Result::ok).ok_or_else(|| "alarms cannot be read".to_owned())
 }
 
-/// The member list that a quorum confirmed, or else any list, and the
-/// status of every member.
+/// Combines the members' responses, preferring a linearizable member list.
 fn reading(desired: &Desired, answers: Vec<Answer>, alarms: Result<Vec<Alarm>, String>) -> Members {
     let confirmed =
         answers.iter().find_map(|answer| answer.list.as_ref().ok().filter(|(_, linearizable)| *linearizable));
@@ -316,7 +316,7 @@ fn reading(desired: &Desired, answers: Vec<Answer>, alarms: Result<Vec<Alarm>, S
         let reason = |answer: Answer| Some((desired.names.member(answer.ordinal), answer.list.err()?));
         return Members::Failed(each_once(answers.into_iter().filter_map(reason).collect()));
     };
-    // Alarms need a quorum, like the list.
+    // Listing alarms needs a quorum, so a failure is expected if the member list was not linearizable.
     let alarms = match (alarms, linearizable) {
         (Ok(alarms), _) => alarms,
         (Err(_), false) => Vec::new(),
@@ -335,7 +335,7 @@ mod tests {
 
     use super::*;
 
-    /// The answer of one of three voters.
+    /// Builds the response of a voter in a three-member cluster.
     fn answer(leader: u64, confirmed: bool) -> Answer {
         let status = json!({
             "cluster_id": Id(9), "member_id": Id(1), "leader": Id(leader), "role": Role::Voter,

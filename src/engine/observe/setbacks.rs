@@ -1,5 +1,5 @@
-//! Reads why members have not come back: the Events of those without a pod, or with one that is not Ready,
-//! and the evidence about those that do not serve.
+//! Finds out why members are down. Reads the Events of missing and unready pods, and diagnostics for members
+//! that are not serving.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -19,7 +19,8 @@ use crate::{
 /// How long to wait for the metrics of a member that has already failed to answer.
 const METRICS: Duration = Duration::from_secs(2);
 
-/// The pods with their last evictions, and why the missing ones were refused.
+/// Returns the pods, with the last eviction of each unready pod, and the reasons why missing pods could not
+/// be created.
 pub async fn setbacks(
     reader: &Reader,
     names: &Names,
@@ -48,7 +49,8 @@ async fn refusals(reader: &Reader, names: &Names, live: &Live) -> Vec<(ObjectKey
     join_all(refusals).await.into_iter().flatten().collect()
 }
 
-/// What is reported about each member that should serve and does not. A healthy stack costs no request.
+/// Collects diagnostics for each member that should be serving but is not. Makes no requests for a healthy
+/// stack.
 pub async fn evidence(
     reader: &Reader,
     names: &Names,
@@ -71,7 +73,7 @@ pub async fn evidence(
     let down: Vec<_> = roster.members().filter(is_down).map(|known| (known.ordinal, id(known))).collect();
     let mut all =
         if down.is_empty() { BTreeMap::new() } else { reader.evidence(names, pods, &down, now).await };
-    // If no member can be asked, a Ready one most likely serves.
+    // If we cannot query any member, assume that Ready pods are serving unless there is evidence of a fault.
     all.retain(|name, it| {
         let has_fault = it.log.iter().flatten().any(|line| crash_log::is_lasting_fault(&line.text));
         roster.reading.is_some()
@@ -89,7 +91,8 @@ pub async fn evidence(
     all
 }
 
-/// Asks a member's metrics port. A member that has started without a quorum answers there, but not on its client port.
+/// Checks for a leader through the metrics port. A member that started without a quorum responds there, but
+/// not on its client port.
 async fn has_leader(reader: &Reader, names: &Names, member: &str) -> Option<bool> {
     let dial = tunnel::dial(reader, names.pod(names.ordinal_named(member)?), names.ports.metrics);
     let page = tokio::time::timeout(METRICS, etcd::page(dial(), "/metrics")).await.ok()?.ok()?;

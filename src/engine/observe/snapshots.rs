@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// How the keys differ from those that are put back, or from those of a whole restore.
+/// Compares the live keys with those that a partial or full restore would write.
 pub async fn compare(
     (asked, is_whole): (PutBack, bool),
     sources: Sources<'_>,
@@ -25,8 +25,8 @@ pub async fn compare(
     Ok(Box::pin(keys::compare(&asked, sources, purpose)).await?.0)
 }
 
-/// Whether the snapshot that the plan may rely on is still there: a CI runner that is gone took
-/// its files with it.
+/// Returns true if the snapshot of an unfinished run or a `destroy` still exists. It may have been saved on a
+/// CI runner that has since been deleted.
 pub async fn has_saved(live: &Live, stack: &Stack) -> bool {
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let counts = |run: &&Run| run.finished_at.is_none() || run.intended.end == Some(Ending::Destroy);

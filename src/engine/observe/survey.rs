@@ -1,4 +1,4 @@
-//! Makes the reads that `plan::reads` asks for, each as early as it can begin.
+//! Performs the reads that `plan::reads` requests, starting each as early as possible.
 //!
 //! ```text
 //! round trip   API server                              each member
@@ -38,28 +38,27 @@ use crate::{
     world::observed::{Live, Members, Observed},
 };
 
-/// One look at a stack.
+/// The state of a single observation of a stack.
 pub struct Survey<'a> {
     reader: &'a Reader,
     intent: &'a Intent,
     /// Where this machine keeps snapshots.
     pub folder: Option<&'a Path>,
-    /// Tells how long a pod has not been Ready. Only a plan asks.
+    /// Used to work out how long a pod has been unready. Only set when planning.
     pub clock: fn() -> Timestamp,
-    /// The members that answered. Further questions go over the same connections.
+    /// The members' clients, kept so that later reads reuse their connections.
     pub clients: Clients,
     /// What has been read.
     pub done: Reads,
 }
 
-/// Says what else to read once the objects are known, while the members are still being asked.
+/// Selects further reads once the Kubernetes objects are known, while the members are still being queried.
 pub type Meanwhile = fn(&Desired, &mut Observed, &Intent) -> Reads;
 
-/// What a read has found, ready to be noted.
+/// A closure that stores the result of a read in `Observed`.
 type Answer = Box<dyn FnOnce(&mut Observed) + Send>;
 
 impl<'a> Survey<'a> {
-    /// Starts with nothing read.
     pub fn new(reader: &'a Reader, intent: &'a Intent) -> Self {
         Survey {
             reader,
@@ -71,7 +70,7 @@ impl<'a> Survey<'a> {
         }
     }
 
-    /// Reads which cluster this is, and the [stack](Self::stack) in it.
+    /// Identifies the Kubernetes cluster and reads the [stack](Self::stack) in it.
     pub async fn begin(
         &mut self,
         wanted: &Desired,
@@ -79,14 +78,16 @@ impl<'a> Survey<'a> {
         meanwhile: Meanwhile,
     ) -> Result<(Desired, Observed), Error> {
         let reader = self.reader;
-        // Unboxed, each caller would have copies of this future, and together they would fill a thread's stack.
+        // Without boxing, every caller would embed copies of this large future and overflow the thread's
+        // stack.
         let stack = Box::pin(self.stack(wanted, set, meanwhile));
         let (target, (desired, mut observed)) = reader.on_one_connection(reader.target(), stack).await?;
         observed.live.target = target;
         Ok((desired, observed))
     }
 
-    /// Reads the objects, the members and this set. Also returns the desired state, adjusted to them.
+    /// Reads the objects and members, and performs the reads in `set`. Also returns the desired state,
+    /// adjusted to the live objects.
     pub async fn stack(
         &mut self,
         wanted: &Desired,
@@ -129,7 +130,7 @@ impl<'a> Survey<'a> {
         Ok((desired, observed))
     }
 
-    /// Makes the plan, and again whenever it has turned out to depend on something more.
+    /// Computes the plan, fetching more data and replanning until the plan has everything it depends on.
     pub async fn plan(
         &mut self,
         desired: &Desired,
@@ -146,7 +147,7 @@ impl<'a> Survey<'a> {
         }
     }
 
-    /// Makes these reads side by side.
+    /// Performs the reads concurrently and stores their results in `observed`.
     pub async fn read(
         &mut self,
         reads: Reads,
@@ -241,7 +242,7 @@ impl<'a> Survey<'a> {
                 answer(found.is_absent(), |to, it| to.live.lacks_backup_claim = it)
             }
             Read::FreeSpace => {
-                // The node of any other pod may not answer.
+                // Skip unready pods, whose nodes may be unresponsive.
                 let ready = live.pods.found().into_iter().flatten().filter(|pod| pod.ready);
                 let asked =
                     ready.filter_map(|pod| names.ordinal_named(&pod.name)).map(|ordinal| async move {
@@ -257,9 +258,11 @@ impl<'a> Survey<'a> {
                 })
             }
             Read::Neighbours => {
-                // Objects with one of the stack's names, whoever created them. The plan judges each.
+                // An object with one of the stack's names is not a neighbour, whoever created it. The plan
+                // checks those separately.
                 let claims = (0..ORDINALS).map(|ordinal| names.claim(ordinal));
-                // The run begins by deleting the pods that an unfinished one has left.
+                // Helper pods left by an unfinished run do not count either, because the next run deletes
+                // them first.
                 let is_unfinished =
                     live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
                 let left =

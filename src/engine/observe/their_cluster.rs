@@ -1,4 +1,4 @@
-//! Looks at a running cluster of another tool, to describe it in a stack file.
+//! Generates a stack file for a running etcd cluster that another tool manages.
 
 use std::collections::BTreeSet;
 
@@ -19,11 +19,12 @@ use crate::{
     world::observed::{Members, Observed},
 };
 
-/// The stack file of this cluster, once a member has said which version it runs.
+/// Returns a stack file that describes the cluster. It uses the oldest etcd version that a member reports, or
+/// the image tag if no member responds.
 ///
 /// # Errors
 ///
-/// Why the cluster cannot be adopted.
+/// Returns the reason if the cluster cannot be adopted.
 pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<String, String> {
     let TheirCluster { stateful_set, services, pods, claims } = found;
     let pod_labels = &stateful_set.body["spec"]["template"]["metadata"]["labels"];
@@ -77,26 +78,28 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     }
 }
 
-/// Whether the certificate for clients names the first pod only with the cluster's domain.
+/// Returns true if the server certificate covers the first pod's host name only with the cluster domain
+/// appended.
 fn has_long_names(names: &Names, observed: &Observed) -> bool {
     let held = observed.live.secrets.get(&names.server_secret()).and_then(|held| held.certificate.as_ref());
     let Some(Ok(facts)) = held else { return false };
     !facts.is_for(&names.host(0)) && facts.is_for(&format!("{}.{}", names.host(0), names.domain))
 }
 
-/// The plan of the adoption with this stack file, if it is refused: `init` already says why.
+/// Plans the adoption with this stack file and returns the plan if it is blocked, so that `init` can report
+/// the reasons early.
 pub(crate) async fn refused_adoption(reader: &Reader, file: &str, clock: fn() -> Timestamp) -> Option<Plan> {
     let stack = parse_and_check("the new file", file).ok()?.stack;
     let adopt = [Named { kind: Kind::StatefulSet, name: stack.name.clone() }].into();
     let mut plan = observe(reader, &stack, &Intent { adopt, ..Intent::default() }, clock).await.ok()?.plan;
-    // Someone else may apply it.
+    // Ignore missing permissions, because another user may apply the plan.
     plan.blocked.retain(|stop| stop.code != MISSING_RIGHTS);
     plan.unread.clear();
     (!plan.blocked.is_empty()).then_some(plan)
 }
 
-/// The StatefulSet with the options that its members run with. If none runs, the file lists what was
-/// not read.
+/// Returns the StatefulSet with the options that its members actually run with. If no member is running, it
+/// is returned as declared, and the stack file lists what could not be read.
 fn as_started(declared: Object, starts: &Starts) -> Result<Object, String> {
     let namespace = declared.key.namespace.as_deref().unwrap_or_default();
     if let Some(Refusal { why, help }) = unseen(namespace, starts).into_iter().next() {

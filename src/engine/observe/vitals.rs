@@ -1,4 +1,4 @@
-//! Reads the members' metrics, which say whom they reach.
+//! Reads the members' metrics, which show the peers that each member is connected to.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-/// The metrics of every voter that answers. A log is only read if a link is in doubt.
+/// Returns the metrics of every responsive voter. Logs are only read if a peer connection is in doubt.
 pub async fn read(
     reader: &Reader,
     Desired { names, stack, .. }: &Desired,
@@ -46,7 +46,7 @@ pub async fn read(
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
     let silent = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
     let logs_warnings = ["debug", "info", "warn"].contains(&stack.etcd.log_level.to_string().as_str());
-    // A guard may not read logs.
+    // The guard has no permission to read logs.
     for (name, vitals) in reading.vitals.iter_mut().filter(|_| logs_warnings && !reader.is_beside_pods()) {
         if let (Some(ordinal), Ok(Vitals { connected: Some(connected), heard, .. })) =
             (names.ordinal_named(name), vitals)
@@ -58,7 +58,7 @@ pub async fn read(
     reading.vitals
 }
 
-/// Adds what members have logged lately, for those whose counters cannot tell whether a trouble is over.
+/// Adds findings from recent logs, for members whose counters do not show whether a problem is ongoing.
 pub async fn add_recent(reader: &Reader, names: &Names, reading: &mut EtcdReading) {
     let all = reading
         .vitals

@@ -1,7 +1,7 @@
 //! Finds the shared files of a stack file on disk.
 //!
-//! A pull request chooses these paths, and error messages quote the files. So a path stays inside the
-//! repository, and follows no link.
+//! These paths may come from a pull request, and error messages quote the files' contents. A path must
+//! therefore stay inside the repository and contain no symbolic links.
 
 use std::{
     fs,
@@ -21,7 +21,8 @@ pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
     let (name, found) = find(stack_file, path)?;
     let text = input::text(found, limit::STACK_FILE).map_err(|error| unreadable(&name, &error))?;
     let shared = Shared { name, text };
-    // A failed redirect or a bad merge leaves such a file, and every stack would fall back to the defaults.
+    // A failed shell redirect or a bad merge can leave an empty file. Accepting it would reset every stack to
+    // the defaults.
     if shared.is_empty() {
         let help = "bring back what it held, or remove it from `extends`";
         return Err(Unusable::new(&format!("`{}` sets no key", shared.name), help));
@@ -29,7 +30,7 @@ pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
     Ok(shared)
 }
 
-/// What that file is called in messages, and where it is.
+/// Returns the shared file's display name and absolute path.
 fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
     let name = normalized(&folder_of(stack_file).join(path)).display().to_string();
     let unreadable = |error: io::Error| unreadable(&name, &error);
@@ -49,7 +50,7 @@ fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
     Ok((name, found))
 }
 
-/// The folder that shared files must be in, and the error for one that is not.
+/// Returns the directory that must contain all shared files, and the error to report for a file outside it.
 fn root(folder: &Path) -> (PathBuf, Unusable) {
     if let Some(repository) = folder.ancestors().find(|above| above.join(".git").exists()) {
         let outside = Unusable::new("it is outside the repository", "move it into the repository");
@@ -69,7 +70,8 @@ fn unreadable(name: &str, error: &io::Error) -> Unusable {
     Unusable::new(&format!("`{name}` {why}"), help)
 }
 
-/// A path without `.`, and with `..` only at its start: one file has one name for all stacks.
+/// Removes `.` and resolves `..` lexically, so that a shared file has the same name in every stack. Leading
+/// `..` components are kept.
 pub(crate) fn normalized(path: &Path) -> PathBuf {
     let mut plain = PathBuf::new();
     for part in path.components() {

@@ -1,5 +1,4 @@
-//! What a run does in the bucket and the snapshot folder apart from transferring snapshots: it records which data a
-//! person has chosen, and tests that backups work.
+//! Records which data the user chose to restore, and tests that backups work.
 
 use std::time::Duration;
 
@@ -21,16 +20,15 @@ use crate::{
     },
 };
 
-/// How long a pod may do nothing.
+/// How long a pod may go without making progress.
 const IDLE: Duration = Duration::from_secs(45);
-/// How long a test takes at most, once its pod is admitted.
+/// The timeout for the backup test, once its pod is admitted.
 const TEST: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(500);
 
 impl LiveWorld {
-    /// Records beside the backups that a person has chosen the data which the member `via` has, so that later
-    /// advice does not offer the backups that were given up. `source` is the snapshot or the point that was
-    /// restored, if any.
+    /// Records next to the backups that the user chose the data on member `via`, so that later advice does
+    /// not suggest abandoned backups. `source` is the snapshot or point in time that was restored, if any.
     ///
     /// The record goes to the bucket, through a pod if this machine cannot list the backups or write there. For a
     /// stack without a bucket it goes to the snapshot folder, and only if there are backups.
@@ -63,8 +61,8 @@ impl LiveWorld {
         match left_to_a_pod.await? {
             None => Ok(()),
             Some((mut choice, why)) => {
-                // The choice is an argument of the pod, whose length is limited. The pod adds the backups that the
-                // bucket has.
+                // The choice is passed to the pod as an argument of limited length. The pod adds the backups
+                // that it finds in the bucket.
                 choice.left = choice.left.into_iter().take(500).collect();
                 let pod = recording_pod(stack, &self.names, &serde_json::json!(choice));
                 self.ask_pod(&pod.ok_or_else(|| refused(why))?).await
@@ -122,9 +120,9 @@ impl LiveWorld {
         egress_hint(desired, &pod, policies.found()?, why)
     }
 
-    /// The test itself. If the stack has no pods for backups, this machine lists the bucket. Otherwise a pod runs
-    /// the test with the CronJob's credentials, and then the streamer, if one should run, has to be Ready by `end`
-    /// and within `TEST`.
+    /// Runs the backup test. If the stack does not use pods for backups, this machine lists the bucket.
+    /// Otherwise a pod runs the test with the CronJob's credentials. The streamer, if enabled, must then
+    /// become Ready within `TEST` and before `end`.
     async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
         let Desired { stack, streamer, names, .. } = self.pods()?.desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
@@ -152,7 +150,7 @@ impl LiveWorld {
         Ok(())
     }
 
-    /// Runs a pod that does one small task in the bucket, and refuses with its reason if the task fails.
+    /// Runs a pod that performs one small task in the bucket. Returns the pod's error if the task fails.
     async fn ask_pod(&self, pod: &Object) -> Result<(), Failure> {
         let done = self.in_pod(&pod.key, self.pods()?.ask_pod(pod, IDLE)).await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.

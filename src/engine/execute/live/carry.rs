@@ -1,4 +1,4 @@
-//! Takes a snapshot to the bucket that a plan has promised.
+//! Gets a snapshot into the bucket when the plan says that it will be stored there.
 //!
 //! If it can, a pod takes the snapshot straight from a member. Otherwise the snapshot takes a *detour*: this
 //! machine saves it in the snapshot folder, and a *carrier*, which is a pod or this machine, uploads it from there.
@@ -18,8 +18,8 @@ use crate::{
 };
 
 impl LiveWorld {
-    /// Lets a pod save a snapshot of the member `via` in the bucket. `None` if the pod could not, so that this
-    /// snapshot and all later ones have to go through this machine. Fails if no detour would help either.
+    /// Runs a pod that saves a snapshot of the member `via` to the bucket. Returns `None` if the pod failed,
+    /// in which case this and all later snapshots go through this machine. Fails if a detour would not help.
     pub(super) async fn save_by_pod(
         &self,
         via: usize,
@@ -58,7 +58,7 @@ impl LiveWorld {
         Ok(None)
     }
 
-    /// Takes a snapshot in the folder to the end of its route, and returns where the snapshot is then.
+    /// Uploads a local snapshot if its route requires that, and returns its final location.
     pub(super) async fn carry(&self, saved: &Saved) -> Result<Location, Failure> {
         let route = *self.snapshots.route.lock().await;
         match route {
@@ -75,7 +75,7 @@ impl LiveWorld {
         }
     }
 
-    /// The warning about snapshots that were promised to the bucket, and are not there; `None` if there are none.
+    /// Returns a warning if any snapshot was meant for the bucket but could not be uploaded.
     pub(crate) async fn stray_snapshots(&self) -> Option<String> {
         self.snapshots.detour.lock().await.as_ref()?.warning()
     }
@@ -124,10 +124,10 @@ impl LiveWorld {
         Ok(Location::Local(saved.path.clone()))
     }
 
-    /// Uploads a guard's snapshot to the bucket. A guard's folder does not last, so a snapshot that does not arrive
-    /// in the bucket is a failure.
+    /// Uploads a guard's snapshot to the bucket. The guard's local storage is ephemeral, so a failed upload
+    /// is an error.
     async fn upload_for_guard(&self, saved: &Saved) -> Result<Location, Failure> {
-        // The file is deleted however the upload ends: the folder only has room for one snapshot.
+        // Delete the file even if the upload fails, because there is only room for one snapshot.
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
         let stored = Box::pin(store::upload(&file, &self.pods()?.desired.stack)).await;
         stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))

@@ -49,8 +49,8 @@ impl LiveWorld {
         })
     }
 
-    /// The keys with the prefix that have been written or deleted since the plan's revision. Refuses if etcd has
-    /// compacted that part of its history.
+    /// Returns the keys under the prefix that were written or deleted after the plan's revision. Fails if
+    /// etcd has compacted that part of its history.
     pub(super) async fn watch_keys(&self, via: usize, asked: &PutBack) -> Result<BTreeSet<Key>, Failure> {
         let watch = async |member: etcd::Client| {
             let (mut changed, revisions) =

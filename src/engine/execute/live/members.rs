@@ -17,10 +17,11 @@ use crate::{
 };
 
 impl LiveWorld {
-    /// Asks a member. The outer error means that no client could be made; the inner error is that of the request.
+    /// Sends a request to a member. The outer error means that no client could be created, and the inner
+    /// error comes from the request.
     ///
-    /// If there is no answer, the next question looks at the member's pod again: the pod may have restarted with
-    /// another port, or with or without TLS.
+    /// If the member does not respond, the next request reads its pod again. The pod may have restarted with
+    /// a different port or TLS setting.
     pub(super) async fn ask<T>(
         &self,
         ordinal: usize,
@@ -33,8 +34,8 @@ impl LiveWorld {
         Ok(answer)
     }
 
-    /// Reads a member's database, which can take long enough for the lock to need renewing. As in `ask`, the client
-    /// is forgotten if the member does not answer.
+    /// Downloads a member's database while renewing the lock. Like `ask`, this drops the cached client if the
+    /// member does not respond.
     pub(super) async fn download<T>(
         &self,
         ordinal: usize,
@@ -50,7 +51,7 @@ impl LiveWorld {
         .await
     }
 
-    /// Drops a member's cached client if the error may be one of the connection.
+    /// Drops a member's cached client if the error may be a connection failure.
     async fn forget(&self, ordinal: usize, error: &etcd::Error) {
         if matches!(error, etcd::Error::Unreachable(_) | etcd::Error::Refused(_) | etcd::Error::Ambiguous(_))
         {
@@ -58,8 +59,8 @@ impl LiveWorld {
         }
     }
 
-    /// The cached client of a member, or else a new one that fits the member's pod as it is now. It uses root's
-    /// password if the pod serves clients without TLS, and the operator certificate otherwise.
+    /// Returns a member's cached client, or creates a client for its current pod. Authenticates with root's
+    /// password if the pod serves clients without TLS, and with the operator certificate otherwise.
     pub(super) async fn client(&self, ordinal: usize) -> Result<etcd::Client, Failure> {
         if let Some(client) = self.members.lock().await.get(&ordinal) {
             return Ok(client.clone());
@@ -84,8 +85,8 @@ impl LiveWorld {
         Ok(client)
     }
 
-    /// Fails if the operator certificate is for any user but `root`: with auth enabled, this tool could no longer
-    /// do anything.
+    /// Fails unless the operator certificate is for `root`. With any other user, enabling auth would lock
+    /// this tool out.
     pub(super) async fn is_root(&self) -> Result<(), Failure> {
         let certificate = self.credentials().await?.certificate_pem;
         match pki::facts(certificate.as_bytes(), None, None) {

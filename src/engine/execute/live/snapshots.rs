@@ -1,7 +1,7 @@
 //! Where a run saves its snapshots, and how it reads and sends the snapshot that it restores.
 //!
-//! In these modules, the *folder* is the snapshot folder on the machine that runs this tool. A snapshot's *route*
-//! says whether it stays in that folder or goes to the bucket, and who takes it there.
+//! In these modules, the *folder* is the local snapshot directory. A snapshot's *route* determines whether it
+//! stays there or goes to the bucket, and whether a pod or this machine uploads it.
 
 use std::{
     collections::BTreeMap,
@@ -31,19 +31,19 @@ use crate::{
     world::observed::{Lookup, journal::Snapshot},
 };
 
-/// What a run knows about the folder and the bucket, and about the snapshots that it has saved there.
+/// A run's snapshot destinations, and details of the snapshots that it has saved.
 pub(super) struct Places {
     folder: Option<PathBuf>,
     /// The stack, whose file says how pods reach the bucket. `None` until `with_stack` is called.
     pub(super) desired: Option<Desired>,
     /// The route of the next snapshot.
     pub(super) route: Mutex<Route>,
-    /// Who may still take a snapshot from the folder to the bucket; `None` until a snapshot has needed that.
+    /// The remaining ways to upload a local snapshot to the bucket. `None` until a snapshot needs a detour.
     pub(super) detour: Mutex<Option<Detour>>,
-    /// How long a pod that saves a snapshot may do nothing.
+    /// How long a pod that saves a snapshot may go without making progress.
     pub(super) idle: Duration,
-    /// The sizes of the snapshots that this run has saved, by address. This machine may not be able to ask the
-    /// bucket.
+    /// The sizes of the snapshots that this run has saved, by address. We keep them because this machine may
+    /// have no access to the bucket.
     sizes: Mutex<BTreeMap<String, u64>>,
     /// The snapshot of a move's fenced source, which this run has just saved and verified. Clients cannot write
     /// meanwhile, so the file is sent once without checking its SHA-256 again.
@@ -69,7 +69,8 @@ pub(super) fn refused(reason: impl ToString) -> Failure {
 }
 
 impl LiveWorld {
-    /// Lets pods transfer snapshots to and from this stack's bucket, and waits for each pod as long as for a step.
+    /// Enables pods to transfer snapshots to and from the stack's bucket, with `step_timeout` as their idle
+    /// timeout.
     #[must_use]
     pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
         let saver = Saver::Run(FolderFrom::setting(self.snapshots.folder.as_deref()), Risk::None);
@@ -78,7 +79,7 @@ impl LiveWorld {
         self
     }
 
-    /// Sends snapshots on this route from now on.
+    /// Sets the route for all later snapshots.
     pub(crate) async fn follow(&self, route: Route) {
         *self.snapshots.route.lock().await = route;
     }
@@ -94,16 +95,18 @@ impl LiveWorld {
         Ok(Place { folder: self.snapshot_folder()?, namespace, stack })
     }
 
-    /// What runs the pods that save, read and prove snapshots. Fails unless `with_stack` was called.
+    /// Returns the runner for pods that save, read and verify snapshots. Fails unless `with_stack` was
+    /// called.
     pub(super) fn pods(&self) -> Result<Source<'_>, Failure> {
         let desired = self.snapshots.desired.as_ref();
         let desired = desired.ok_or_else(|| refused("this run was not given its stack"))?;
         Ok(Source { reader: self.reader.clone(), writer: self.writer.clone(), desired })
     }
 
-    /// Saves a snapshot of the member `via` on the run's route. If the route is through a pod, a pod tries first,
-    /// unless the member is closed to clients and so to that pod too. Otherwise this machine downloads the snapshot
-    /// to the folder, and takes it on from there.
+    /// Saves a snapshot of the member `via`, following the run's route.
+    ///
+    /// If the route uses a pod, the pod tries first, unless the member is closed to clients and would reject
+    /// it. Otherwise this machine downloads the snapshot, which is then uploaded if the route requires it.
     pub(super) async fn save_snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
         let (saved_at, mut route) = (self.now(), *self.snapshots.route.lock().await);
         if self.reader.object(&self.names.pod(via)).await.found().is_some_and(is_without_clients) {
@@ -121,7 +124,7 @@ impl LiveWorld {
         self.carry_and_record(saved, saved_at).await
     }
 
-    /// Takes a snapshot in the folder to the end of its route, and returns the journal's entry for it.
+    /// Uploads a local snapshot if its route requires that, and returns its journal entry.
     async fn carry_and_record(&self, saved: Saved, saved_at: Timestamp) -> Result<Snapshot, Failure> {
         let location = self.carry(&saved).await?;
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
@@ -136,8 +139,8 @@ impl LiveWorld {
     /// Runs `pod`, which serves a copy of the database on a volume, and saves a snapshot of that copy if its
     /// revision is higher than `above`.
     ///
-    /// Only a database that cannot be restored or read counts as `OnVolume::Nothing`. Any other failure of the pod
-    /// is an error: it says nothing about the volume, whose data must not be taken for lost.
+    /// Returns `OnVolume::Nothing` only if the database cannot be restored or read. Any other pod failure is
+    /// an error, because it does not prove that the volume's data is lost.
     pub(super) async fn save_from_volume(
         &self,
         pod: &Object,
@@ -160,8 +163,8 @@ impl LiveWorld {
         }
     }
 
-    /// Runs `work`, which creates the pod `key`, and renews the lock meanwhile. An earlier pod of that name is
-    /// deleted first. If that pod is not gone after a minute, the work begins all the same.
+    /// Runs `work`, which creates the pod `key`, while renewing the lock. First deletes any existing pod of
+    /// that name, but starts the work anyway if that takes more than a minute.
     pub(super) async fn in_pod<T>(
         &self,
         key: &ObjectKey,
@@ -204,9 +207,9 @@ impl LiveWorld {
 
     /// Checks that a restore could read the whole snapshot, by reading it where the restore would.
     ///
-    /// In a stack without volumes, this machine puts the keys back, so it reads them here. A volume gets its data
-    /// from a pod, so a pod tries a drill. If no pod can fetch the snapshot or the drill fails, this machine
-    /// fetches the file and checks its SHA-256.
+    /// For a stack without volumes, this machine writes the keys back, so we read them locally. Volumes are
+    /// restored by a pod, so we run a drill in a pod. If no pod can fetch the snapshot or the drill fails, we
+    /// fetch the file locally and check its SHA-256.
     pub(super) async fn read_snapshot(&self, file: &SnapshotFile) -> Result<(), Failure> {
         let pods = self.pods()?;
         let stack = &pods.desired.stack;
@@ -230,8 +233,8 @@ impl LiveWorld {
         .await
     }
 
-    /// Sends a snapshot from this machine to the pod that waits for it. A snapshot or a point in a bucket is copied
-    /// to the folder first.
+    /// Sends a snapshot from this machine to the waiting pod. A snapshot or point-in-time backup in a bucket
+    /// is downloaded first.
     pub(super) async fn send(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
         let (path, sha256) = match (Location::named(&file.path), &self.snapshots.desired) {
             (Ok(location @ (Location::Bucket(_) | Location::Point(..))), Some(desired)) => {

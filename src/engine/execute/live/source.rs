@@ -1,5 +1,7 @@
-//! What a run does with the source of a move: it saves the source's snapshots, which go through this machine, and
-//! asks the person who stops the source.
+//! Operations on the source cluster of a move: saving its snapshots through this machine, and asking the user
+//! to stop it.
+//!
+//! The *fence* is a CORRUPT alarm that blocks writes on the source while its data is copied.
 
 use std::{path::PathBuf, time::Duration};
 
@@ -29,14 +31,15 @@ use crate::{
     world::observed::KnownSnapshot,
 };
 
-/// Asks a person, or runs their command, for what a move needs. The error says why that was not done.
+/// Prompts the user, or runs their command, when a move needs their action. An error explains why the action
+/// was not taken.
 pub(crate) type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
 
 const DIFFERENT_DATA: &str =
     "the members of the source have different data: `etcdctl endpoint hashkv` shows which";
 
 impl LiveWorld {
-    /// The etcd that a move copies, as `ETCDCTL_ENDPOINTS` and the related variables describe it.
+    /// Returns the source cluster, as configured by `ETCDCTL_ENDPOINTS` and the related variables.
     pub(super) fn move_source(&self) -> Result<&etcd::Source, Failure> {
         self.move_source.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
     }
@@ -44,7 +47,8 @@ impl LiveWorld {
     /// Saves a snapshot of a member of the source, and sends it to `pod` at the same time if a pod is given. `true`
     /// means that the pod has the whole snapshot too.
     ///
-    /// These snapshots get a folder of their own, because they are of another cluster and contain its fence.
+    /// These snapshots go in a separate directory, because they belong to another cluster and contain its
+    /// fence.
     async fn snapshot_of(
         &self,
         member: &etcd::Client,
@@ -72,8 +76,8 @@ impl LiveWorld {
         let (saved, _) = self.while_renewing_lock(self.snapshot_of(member, None)).await?;
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
         let hash = self.while_renewing_lock(hash_in_trial(source, saved.revision)).await?;
-        // The drill gets the name of the pod that saves snapshots: if this run is killed, the next one deletes that
-        // pod.
+        // The drill reuses the name of the pod that saves snapshots, so that the next run deletes it if this
+        // run is killed.
         let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
         drill.key = saver(&self.names);
         drill.body["metadata"]["name"] = json!(drill.key.name);
@@ -99,10 +103,10 @@ impl LiveWorld {
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
         let source = self.move_source()?;
         let (member, _) = source.member(cluster_id).await?;
-        // The snapshot and the hashes are not requested at once: while a member hashes a large database, it may not
-        // even answer for its status.
+        // Request the snapshot and the hashes sequentially. While a member hashes a large database, it may
+        // not even respond to status requests.
         let (saved, is_sent) = self.snapshot_of(member, pod).await?;
-        // The hashes are requested again after a failure, because giving up would cost another snapshot.
+        // Retry once, because giving up would cost another snapshot.
         let mut hashes = source.hashes().or_else(|_| source.hashes()).await?;
         hashes.dedup();
         let [hash] = hashes[..] else { return Err(refused(DIFFERENT_DATA)) };
@@ -111,16 +115,17 @@ impl LiveWorld {
         Ok(((file, hash), is_sent))
     }
 
-    /// The members that answer at the source's endpoints; `None` if the environment names no usable source.
+    /// Returns whatever responds at the source's endpoints, or `None` if the environment configures no usable
+    /// source.
     pub(crate) async fn source_answerers(&self) -> Option<Vec<Answerer>> {
         let source = self.move_source().ok().filter(|source| source.is_named())?;
         Some(source.answerers().await)
     }
 
-    /// Asks the person the question. While the person is to stop the source, this also watches the source, and
-    /// warns as soon as it changes or loses its fence: the copy may then lack writes.
+    /// Puts `question` to the user. While waiting for them to stop the source, this also watches the source
+    /// and warns if it changes or loses its fence, because the snapshot may then be missing writes.
     ///
-    /// Returns the positions at which the source was seen. Fails if the person has not done what was asked, unless
+    /// Returns the source positions that were observed. Fails if the user did not do what was asked, unless
     /// the source has changed.
     pub(super) async fn ask_and_watch(
         &self,
@@ -149,14 +154,14 @@ impl LiveWorld {
             never = watch => never,
         };
         *self.source_stopped_at.lock().await = (question == Question::StopSource).then(Instant::now);
-        // A command that fails may have stopped the source all the same. Nothing else would then tell of the
-        // change, so the change is returned instead of the failure.
+        // A failed command may still have stopped the source, after which the change could not be detected
+        // again. Reporting the change therefore takes priority over the failure.
         if has_changed(&seen) { Ok(seen) } else { answer.map(|()| seen).map_err(refused) }
     }
 }
 
-/// The hash that all members of the source have at this revision, while the source still serves. Refuses if their
-/// hashes show different data.
+/// Returns the hash that all source members have at `revision`, while the source is still serving. Fails if
+/// the hashes show that their data differs.
 ///
 /// `None` if there is no common hash, as after a compaction in between. If the members cannot hash that revision,
 /// they are asked to hash all their data instead, so that a source which cannot be hashed at all fails before the
