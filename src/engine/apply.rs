@@ -35,10 +35,10 @@ mod old_source;
 pub(super) use lock_wait::LockWait;
 
 /// How long to wait for a run's changes to take effect, while a fresh plan still has steps.
-const TAKES_EFFECT: Duration = Duration::from_secs(5);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long to keep replanning after a problem that may be transient, such as a blocked plan or a failed
 /// read. This is well below the time it takes the lock to expire.
-const PASSES: Duration = Duration::from_secs(12);
+const TRANSIENT_TIMEOUT: Duration = Duration::from_secs(12);
 
 /// One run of an approved plan.
 pub struct Runner<'a, P> {
@@ -108,7 +108,7 @@ where
         approved: &Planned,
         waits_for: impl FnMut(&kubernetes::Error),
     ) -> Result<Locked<'a, P>, kubernetes::Error> {
-        self.options.steps_before = usize::from(self.make_namespace(&approved.plan).await?);
+        self.options.steps_before = usize::from(self.create_namespace_if_planned(&approved.plan).await?);
         let Runner { cluster, clock, is_dead, lock_timeout, .. } = self;
         let (names, who, step_timeout) =
             (&approved.desired.names, &self.options.who, self.options.step_timeout);
@@ -118,15 +118,15 @@ where
             let (reader, folder) = (cluster.reader(), self.snapshots.clone());
             LiveWorld::locked(reader, writer.clone(), names.clone(), who, clock, is_dead, folder).await
         };
-        let (for_guard, pause) = (lock_timeout.max(step_timeout), Duration::from_secs(1));
-        let wait = LockWait { cluster, clock, names, who, for_guard, for_person: lock_timeout, pause };
+        let (guard_timeout, pause) = (lock_timeout.max(step_timeout), Duration::from_secs(1));
+        let wait = LockWait { cluster, clock, names, who, guard_timeout, user_timeout: lock_timeout, pause };
         let world = wait.until(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
         let folder_from = FolderFrom::setting(self.snapshots.as_deref());
         Ok(Locked { folder_from, strict_snapshot: false, runner: self, world })
     }
 
     /// Creates the namespace if that is the plan's first step. Returns false if the plan has no such step.
-    async fn make_namespace(&self, plan: &Plan) -> Result<bool, kubernetes::Error> {
+    async fn create_namespace_if_planned(&self, plan: &Plan) -> Result<bool, kubernetes::Error> {
         let first = plan.steps.first().and_then(|step| step.actions.first());
         let Some(Action::CreateNamespace { object }) = first else { return Ok(false) };
         match self.cluster.writer().create(object).await {
@@ -175,7 +175,7 @@ where
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
         let risk = Risk::of(plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
         let route = Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk));
-        self.world.follow(route.strict_if(self.strict_snapshot)).await;
+        self.world.set_route(route.strict_if(self.strict_snapshot)).await;
         let mut report = Box::pin(execute(plan, names, &self.world, &options, stop, events)).await;
         let mut last = plan.clone();
         // After a move is rolled back to its source, the stack is meant to have no cluster, so the checks
@@ -184,7 +184,7 @@ where
             return report;
         }
         while report.outcome == Outcome::Completed {
-            let (done, left) = (report.done, self.left().await);
+            let (done, left) = (report.done, self.plan_remaining().await);
             if let Some(users) =
                 left.as_ref().ok().filter(|left| !last.complete && left.complete && only_sets_users(left))
             {
@@ -195,7 +195,7 @@ where
                 continue;
             }
             let (number, title) = (done + 1, "check that nothing is left to do".to_owned());
-            match self.check_again(&last, left).await {
+            match self.require_no_leftovers(&last, left).await {
                 Ok(left) => report.left = left,
                 Err((reason, details)) => {
                     report.outcome = Outcome::Stopped { number, title, reason, details }
@@ -250,12 +250,12 @@ where
         let began = tokio::time::Instant::now();
         let planned = loop {
             let planned = (self.runner.plan)(&self.runner.intent).await.map_err(Refused::Cluster)?;
-            let patience = match planned.plan.is_applicable() {
-                false if resumes => PASSES,
-                _ if planned.plan.lacks_service_account() => PASSES,
+            let timeout = match planned.plan.is_applicable() {
+                false if resumes => TRANSIENT_TIMEOUT,
+                _ if planned.plan.lacks_service_account() => TRANSIENT_TIMEOUT,
                 _ => Duration::ZERO,
             };
-            if began.elapsed() >= patience {
+            if began.elapsed() >= timeout {
                 break planned;
             }
             tokio::time::sleep(Duration::from_millis(250)).await;
@@ -264,13 +264,13 @@ where
             return Err(Refused::Blocked(Box::new(planned)));
         }
         let now = self.world.now();
-        if !compare::is_same(approved, &planned, self.steps_before())
-            && !compare::is_less(approved, &planned, now)
+        if !compare::matches_approved(approved, &planned, self.steps_before())
+            && !compare::is_remainder_of_approved(approved, &planned, now)
         {
             return Ok(Replanned::Changed(planned));
         }
-        if let Some(differs) = compare::broken_prediction(approved, &planned) {
-            return Err(Refused::Prediction(differs));
+        if let Some(mismatch) = compare::broken_prediction(approved, &planned) {
+            return Err(Refused::Prediction(mismatch));
         }
         if !self.runner.permissions.missing(&planned.plan).is_empty() {
             return Err(Refused::NotAllowed(Box::new(planned)));
@@ -280,7 +280,7 @@ where
 
     /// Checks that no work remains after `plan`. A plan that is not `complete` may leave steps for the next
     /// plan, and their titles are returned. If it leaves none, the run is recorded as finished.
-    async fn check_again(
+    async fn require_no_leftovers(
         &self,
         plan: &Plan,
         left: Result<Plan, String>,
@@ -301,19 +301,19 @@ where
 
     /// Plans the remaining work, giving the run's changes time to take effect. One-time operations have been
     /// done, so they are not requested again.
-    async fn left(&self) -> Result<Plan, String> {
+    async fn plan_remaining(&self) -> Result<Plan, String> {
         let intent = Intent { end: self.runner.intent.end, ..Intent::default() };
         let began = tokio::time::Instant::now();
         loop {
             let planned = (self.runner.plan)(&intent).await;
             let plan = planned.map(|planned| planned.plan).map_err(|error| error.to_string());
-            let patience = match &plan {
+            let timeout = match &plan {
                 Ok(plan) if plan.is_empty() && plan.unread.is_empty() => Duration::ZERO,
                 Ok(plan) if only_sets_users(plan) => Duration::ZERO,
-                Ok(plan) if plan.is_applicable() => TAKES_EFFECT,
-                _ => PASSES,
+                Ok(plan) if plan.is_applicable() => SETTLE_TIMEOUT,
+                _ => TRANSIENT_TIMEOUT,
             };
-            if began.elapsed() >= patience {
+            if began.elapsed() >= timeout {
                 return plan;
             }
             tokio::time::sleep(Duration::from_millis(500)).await;

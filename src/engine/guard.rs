@@ -37,10 +37,10 @@ mod telling;
 use bucket::BucketTest;
 use pace::Pace;
 pub use repair::{Ended, carry_out};
-use telling::Told;
+use telling::Published;
 
 /// How often to poll the members' status between rounds.
-const PULSE: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The guard's status, shared with the metrics server.
 #[derive(Clone, Debug)]
@@ -68,9 +68,9 @@ struct Guard<'a> {
     status: &'a Shared,
     log: &'a dyn Fn(&str),
     /// Becomes true when the pod is shutting down.
-    ends: watch::Receiver<bool>,
+    shutdown: watch::Receiver<bool>,
     waits: Waits,
-    told: Told,
+    published: Published,
     /// What the guard has permission to list outside its namespace, as of the last check.
     view: ClusterView,
     bucket: &'a BucketTest,
@@ -78,8 +78,13 @@ struct Guard<'a> {
     pulse: Pulse,
 }
 
-/// Guards the stack named in `status` until `ends` becomes true. All activity is reported to `log`.
-pub(crate) async fn run(handle: &Handle, status: &Shared, log: &dyn Fn(&str), ends: watch::Receiver<bool>) {
+/// Guards the stack named in `status` until `shutdown` becomes true. All activity is reported to `log`.
+pub(crate) async fn run(
+    handle: &Handle,
+    status: &Shared,
+    log: &dyn Fn(&str),
+    shutdown: watch::Receiver<bool>,
+) {
     let names = {
         let status = status.get();
         Names::by_default(&status.stack, &status.namespace)
@@ -93,46 +98,47 @@ pub(crate) async fn run(handle: &Handle, status: &Shared, log: &dyn Fn(&str), en
         who: identity::of_user(GUARD_USER, handle.now()),
         status,
         log,
-        ends,
+        shutdown,
         waits: Waits::default(),
-        told: Told::default(),
+        published: Published::default(),
         view: ClusterView::default(),
         bucket: &bucket,
         since: Since::default(),
         pulse: Pulse::default(),
     };
     tokio::select! {
-        () = guard.rounds() => {}
+        () = guard.run_rounds() => {}
         never = Box::pin(bucket.run(handle, log)) => match never {},
     }
 }
 
 impl Guard<'_> {
-    async fn rounds(&mut self) {
-        let (mut pace, mut ends, mut tested) = (Pace::default(), self.ends.clone(), self.bucket.results());
-        while !*ends.borrow() {
+    async fn run_rounds(&mut self) {
+        let (mut pace, mut shutdown, mut tested) =
+            (Pace::default(), self.shutdown.clone(), self.bucket.results());
+        while !*shutdown.borrow() {
             let next = Box::pin(self.round()).await;
-            let (least, most) = pace.after(next, self.handle.now());
+            let (min_delay, max_delay) = pace.after(next, self.handle.now());
             let changed = async {
-                sleep(least).await;
+                sleep(min_delay).await;
                 tokio::select! {
                     () = self.reader.changed(&self.since) => {}
-                    () = self.while_steady() => {}
+                    () = self.wait_for_member_change() => {}
                     _ = tested.changed() => {}
                 }
             };
             tokio::select! {
                 () = changed => {}
-                () = sleep(most) => {}
-                _ = ends.changed() => {}
+                () = sleep(max_delay) => {}
+                _ = shutdown.changed() => {}
             }
         }
     }
 
     /// Polls the members until their status changes. This does not involve the API server.
-    async fn while_steady(&self) {
+    async fn wait_for_member_change(&self) {
         loop {
-            sleep(PULSE).await;
+            sleep(POLL_INTERVAL).await;
             let Some(before) = self.status.get().members().cloned() else { continue };
             let Some(members) = self.pulse.if_steady(&before).await else { return };
             self.status.get().confirm(members, self.handle.now());

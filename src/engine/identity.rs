@@ -61,16 +61,16 @@ pub fn liveness(identity: &str) -> Liveness {
 fn liveness_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option<Liveness> {
     let (who, run) = identity.rsplit_once('/')?;
     let parts: Vec<&str> = run.splitn(3, '.').collect();
-    let [pid, start, on] = parts.as_slice() else { return None };
+    let [pid, start, machine_id] = parts.as_slice() else { return None };
     let pid = pid.parse().ok()?;
     // Compare host names too, because machines that were cloned while running share a boot ID.
-    if machine()? != *on || who.rsplit_once('@')?.1 != host() {
+    if machine()? != *machine_id || who.rsplit_once('@')?.1 != host() {
         return None;
     }
     match start_time(pid) {
-        Some(found) if found == *start && process::runs(pid) => Some(Liveness::Alive),
+        Some(found) if found == *start && process::is_running(pid) => Some(Liveness::Alive),
         Some(_) => Some(Liveness::Over),
-        None => (!process::runs(pid)).then_some(Liveness::Over),
+        None => (!process::is_running(pid)).then_some(Liveness::Over),
     }
 }
 
@@ -82,8 +82,8 @@ fn host() -> String {
 fn machine() -> Option<String> {
     let boot = input::text("/proc/sys/kernel/random/boot_id", limit::SYSTEM_FILE).ok()?;
     let namespace = fs::read_link("/proc/self/ns/pid").ok()?;
-    let digits = |text: &str| text.chars().filter(char::is_ascii_alphanumeric).collect::<String>();
-    Some(format!("{}-{}", digits(boot.trim()), digits(&namespace.to_string_lossy())))
+    let alphanumeric = |text: &str| text.chars().filter(char::is_ascii_alphanumeric).collect::<String>();
+    Some(format!("{}-{}", alphanumeric(boot.trim()), alphanumeric(&namespace.to_string_lossy())))
 }
 
 #[cfg(test)]
@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn this_run_is_alive_and_one_whose_process_id_was_reused_is_dead() {
+    fn current_run_is_alive_and_run_with_reused_pid_is_dead() {
         let me = of_this_run(Timestamp::UNIX_EPOCH);
         assert_eq!(liveness(&me), Liveness::Alive);
         let start = start_time(std::process::id()).unwrap();
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_proc_hides_is_not_taken_for_dead() {
+    fn run_hidden_by_proc_is_not_considered_dead() {
         let machine = machine().unwrap();
         let mut child = std::process::Command::new("true").spawn().unwrap();
         child.wait().unwrap();
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_was_killed_is_dead_before_its_parent_knows() {
+    fn killed_run_is_dead_before_it_is_reaped() {
         let mut child = std::process::Command::new("sleep").arg("60").spawn().unwrap();
         let start = start_time(child.id()).unwrap();
         let run = format!("root@{}/{}.{start}.{}", host(), child.id(), machine().unwrap());

@@ -28,7 +28,7 @@ use crate::{
     world::observed::{Members, Observed},
 };
 
-pub(crate) use beside::{Pulse, from_beside};
+pub(crate) use beside::{Pulse, observe_for_guard};
 use survey::Survey;
 pub(crate) use their_cluster::refused_adoption;
 pub use their_cluster::stack_file_of;
@@ -128,14 +128,15 @@ async fn read_and_plan(
 ) -> Result<Planned, kubernetes::Error> {
     survey.clock = clock;
     reader.expect_forwards(if stack.hibernate { 0 } else { stack.members.into() });
-    let (desired, mut observed) = survey.begin(&desired(stack), reads::PLAN, unless_as_applied).await?;
+    let (desired, mut observed) =
+        survey.begin(&desired(stack), reads::PLAN, reads_for_possible_changes).await?;
     let plan = Box::pin(survey.plan(&desired, &mut observed, reader.corrected(clock()))).await?;
     Ok(Planned { plan, desired, observed })
 }
 
 /// Returns the additional reads that planning a change requires. If the stack is as it was last applied, the
 /// dry-run results are already known, so this adds them to `observed` and skips most reads.
-fn unless_as_applied(desired: &Desired, observed: &mut Observed, intent: &Intent) -> Reads {
+fn reads_for_possible_changes(desired: &Desired, observed: &mut Observed, intent: &Intent) -> Reads {
     if *intent == Intent::default()
         && let Some(known) = as_applied(desired, &observed.live)
     {
@@ -167,7 +168,7 @@ pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), ku
 ///
 /// Fails only if the API server cannot be queried at all. Other failures are reported in the result.
 pub async fn look(reader: &Reader, stack: &Stack) -> Result<Observed, kubernetes::Error> {
-    without_a_plan(reader, &desired(stack), reads::LOOK).await
+    observe_only(reader, &desired(stack), reads::LOOK).await
 }
 
 /// Reads just enough to display the members. The result is too incomplete for planning.
@@ -176,10 +177,10 @@ pub async fn look(reader: &Reader, stack: &Stack) -> Result<Observed, kubernetes
 ///
 /// Fails only if the API server cannot be queried at all.
 pub async fn glance(reader: &Reader, desired: &Desired) -> Result<Observed, kubernetes::Error> {
-    without_a_plan(reader, desired, &[]).await
+    observe_only(reader, desired, &[]).await
 }
 
-async fn without_a_plan(
+async fn observe_only(
     reader: &Reader,
     wanted: &Desired,
     set: &[Read],

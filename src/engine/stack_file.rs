@@ -67,14 +67,14 @@ impl StackFile {
         against: Against,
     ) -> Planned {
         let mut planned = from_recording(&self.checked.stack, recorded, intent, now, against);
-        self.locate(&mut planned.plan);
+        self.add_locations(&mut planned.plan);
         planned
     }
 
     /// Adds the source locations and warnings that depend on this file or on others in its directory.
     pub(super) fn complete(&self, planned: &mut Planned, intent: &Intent) {
         let Planned { plan, desired, observed } = planned;
-        self.locate(plan);
+        self.add_locations(plan);
         if plan.is_applicable() && intent.end.is_none() {
             if plan.intended.restore.is_none()
                 && let Some(warning) = beside_adopted(desired, &observed.live)
@@ -82,30 +82,33 @@ impl StackFile {
                 plan.warnings.insert(0, warning);
             }
             plan.warnings.extend(helm::warnings(&self.file, &self.text, &self.checked.stack, &observed.live));
-            let beside = LazyCell::new(|| self.beside());
-            plan.warnings.extend(renamed(desired, &observed.live, |stack| beside.contains(stack)));
+            let sibling_stacks = LazyCell::new(|| self.sibling_stacks());
+            plan.warnings.extend(renamed(desired, &observed.live, |stack| sibling_stacks.contains(stack)));
         }
     }
 
     /// Returns the names of the stacks in this namespace that have a file in the same directory.
-    fn beside(&self) -> BTreeSet<String> {
+    fn sibling_stacks(&self) -> BTreeSet<String> {
         let files = fs::read_dir(folder_of(Path::new(&self.file))).into_iter().flatten().flatten();
         let files = files.map(|file| file.path()).filter(|path| is_stack_file(path));
         let stacks = files.filter_map(|path| Some(StackFile::peek(&path)?.checked.stack));
-        stacks.filter(|one| one.namespace == self.checked.stack.namespace).map(|one| one.name).collect()
+        stacks
+            .filter(|stack| stack.namespace == self.checked.stack.namespace)
+            .map(|stack| stack.name)
+            .collect()
     }
 
     /// Inserts this file's path into the commands in `text`.
-    fn named_in(&self, text: &str) -> String {
+    fn with_file_in_commands(&self, text: &str) -> String {
         with_stack(text, &quoted(&self.file))
     }
 
     /// Adds the source location of each key that blocks the plan, and inserts the file's path into suggested
     /// commands.
-    fn locate(&self, plan: &mut Plan) {
-        plan.warnings.iter_mut().for_each(|warning| *warning = self.named_in(warning));
+    fn add_locations(&self, plan: &mut Plan) {
+        plan.warnings.iter_mut().for_each(|warning| *warning = self.with_file_in_commands(warning));
         for blocked in &mut plan.blocked {
-            blocked.help = blocked.help.as_ref().map(|help| self.named_in(help));
+            blocked.help = blocked.help.as_ref().map(|help| self.with_file_in_commands(help));
             let place = blocked.key.as_ref().and_then(|key| self.checked.places.of(key));
             blocked.facts.extend(place.map(|text| Fact { label: "set at".to_owned(), text }));
         }

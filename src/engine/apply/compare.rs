@@ -13,32 +13,32 @@ use crate::{
 };
 
 /// Returns true if the fresh plan equals the approved plan without its first `steps_before` steps.
-pub fn is_same(approved: &Planned, now: &Planned, steps_before: usize) -> bool {
+pub fn matches_approved(approved: &Planned, fresh: &Planned, steps_before: usize) -> bool {
     // The digest identifies the members and PVCs to delete. Creating the namespace changes the digest, but a
     // new namespace has nothing to delete.
-    let digest = steps_before > 0 || now.plan.digest == approved.plan.digest;
-    digest && action_hashes(&now.plan.steps) == action_hashes(&approved.plan.steps[steps_before..])
+    let has_same_digest = steps_before > 0 || fresh.plan.digest == approved.plan.digest;
+    has_same_digest && action_hashes(&fresh.plan.steps) == action_hashes(&approved.plan.steps[steps_before..])
 }
 
 /// Returns true if the approved plan resumes an interrupted run and the fresh plan is a subset of it. Steps
 /// can disappear because work that the interrupted run started may have taken effect since.
-pub fn is_less(approved: &Planned, now: &Planned, time: Timestamp) -> bool {
+pub fn is_remainder_of_approved(approved: &Planned, fresh: &Planned, time: Timestamp) -> bool {
     let is_interrupted = unfinished(&approved.plan, &approved.observed.live, time).is_some();
-    let known: BTreeSet<Id> = removed(&approved.plan.steps).collect();
-    let shown = not_ours(&approved.plan);
+    let approved_removals: BTreeSet<Id> = removed(&approved.plan.steps).collect();
+    let approved_fields = not_ours(&approved.plan);
     is_interrupted
-        && resumes(&action_hashes(&approved.plan.steps), &action_hashes(&now.plan.steps))
-        && removed(&now.plan.steps).all(|id| known.contains(&id))
-        && not_ours(&now.plan).keys().all(|field| shown.contains_key(field))
+        && resumes(&action_hashes(&approved.plan.steps), &action_hashes(&fresh.plan.steps))
+        && removed(&fresh.plan.steps).all(|id| approved_removals.contains(&id))
+        && not_ours(&fresh.plan).keys().all(|field| approved_fields.contains_key(field))
 }
 
 /// Describes the first owned field that the API server would store differently than predicted. This only
 /// applies to plans made before the namespace existed, when no dry run was possible.
-pub fn broken_prediction(approved: &Planned, now: &Planned) -> Option<String> {
+pub fn broken_prediction(approved: &Planned, fresh: &Planned) -> Option<String> {
     if approved.plan.namespace_exists {
         return None;
     }
-    now.observed.proposals.iter().find_map(|(key, proposal)| {
+    fresh.observed.proposals.iter().find_map(|(key, proposal)| {
         let Proposal::Accepted { object, .. } = proposal else { return None };
         let predicted = approved.plan.changes.iter().find(|change| change.key == *key)?;
         let path = broken_at(&predicted.after, &object.body)?;

@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// How long the guard is paused when a user asks for the lock.
-const GUARD_STAYS_AWAY: SignedDuration = SignedDuration::from_mins(5);
+const GUARD_PAUSE: SignedDuration = SignedDuration::from_mins(5);
 
 /// The parameters for waiting on one stack's lock.
 pub struct LockWait<'a> {
@@ -22,9 +22,9 @@ pub struct LockWait<'a> {
     pub names: &'a Names,
     pub who: &'a str,
     /// How long to wait while a guard holds the lock.
-    pub for_guard: Duration,
+    pub guard_timeout: Duration,
     /// How long to wait while another user's run holds the lock.
-    pub for_person: Duration,
+    pub user_timeout: Duration,
     /// The time between two attempts.
     pub pause: Duration,
 }
@@ -43,16 +43,16 @@ impl LockWait<'_> {
                 Ok(done) => return Ok(done),
                 Err(error) => error,
             };
-            let patience = match &error {
+            let timeout = match &error {
                 Error::Locked { holder, .. } if is_guard(holder) => {
                     self.ask_guard_to_yield().await?;
-                    self.for_guard
+                    self.guard_timeout
                 }
-                Error::Locked { .. } => self.for_person,
+                Error::Locked { .. } => self.user_timeout,
                 Error::Unrenewed { .. } => Duration::MAX,
                 _ => Duration::ZERO,
             };
-            if began.elapsed() >= patience {
+            if began.elapsed() >= timeout {
                 return Err(error);
             }
             if let Some(announce) = announce.take() {
@@ -65,11 +65,11 @@ impl LockWait<'_> {
     /// Pauses the guard, unless it is already paused for long enough. The guard stops after its current step.
     async fn ask_guard_to_yield(&self) -> Result<(), Error> {
         let now = self.cluster.reader().corrected((self.clock)());
-        let until = now.saturating_add(GUARD_STAYS_AWAY).unwrap_or(Timestamp::MAX);
-        let lasts = |pause: &Pause| pause.until.duration_since(now) > GUARD_STAYS_AWAY / 2;
-        let longer = |old: Option<Pause>| {
-            old.filter(lasts).or_else(|| Some(Pause { until, by: short_name(self.who).to_owned() }))
+        let until = now.saturating_add(GUARD_PAUSE).unwrap_or(Timestamp::MAX);
+        let is_long_enough = |pause: &Pause| pause.until.duration_since(now) > GUARD_PAUSE / 2;
+        let extend = |old: Option<Pause>| {
+            old.filter(is_long_enough).or_else(|| Some(Pause { until, by: short_name(self.who).to_owned() }))
         };
-        self.cluster.writer().change_pause(self.names, longer).await.map(drop)
+        self.cluster.writer().change_pause(self.names, extend).await.map(drop)
     }
 }

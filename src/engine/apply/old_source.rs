@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// How long to watch the source after it was stopped. The kubelet restarts a container after ten seconds.
-const WATCHED: Duration = Duration::from_secs(15);
+const WATCH_PERIOD: Duration = Duration::from_secs(15);
 
 /// Changes the report's outcome to `Stopped` if a member of the source responds. The move itself remains
 /// finished. Does nothing unless the run was a move and completed all of its `steps`.
@@ -29,26 +29,28 @@ pub(super) async fn check(
     let has_moved =
         report.done >= steps && matches!(report.outcome, Outcome::Completed | Outcome::Stopped { .. });
     let Some(cluster) = planned.plan.intended.moves_in().filter(|_| has_moved) else { return };
-    let read = planned.observed.live.source.iter().flatten().next();
-    let until = world.source_stopped_at.lock().await.map_or_else(Instant::now, |then| then + WATCHED);
+    let source_status = planned.observed.live.source.iter().flatten().next();
+    let until = world.source_stopped_at.lock().await.map_or_else(Instant::now, |then| then + WATCH_PERIOD);
     let mut note = |text: String| events(Event::StepNote { number: report.done, text });
     if Instant::now() < until {
         note("the stack serves; checking that the source stays stopped".to_owned());
     }
     loop {
         let is_last = Instant::now() >= until;
-        let Some(all) = world.source_answerers().await else {
+        let Some(responders) = world.source_answerers().await else {
             return note("the source is not named, so check yourself that it has stayed stopped".to_owned());
         };
-        let those = |verdict: Option<bool>| {
-            let found = all.iter().filter(|one| is_old_member(one, cluster, read) == verdict);
-            found.map(describe).reduce(|one, other| format!("{one}, {other}"))
+        let describe_matching = |verdict: Option<bool>| {
+            let found = responders
+                .iter()
+                .filter(|responder| is_old_member(responder, cluster, source_status) == verdict);
+            found.map(describe_responder).reduce(|list, item| format!("{list}, {item}"))
         };
-        if let Some(old) = those(Some(true)) {
-            return stop(report, &old);
+        if let Some(old) = describe_matching(Some(true)) {
+            return report_running_source(report, &old);
         }
         if is_last {
-            return those(None)
+            return describe_matching(None)
                 .into_iter()
                 .for_each(|unknown| note(format!("make sure that this is not the source: {unknown}")));
         }
@@ -56,7 +58,7 @@ pub(super) async fn check(
     }
 }
 
-fn stop(report: &mut Report, old: &str) {
+fn report_running_source(report: &mut Report, old: &str) {
     let reason = format!(
         "the source runs again: {old}. Its clients read old data, and keep locks that have ended here"
     );
@@ -69,7 +71,7 @@ fn stop(report: &mut Report, old: &str) {
     report.outcome = Outcome::Stopped { number, title, reason, details: vec![help.to_owned()] };
 }
 
-fn describe(Answerer { endpoint, member_id, .. }: &Answerer) -> String {
+fn describe_responder(Answerer { endpoint, member_id, .. }: &Answerer) -> String {
     let who = member_id.map_or("something".to_owned(), |id| format!("member {id}"));
     format!("{who} answers at {endpoint}")
 }

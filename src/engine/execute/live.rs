@@ -62,7 +62,7 @@ pub const LOCK_SECONDS: u32 = 30;
 /// run's last call to finish.
 pub const UNRENEWED_SECONDS: u32 = 20;
 /// How often the lock is renewed.
-const RENEW: SignedDuration = SignedDuration::from_secs(8);
+const RENEW_INTERVAL: SignedDuration = SignedDuration::from_secs(8);
 
 /// A cluster, its members, and the lock on them.
 pub struct LiveWorld {
@@ -78,7 +78,7 @@ pub struct LiveWorld {
     credentials: Mutex<Option<Credentials>>,
     /// The cached clients of the members, by ordinal.
     members: Mutex<BTreeMap<usize, etcd::Client>>,
-    snapshots: snapshots::Places,
+    snapshots: snapshots::SnapshotState,
     /// The etcd that a move copies, or why its settings in the environment cannot be used. Set on first use.
     move_source: std::sync::OnceLock<Result<etcd::Source, String>>,
     /// When this run was told that the source has stopped.
@@ -115,7 +115,7 @@ impl LiveWorld {
             journal: Mutex::new(None),
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
-            snapshots: snapshots::Places::new(snapshots),
+            snapshots: snapshots::SnapshotState::new(snapshots),
             move_source: Default::default(),
             source_stopped_at: Mutex::default(),
             person: None,
@@ -150,7 +150,7 @@ impl LiveWorld {
 
     /// Runs `work`, which may take long, and calls `hold` every two seconds meanwhile. If `hold` fails, the work is
     /// dropped and that failure is returned.
-    async fn holding<T>(
+    async fn with_keepalive<T>(
         &self,
         hold: impl AsyncFn() -> Result<(), Failure>,
         work: impl Future<Output = Result<T, Failure>>,
@@ -178,7 +178,7 @@ impl LiveWorld {
         &self,
         work: impl Future<Output = Result<T, Failure>>,
     ) -> Result<T, Failure> {
-        self.holding(async || self.renew_lock().await.map(drop), work).await
+        self.with_keepalive(async || self.renew_lock().await.map(drop), work).await
     }
 
     /// Renews the lock if that is due, and fails if another run has taken the lock.
@@ -188,7 +188,7 @@ impl LiveWorld {
     async fn renew_lock(&self) -> Result<Option<kubernetes::Error>, Failure> {
         let mut held = self.lock.lock().await;
         let now = self.now();
-        if now.duration_since(held.1) < RENEW {
+        if now.duration_since(held.1) < RENEW_INTERVAL {
             return Ok(None);
         }
         match self.writer.renew(&mut held.0, now).await {
@@ -218,8 +218,8 @@ impl World for LiveWorld {
 
     /// The token has to be unique, but not secret, so the random seed of a standard hasher is enough.
     fn token(&self) -> String {
-        let chance = || RandomState::new().build_hasher().finish();
-        format!("{}-{}-{:016x}{:016x}", self.names.namespace, self.names.stack, chance(), chance())
+        let random = || RandomState::new().build_hasher().finish();
+        format!("{}-{}-{:016x}{:016x}", self.names.namespace, self.names.stack, random(), random())
     }
 
     async fn object(&self, key: &ObjectKey) -> Lookup<Object> {
@@ -462,7 +462,7 @@ impl World for LiveWorld {
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
         let changing = self.ask(via, async |member| member.change(change).await);
-        let changed = self.holding(async || self.hold_lock().await, changing).await?;
+        let changed = self.with_keepalive(async || self.hold_lock().await, changing).await?;
         // The first three errors may mean that the change has already been made. The next read will tell.
         changed.map_err(|error| match (change, error) {
             (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
@@ -482,7 +482,7 @@ impl World for LiveWorld {
         password: Option<&SecretVersion>,
     ) -> Result<(), Failure> {
         if *change == access::Change::Enable {
-            self.is_root().await?;
+            self.require_root_certificate().await?;
         }
         let password = match change.password_secret() {
             Some(secret) => Some(self.password(secret, password).await?),
@@ -564,7 +564,7 @@ impl World for LiveWorld {
     }
 
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {
-        self.holding(async || self.hold_lock().await, async {
+        self.with_keepalive(async || self.hold_lock().await, async {
             Ok(self.move_source()?.fence(fence, is_raised).await?)
         })
         .await
@@ -575,7 +575,7 @@ impl World for LiveWorld {
     }
 
     async fn with_room(&self, pod: Object, file: &SnapshotFile) -> Object {
-        self.sized(pod, file).await
+        self.with_disk_for_snapshot(pod, file).await
     }
 
     fn fetching(&self, pod: &Object, file: &SnapshotFile) -> Option<Object> {

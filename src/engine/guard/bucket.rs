@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// The delay before a failed test is repeated. Also used as the timeout for the test write.
-const AGAIN: Duration = Duration::from_secs(120);
+const RETRY_INTERVAL: Duration = Duration::from_secs(120);
 
 /// The background test of the bucket, and its latest result.
 #[derive(Default)]
@@ -29,7 +29,7 @@ pub struct BucketTest {
 
 impl BucketTest {
     /// Sets the stack to test. A new test only starts if the stack has changed.
-    pub fn follow(&self, stack: &Stack) {
+    pub fn set_stack(&self, stack: &Stack) {
         let wanted = Some(stack).filter(|stack| stack.guard_saves_snapshots());
         self.stack.send_if_modified(|known| std::mem::replace(known, wanted.cloned()).as_ref() != wanted);
     }
@@ -50,7 +50,7 @@ impl BucketTest {
             let failure = match stack.as_ref().and_then(|stack| Some((stack, stack.backup.as_ref()?))) {
                 Some((Stack { namespace, name, .. }, backup)) => {
                     let name = format!("{namespace}_{name}.test-{}", handle.now().as_millisecond());
-                    let tested = test(backup, &name, log).await;
+                    let tested = write_sample(backup, &name, log).await;
                     // Strip the timestamped name from the error. Otherwise every retry would produce a new
                     // Event.
                     tested
@@ -61,9 +61,10 @@ impl BucketTest {
                 None => None,
             };
             self.failure.send_if_modified(|known| std::mem::replace(known, failure.clone()) != failure);
-            let again = async { if failure.is_some() { sleep(AGAIN).await } else { pending().await } };
+            let retry =
+                async { if failure.is_some() { sleep(RETRY_INTERVAL).await } else { pending().await } };
             tokio::select! {
-                () = again => {}
+                () = retry => {}
                 _ = stacks.changed() => {}
             }
         }
@@ -71,11 +72,11 @@ impl BucketTest {
 }
 
 /// Writes a sample object the way a repair would, which needs no permission to read or list.
-async fn test(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
+async fn write_sample(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
     let (bucket, address) =
         (own_bucket(backup).map_err(|error| error.to_string())?, backup.bucket.below(name));
     bucket.await_admission(&backup.bucket, log).await;
-    let written = timeout(AGAIN, bucket.put_sample(Path::new(SNAPSHOTS), &address)).await;
+    let written = timeout(RETRY_INTERVAL, bucket.put_sample(Path::new(SNAPSHOTS), &address)).await;
     written.map_err(|_| format!("{} does not answer", backup.bucket))?.map_err(|error| error.to_string())?;
     // Ignore errors, because a locked bucket refuses the deletion.
     drop(bucket.delete(&address).await);

@@ -12,13 +12,13 @@ use std::{
 use jiff::{SignedDuration, Timestamp};
 
 /// The interval for a healthy stack. A round makes about 30 requests, and there may be hundreds of guards.
-const IDLE: Duration = Duration::from_secs(20 * 60);
+const IDLE_INTERVAL: Duration = Duration::from_secs(20 * 60);
 
 /// The interval while the guard is inactive. Also the maximum backoff after failed tasks.
-const ASIDE: Duration = Duration::from_secs(2 * 60);
+const INACTIVE_INTERVAL: Duration = Duration::from_secs(2 * 60);
 
 /// The initial and maximum intervals while the stack is unhealthy.
-const WORRIED: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(30)];
+const UNHEALTHY_INTERVALS: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(30)];
 
 /// How many rounds may run in one minute before they are throttled. One eviction causes about six.
 const BURST: usize = 15;
@@ -27,14 +27,14 @@ const BURST: usize = 15;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
     /// The round ran a task or found that the stack had changed, so observe again immediately.
-    AtOnce,
+    Immediately,
     /// The task failed, so back off. The journal also limits retries, but writing the journal may be what
     /// failed.
     Failed,
     /// The stack is unhealthy. Holds the time at which a repair may become due, if known.
     Soon(Option<Timestamp>),
     /// The guard is inactive, or is waiting for a permission.
-    Aside,
+    Inactive,
     /// Nothing is wrong.
     Idle,
 }
@@ -44,9 +44,9 @@ pub struct Pace {
     /// The times of the rounds in the last minute.
     recent: VecDeque<Timestamp>,
     /// The previous interval, if the previous round found the stack unhealthy.
-    worried: Option<Duration>,
+    unhealthy_interval: Option<Duration>,
     /// The previous backoff, if the previous round's task failed.
-    rested: Option<Duration>,
+    backoff: Option<Duration>,
 }
 
 impl Pace {
@@ -54,24 +54,25 @@ impl Pace {
     pub fn after(&mut self, next: Next, now: Timestamp) -> (Duration, Duration) {
         self.recent.retain(|round| now.duration_since(*round) < SignedDuration::from_mins(1));
         self.recent.push_back(now);
-        let [first, longest] = WORRIED;
-        let is_busy = self.recent.len() > BURST || next == Next::Aside;
-        let rested = self.rested.map_or(first, |last| (last * 2).min(ASIDE));
-        self.rested = (next == Next::Failed).then_some(rested);
-        let least = self.rested.unwrap_or(if is_busy { first } else { Duration::from_millis(200) });
-        let worried = self.worried.take().map_or(first, |last| (last * 3 / 2).min(longest));
-        let most = match next {
-            Next::AtOnce | Next::Failed => least,
+        let [first, longest] = UNHEALTHY_INTERVALS;
+        let is_throttled = self.recent.len() > BURST || next == Next::Inactive;
+        let backoff = self.backoff.map_or(first, |last| (last * 2).min(INACTIVE_INTERVAL));
+        self.backoff = (next == Next::Failed).then_some(backoff);
+        let min_delay = self.backoff.unwrap_or(if is_throttled { first } else { Duration::from_millis(200) });
+        let unhealthy_interval =
+            self.unhealthy_interval.take().map_or(first, |last| (last * 3 / 2).min(longest));
+        let max_delay = match next {
+            Next::Immediately | Next::Failed => min_delay,
             Next::Soon(due) => {
-                self.worried = Some(worried);
+                self.unhealthy_interval = Some(unhealthy_interval);
                 let due = due.map(|due| Duration::try_from(due.duration_since(now)).unwrap_or_default());
-                due.map_or(worried, |due| due.min(worried))
+                due.map_or(unhealthy_interval, |due| due.min(unhealthy_interval))
             }
-            Next::Aside => ASIDE,
+            Next::Inactive => INACTIVE_INTERVAL,
             // Add jitter, so that guards that started together drift apart.
-            Next::Idle => IDLE + Duration::from_secs(RandomState::new().hash_one(()) % 240),
+            Next::Idle => IDLE_INTERVAL + Duration::from_secs(RandomState::new().hash_one(()) % 240),
         };
-        (least, most.max(least))
+        (min_delay, max_delay.max(min_delay))
     }
 }
 
@@ -84,28 +85,29 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_that_lasts_is_looked_at_less_often_but_on_time() {
+    fn persistent_fault_backs_off_without_missing_a_due_repair() {
         let mut pace = Pace::default();
         let waits: Vec<u64> =
             (0..7).map(|round| pace.after(Next::Soon(None), at(60 * round)).1.as_secs()).collect();
         assert_eq!(waits, [5, 7, 11, 16, 25, 30, 30]);
         assert_eq!(pace.after(Next::Soon(Some(at(508))), at(500)).1.as_secs(), 8);
-        assert!(pace.after(Next::Idle, at(600)).1 >= IDLE);
+        assert!(pace.after(Next::Idle, at(600)).1 >= IDLE_INTERVAL);
         assert_eq!(pace.after(Next::Soon(None), at(700)).1.as_secs(), 5);
     }
 
     #[test]
-    fn a_pod_that_keeps_changing_cannot_make_it_flood_the_api_server() {
+    fn rounds_are_throttled_after_a_burst() {
         let mut pace = Pace::default();
-        let least: Vec<u64> = (0..20).map(|round| pace.after(Next::AtOnce, at(round)).0.as_secs()).collect();
-        assert_eq!((least[BURST - 1], least[BURST]), (0, 5));
+        let min_delay: Vec<u64> =
+            (0..20).map(|round| pace.after(Next::Immediately, at(round)).0.as_secs()).collect();
+        assert_eq!((min_delay[BURST - 1], min_delay[BURST]), (0, 5));
     }
 
     #[test]
-    fn no_change_wakes_a_guard_that_keeps_failing() {
+    fn repeated_failures_double_the_minimum_delay() {
         let mut pace = Pace::default();
-        let mut least = |next| pace.after(next, Timestamp::UNIX_EPOCH).0.as_secs();
-        assert_eq!([Next::Failed; 7].map(&mut least), [5, 10, 20, 40, 80, 120, 120]);
-        assert_eq!([Next::AtOnce, Next::Failed].map(least), [0, 5]);
+        let mut min_delay = |next| pace.after(next, Timestamp::UNIX_EPOCH).0.as_secs();
+        assert_eq!([Next::Failed; 7].map(&mut min_delay), [5, 10, 20, 40, 80, 120, 120]);
+        assert_eq!([Next::Immediately, Next::Failed].map(min_delay), [0, 5]);
     }
 }

@@ -49,31 +49,32 @@ impl Ended {
     /// Adds a warning that the bootstrap list may still be open. Any outcome but `Failed` becomes
     /// `Disturbed`.
     fn unsealed(self) -> Self {
-        const OPEN: &str = "the bootstrap list could not be sealed, and may stay open until the next run";
+        const UNSEALED_WARNING: &str =
+            "the bootstrap list could not be sealed, and may stay open until the next run";
         match self {
-            Ended::Failed(why) => Ended::Failed(format!("{why}; {OPEN}")),
-            Ended::Disturbed(why) => Ended::Disturbed(format!("{why}; {OPEN}")),
-            Ended::Completed | Ended::Yielded => Ended::Disturbed(OPEN.to_owned()),
+            Ended::Failed(why) => Ended::Failed(format!("{why}; {UNSEALED_WARNING}")),
+            Ended::Disturbed(why) => Ended::Disturbed(format!("{why}; {UNSEALED_WARNING}")),
+            Ended::Completed | Ended::Yielded => Ended::Disturbed(UNSEALED_WARNING.to_owned()),
         }
     }
 
     /// Returns a notice of this outcome for each repair.
     pub(super) fn notices(&self, proofs: &Proofs) -> Vec<Notice> {
-        let (reason, words) = match self {
+        let (reason, outcome) = match self {
             Ended::Completed => (Reason::RepairCompleted, "is done".to_owned()),
             Ended::Yielded => (Reason::RepairBlocked, "was asked to stop".to_owned()),
             Ended::Disturbed(why) => (Reason::RepairBlocked, format!("was disturbed: {why}")),
             Ended::Failed(why) => (Reason::RepairFailed, format!("has failed: {why}")),
         };
         let next = if *self == Ended::Completed { "history" } else { "plan" };
-        let one = |(repair, proof): (_, &String)| {
+        let notice = |(repair, proof): (_, &String)| {
             Notice::about(
                 reason,
                 repair,
-                &format!("{proof}. The run {words}. See `etcdctl-stack {next} FILE`"),
+                &format!("{proof}. The run {outcome}. See `etcdctl-stack {next} FILE`"),
             )
         };
-        proofs.iter().map(|(repair, proof)| one((*repair, proof))).collect()
+        proofs.iter().map(|(repair, proof)| notice((*repair, proof))).collect()
     }
 }
 
@@ -91,7 +92,7 @@ pub async fn carry_out<W: World>(
         Task::OpenBreaker(repair, reason) => {
             let breaker = Breaker { at: world.now(), reason: reason.clone() };
             let open = |journal: &mut Journal| drop(journal.guard.breakers.insert(*repair, breaker));
-            record(world, open).await.map(|()| Ended::Completed)
+            update_journal(world, open).await.map(|()| Ended::Completed)
         }
     };
     done.unwrap_or_else(|failure| Ended::Failed(failure.to_string()))
@@ -108,7 +109,7 @@ async fn repair<W: World>(
 ) -> Result<Ended, Failure> {
     let journal = world.journal().await?;
     let options = options(&journal, plan, who);
-    let before = pods(&journal, names, world).await;
+    let before = member_pods(&journal, names, world).await;
     let set = world.object(&names.stateful_set()).await;
     let outcome = match plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard
     {
@@ -132,13 +133,13 @@ async fn repair<W: World>(
             }
         }
     };
-    let is_sealed = ended == Ended::Completed || seal(plan, names, world, &options).await;
+    let is_sealed = ended == Ended::Completed || seal_bootstrap_list(plan, names, world, &options).await;
     let ended = if is_sealed { ended } else { ended.unsealed() };
     // A pod is recreated before each attempt to replace its member. That must not reset the failure count,
     // because the replacement may still fail.
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
     let only_recreates = actions.any(|action| matches!(action, Action::Restart { .. }));
-    let count = |journal: &mut Journal| match &ended {
+    let count_failures = |journal: &mut Journal| match &ended {
         Ended::Completed if only_recreates => {}
         Ended::Completed => journal.guard.failures.retain(|repair, _| !proofs.contains_key(repair)),
         Ended::Failed(reason) => {
@@ -146,7 +147,7 @@ async fn repair<W: World>(
         }
         Ended::Yielded | Ended::Disturbed(_) => {}
     };
-    record(world, count).await?;
+    update_journal(world, count_failures).await?;
     Ok(ended)
 }
 
@@ -166,7 +167,7 @@ fn options(journal: &Journal, plan: &Plan, who: &str) -> Options {
 }
 
 /// Applies `change` to the journal, and skips the write if nothing changed.
-async fn record<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Result<(), Failure> {
+async fn update_journal<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Result<(), Failure> {
     let before = world.journal().await?;
     let mut after = before.clone();
     change(&mut after);
@@ -179,7 +180,7 @@ async fn record<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Resul
 
 /// Seals the bootstrap list after an incomplete repair, by applying the plan's last version of the list,
 /// which is always sealed. Returns false if the list may still be open.
-async fn seal<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options) -> bool {
+async fn seal_bootstrap_list<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options) -> bool {
     let is_list =
         |action: &&Action| matches!(action, Action::Apply { object, .. } if object.key == names.bootstrap());
     let Some(sealing) = plan.steps.iter().flat_map(|step| &step.actions).rfind(is_list) else { return true };
@@ -189,7 +190,7 @@ async fn seal<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options
 }
 
 /// Reads the pods of the members in the journal, with their ordinals.
-async fn pods<W: World>(journal: &Journal, names: &Names, world: &W) -> Vec<(usize, Lookup<Pod>)> {
+async fn member_pods<W: World>(journal: &Journal, names: &Names, world: &W) -> Vec<(usize, Lookup<Pod>)> {
     let ordinals = journal.members.keys().filter_map(|name| names.ordinal_named(name));
     futures::future::join_all(ordinals.map(async |ordinal| (ordinal, world.pod(ordinal).await))).await
 }
@@ -206,10 +207,10 @@ async fn is_disturbed<W: World>(
         let is_gone = |before: &Pod| {
             now.is_absent() || now.found().is_some_and(|now| now.uid != before.uid || now.terminating)
         };
-        let is_empty = now.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_loss);
+        let has_lost_data = now.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_loss);
         // The run itself deletes the pod of a member that it replaces.
         let is_replaced = plan.intended.replace.contains_key(&names.member(*ordinal));
-        if before.is_some_and(is_gone) && (!is_replaced || names.data_in_pods && is_empty) {
+        if before.is_some_and(is_gone) && (!is_replaced || names.data_in_pods && has_lost_data) {
             return true;
         }
     }

@@ -16,7 +16,7 @@ use crate::{
     engine::{
         execute::{LiveWorld, Stop},
         identity,
-        observe::from_beside,
+        observe::observe_for_guard,
     },
     plan::guard::{Decision, Inactive, Notice, Reason, Task, decide},
     report::Event,
@@ -36,40 +36,40 @@ impl From<Error> for StoodDown {
     fn from(error: Error) -> Self {
         match error {
             Error::NewerJournal { .. } => StoodDown(Inactive::Mandate, error.to_string()),
-            Error::Forbidden(_) => StoodDown(Inactive::Forbidden, format!("{error}. {PUTS_BACK}")),
+            Error::Forbidden(_) => StoodDown(Inactive::Forbidden, format!("{error}. {REAPPLY_HELP}")),
             _ => StoodDown(Inactive::Unreadable, error.to_string()),
         }
     }
 }
 
-const PUTS_BACK: &str = "`etcdctl-stack apply FILE` puts the guard's objects back";
+const REAPPLY_HELP: &str = "`etcdctl-stack apply FILE` puts the guard's objects back";
 
 impl Guard<'_> {
     pub(super) async fn round(&mut self) -> Next {
-        let StoodDown(why, words) = match self.try_round().await {
+        let StoodDown(why, message) = match self.try_round().await {
             Ok(next) => return next,
             Err(stood_down) => stood_down,
         };
         // Reset the watches, or the same change would keep waking the guard.
         self.since = Since::default();
         self.status.get().stand_down(why);
-        self.tell_changes([Notice::stood_down(words)], false).await;
+        self.publish_changes([Notice::stood_down(message)], false).await;
         Next::Soon(None)
     }
 
     async fn try_round(&mut self) -> Result<Next, StoodDown> {
-        let Some((desired, decision)) = self.look().await? else { return Ok(Next::Soon(None)) };
-        self.tell_changes(decision.notices, decision.is_calm).await;
+        let Some((desired, decision)) = self.observe_and_decide().await? else { return Ok(Next::Soon(None)) };
+        self.publish_changes(decision.notices, decision.is_calm).await;
         let Some(task) = decision.task else {
             return Ok(match decision.inactive {
                 _ if !decision.is_calm => Next::Soon(decision.again_at),
-                Some(_) => Next::Aside,
+                Some(_) => Next::Inactive,
                 // Keep polling, because granting the permission does not wake the guard.
-                None if matches!(self.view, ClusterView::Lacks(_)) => Next::Aside,
+                None if matches!(self.view, ClusterView::Lacks(_)) => Next::Inactive,
                 None => Next::Idle,
             });
         };
-        self.has_permissions(&desired, &task).await?;
+        self.require_permissions(&desired, &task).await?;
         let (reader, writer, clock) = (self.reader.clone(), self.writer.clone(), self.handle.machine_clock());
         let folder = Some(SNAPSHOTS.into());
         let locked = LiveWorld::locked(
@@ -88,28 +88,29 @@ impl Guard<'_> {
             }
             Err(error) => return Err(error.into()),
         };
-        world.follow(Route::of(&desired.stack, Saver::Guard)).await;
-        let done = self.under_the_lock(&desired, &world).await;
+        world.set_route(Route::of(&desired.stack, Saver::Guard)).await;
+        let done = self.run_task_under_lock(&desired, &world).await;
         world.unlock().await;
         done
     }
 
     /// Observes the stack and decides what to do. Returns `None` if a user's run is changing the mandate.
-    async fn look(&mut self) -> Result<Option<(Desired, Decision)>, StoodDown> {
-        let Some(stack) = self.approved().await? else { return Ok(None) };
+    async fn observe_and_decide(&mut self) -> Result<Option<(Desired, Decision)>, StoodDown> {
+        let Some(stack) = self.read_approved_stack().await? else { return Ok(None) };
         self.names = Names::of(&stack);
         self.since = self.reader.since_now(&self.names).await?;
-        let (desired, observed, pulse) = from_beside(&self.reader, &stack).await?;
+        let (desired, observed, pulse) = observe_for_guard(&self.reader, &stack).await?;
         let now = self.handle.now();
         let mut decision = decide(&desired, &observed, &mut self.waits, now);
         self.check_view(&desired, &mut decision).await;
-        self.bucket.follow(&stack);
+        self.bucket.set_stack(&stack);
         if let Some(why) = self.bucket.failure() {
             let notice = |repair| Notice::without_bucket(repair, &why, &desired.names);
             decision.notices.extend(stack.repairs_with_a_snapshot().map(notice));
         }
         let set = observed.live.object(&self.names.stateful_set());
-        (self.told.about, self.pulse) = (set.and_then(|set| set.uid()).map(str::to_owned), pulse);
+        (self.published.stateful_set_uid, self.pulse) =
+            (set.and_then(|set| set.uid()).map(str::to_owned), pulse);
         // The stack file may have changed between the two reads of the journal.
         let text =
             observed.live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.stack.as_str()));
@@ -134,10 +135,10 @@ impl Guard<'_> {
 
     /// Returns the last applied stack if its mandate allows this guard to act on it. Returns `None` if the
     /// mandate does not match while a run is in progress.
-    async fn approved(&mut self) -> Result<Option<Stack>, StoodDown> {
+    async fn read_approved_stack(&mut self) -> Result<Option<Stack>, StoodDown> {
         let (key, unreadable) = (self.names.guard(Kind::ConfigMap), Inactive::Unreadable);
         let (journal, mandate) = join(self.reader.journal(&self.names), self.reader.object(&key)).await;
-        let gone = |key| StoodDown(Inactive::Mandate, format!("`{key}` does not exist. {PUTS_BACK}"));
+        let gone = |key| StoodDown(Inactive::Mandate, format!("`{key}` does not exist. {REAPPLY_HELP}"));
         let (journal, mandate) = match (journal?, mandate) {
             (Lookup::Found((journal, _)), Lookup::Found(mandate)) => (journal, mandate),
             (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) => return Err(StoodDown(unreadable, why)),
@@ -158,19 +159,19 @@ impl Guard<'_> {
             return Ok(None);
         }
         let set = self.reader.object(&self.names.stateful_set()).await;
-        self.told.about = set.found().and_then(|set| set.uid()).map(str::to_owned);
+        self.published.stateful_set_uid = set.found().and_then(|set| set.uid()).map(str::to_owned);
         Err(StoodDown(Inactive::Mandate, why))
     }
 
     /// Checks the task's permissions up front, so that a repair is not refused halfway through.
-    async fn has_permissions(&self, desired: &Desired, task: &Task) -> Result<(), StoodDown> {
+    async fn require_permissions(&self, desired: &Desired, task: &Task) -> Result<(), StoodDown> {
         let repairs: Vec<Repair> = match task {
             Task::Repair(proofs, _) => proofs.keys().copied().collect(),
             Task::OpenBreaker(..) => return Ok(()),
         };
         let lacking = self.reader.lacking(&desired.names, &rules_to_repair(desired, repairs)).await?;
         let lacking: Vec<String> =
-            lacking.iter().map(|one| format!("{} {}", one.verb, one.resource)).collect();
+            lacking.iter().map(|permission| format!("{} {}", permission.verb, permission.resource)).collect();
         if lacking.is_empty() {
             return Ok(());
         }
@@ -178,46 +179,49 @@ impl Guard<'_> {
     }
 
     /// Decides again now that no other run can change the stack, and runs the resulting task.
-    async fn under_the_lock(&mut self, locked_for: &Desired, world: &LiveWorld) -> Result<Next, StoodDown> {
-        let again = self.look().await?.filter(|(desired, _)| desired.stack == locked_for.stack);
-        let Some(task) = again.and_then(|(_, decision)| decision.task) else { return Ok(Next::AtOnce) };
+    async fn run_task_under_lock(
+        &mut self,
+        locked_for: &Desired,
+        world: &LiveWorld,
+    ) -> Result<Next, StoodDown> {
+        let again = self.observe_and_decide().await?.filter(|(desired, _)| desired.stack == locked_for.stack);
+        let Some(task) = again.and_then(|(_, decision)| decision.task) else { return Ok(Next::Immediately) };
         let proofs = match &task {
             Task::Repair(proofs, _) => proofs.clone(),
             Task::OpenBreaker(..) => Default::default(),
         };
         // A repair that was planned without a quorum stays unfinished until a later plan is empty. Closing it
         // needs no notice.
-        let only_closes =
-            matches!(&task, Task::Repair(_, plan) if plan.steps.is_empty() && proofs == self.told.completed);
+        let only_closes = matches!(&task, Task::Repair(_, plan) if plan.steps.is_empty() && proofs == self.published.completed);
         for (repair, proof) in proofs.iter().filter(|_| !only_closes) {
-            let words = format!("{proof}. `etcdctl-stack guard pause FILE` stops the repair");
-            self.tell(&Notice::about(Reason::RepairStarted, *repair, &words)).await;
+            let message = format!("{proof}. `etcdctl-stack guard pause FILE` stops the repair");
+            self.publish(&Notice::about(Reason::RepairStarted, *repair, &message)).await;
         }
         let stop = Stop::default();
-        let mut log = |event| describe(event).into_iter().for_each(|line| (self.log)(&line));
+        let mut log = |event| log_line(event).into_iter().for_each(|line| (self.log)(&line));
         let ended: Ended = tokio::select! {
             ended = Box::pin(carry_out(&task, &self.names, world, &self.who, &stop, &mut log)) => ended,
-            never = self.listen(&stop) => match never {},
+            never = self.stop_on_pause_or_shutdown(&stop) => match never {},
         };
         let is_completed = ended == Ended::Completed;
-        self.told.completed = if is_completed { proofs.clone() } else { Default::default() };
+        self.published.completed = if is_completed { proofs.clone() } else { Default::default() };
         if only_closes && is_completed {
-            return Ok(Next::AtOnce);
+            return Ok(Next::Immediately);
         }
         for notice in ended.notices(&proofs) {
-            self.tell(&notice).await;
+            self.publish(&notice).await;
         }
         self.status.get().count(proofs.into_keys(), ended.label());
         if let (Task::OpenBreaker(repair, reason), Ended::Failed(why)) = (&task, &ended) {
-            let words = format!("{reason}, but its breaker was not opened: {why}");
-            self.tell_changes([Notice::about(Reason::RepairBlocked, *repair, &words)], false).await;
+            let message = format!("{reason}, but its breaker was not opened: {why}");
+            self.publish_changes([Notice::about(Reason::RepairBlocked, *repair, &message)], false).await;
         }
-        Ok(if matches!(ended, Ended::Failed(_)) { Next::Failed } else { Next::AtOnce })
+        Ok(if matches!(ended, Ended::Failed(_)) { Next::Failed } else { Next::Immediately })
     }
 
     /// Stops the run after its current step if a user pauses the guard. Stops it immediately if that step
     /// outlasts the grace period, or if the pod is shutting down.
-    async fn listen(&self, stop: &Stop) -> std::convert::Infallible {
+    async fn stop_on_pause_or_shutdown(&self, stop: &Stop) -> std::convert::Infallible {
         let asked = async {
             let pause = async || self.reader.lease_and_pause(&self.names).await.1;
             while pause().await.is_none_or(|pause| pause.until <= self.handle.now()) {
@@ -226,17 +230,17 @@ impl Guard<'_> {
             stop.ask();
             sleep(GRACE).await;
         };
-        let mut ends = self.ends.clone();
+        let mut shutdown = self.shutdown.clone();
         tokio::select! {
             () = asked => {}
-            _ = ends.wait_for(|ends| *ends) => {}
+            _ = shutdown.wait_for(|shutdown| *shutdown) => {}
         }
         while stop.ask() < 2 {}
         std::future::pending().await
     }
 }
 
-fn describe(event: Event) -> Option<String> {
+fn log_line(event: Event) -> Option<String> {
     match event {
         Event::StepStart { number, of, title } => Some(format!("step {number} of {of}: {title}")),
         Event::StepProgress { number, waiting_for } => Some(format!("step {number} waits for {waiting_for}")),

@@ -10,56 +10,58 @@ use crate::{plan::guard::Notice, world::observed::guard::Proofs};
 
 /// The number of remembered notices above which outdated ones are dropped. No single incident has this many,
 /// but a notice that quotes a server's error may differ every time.
-const MOST: usize = 64;
+const MAX_REMEMBERED: usize = 64;
 
 /// How long to wait before repeating a notice. By default, the API server deletes Events after an hour, and
 /// rounds are up to 24 minutes apart.
-const AGAIN: SignedDuration = SignedDuration::from_mins(30);
+const REPEAT_INTERVAL: SignedDuration = SignedDuration::from_mins(30);
 
 /// The notices published since the stack was last healthy.
 #[derive(Debug, Default)]
-pub struct Told {
+pub struct Published {
     /// When each notice was last published.
     notices: BTreeMap<Notice, Timestamp>,
     /// The repairs that the last task has completed.
     pub completed: Proofs,
     /// The UID of the StatefulSet, as it was last read.
-    pub about: Option<String>,
+    pub stateful_set_uid: Option<String>,
 }
 
-impl Told {
+impl Published {
     /// Returns the current notices that are new or due to be repeated.
-    fn due(&mut self, mut holding: BTreeSet<Notice>, is_calm: bool, now: Timestamp) -> BTreeSet<Notice> {
+    fn due(&mut self, mut current: BTreeSet<Notice>, is_calm: bool, now: Timestamp) -> BTreeSet<Notice> {
         // A crash-looping pod's notice disappears during each restart. Remember it, so that it is not
         // published again after the next crash.
-        let keeps_all = !is_calm && self.notices.len() <= MOST;
-        self.notices
-            .retain(|notice, at| now.duration_since(*at) < AGAIN && (keeps_all || holding.contains(notice)));
-        holding.retain(|notice| !self.notices.contains_key(notice));
-        holding
+        let keeps_all = !is_calm && self.notices.len() <= MAX_REMEMBERED;
+        self.notices.retain(|notice, at| {
+            now.duration_since(*at) < REPEAT_INTERVAL && (keeps_all || current.contains(notice))
+        });
+        current.retain(|notice| !self.notices.contains_key(notice));
+        current
     }
 }
 
 impl Guard<'_> {
     /// Publishes the current notices, except those that were published recently.
-    pub(super) async fn tell_changes(&mut self, holding: impl IntoIterator<Item = Notice>, is_calm: bool) {
+    pub(super) async fn publish_changes(&mut self, current: impl IntoIterator<Item = Notice>, is_calm: bool) {
         let now = self.handle.now();
-        for notice in self.told.due(holding.into_iter().collect(), is_calm, now) {
-            if self.tell(&notice).await {
-                self.told.notices.insert(notice, now);
+        for notice in self.published.due(current.into_iter().collect(), is_calm, now) {
+            if self.publish(&notice).await {
+                self.published.notices.insert(notice, now);
             }
         }
     }
 
     /// Logs a notice and writes its Event. Returns false if the API server did not respond, so the write
     /// should be retried.
-    pub(super) async fn tell(&self, notice: &Notice) -> bool {
+    pub(super) async fn publish(&self, notice: &Notice) -> bool {
         let (reason, set) = (notice.reason.to_string(), self.names.stateful_set());
         let message = self.names.in_commands(&notice.message);
         (self.log)(&format!("{reason}: {message}"));
-        let about = (&set, self.told.about.as_deref());
-        let told = self.writer.event(about, (&reason, &message), !notice.is_good_news(), self.handle.now());
-        let Err(error) = told.await else { return true };
+        let about = (&set, self.published.stateful_set_uid.as_deref());
+        let published =
+            self.writer.event(about, (&reason, &message), !notice.is_good_news(), self.handle.now());
+        let Err(error) = published.await else { return true };
         (self.log)(&format!("no Event was written: {error}"));
         !error.is_ambiguous()
     }
@@ -70,14 +72,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_lasts_is_told_again_before_its_event_expires() {
-        let (mut told, paused) = (Told::default(), Notice::stood_down("paused".to_owned()));
-        let is_told = |minute: &i64| {
+    fn persistent_notice_is_repeated_before_its_event_expires() {
+        let (mut published, paused) = (Published::default(), Notice::stood_down("paused".to_owned()));
+        let is_published = |minute: &i64| {
             let now = Timestamp::UNIX_EPOCH + SignedDuration::from_mins(*minute);
-            let due = told.due([paused.clone()].into(), true, now);
-            told.notices.extend(due.iter().map(|notice| (notice.clone(), now)));
+            let due = published.due([paused.clone()].into(), true, now);
+            published.notices.extend(due.iter().map(|notice| (notice.clone(), now)));
             !due.is_empty()
         };
-        assert_eq!((0..100).filter(is_told).collect::<Vec<_>>(), [0, 30, 60, 90]);
+        assert_eq!((0..100).filter(is_published).collect::<Vec<_>>(), [0, 30, 60, 90]);
     }
 }

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// How long to wait for a guard to release the lock. The guard abandons its step well before this.
-const YIELDS_WITHIN: Duration = Duration::from_secs(60);
+const YIELD_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Handle {
     /// Pauses repairs for the given time. A repair in progress stops after its current step.
@@ -72,7 +72,7 @@ impl Handle {
     /// Asks the guard to release the lock, and waits for it to do so. Returns true if the guard held the
     /// lock, in which case any plan based on `live` is out of date.
     pub(super) async fn take_over_from_guard(&self, names: &Names, live: &Live) -> Result<bool, Error> {
-        let is_away = |lease: &Lookup<LeaseHolder>| match lease.found() {
+        let require_guard_idle = |lease: &Lookup<LeaseHolder>| match lease.found() {
             Some(holder @ LeaseHolder { identity, .. })
                 if is_guard(identity) && holder.holds_at(self.now()) =>
             {
@@ -80,15 +80,19 @@ impl Handle {
             }
             _ => Ok(()),
         };
-        let Err(at_work) = is_away(&live.lease) else { return Ok(false) };
+        let Err(locked_error) = require_guard_idle(&live.lease) else { return Ok(false) };
         // The first attempt reuses the Lease that was read for the plan.
-        let mut known = Some(at_work);
-        let look = async || match known.take() {
-            Some(at_work) => Err(at_work),
-            None => is_away(&self.reader().lease(names).await),
+        let mut first_error = Some(locked_error);
+        let check_lease = async || match first_error.take() {
+            Some(locked_error) => Err(locked_error),
+            None => require_guard_idle(&self.reader().lease(names).await),
         };
         let mut was_asked = false;
-        match self.wait_for_guard(names, Duration::from_millis(500)).until(look, |_| was_asked = true).await {
+        match self
+            .wait_for_guard(names, Duration::from_millis(500))
+            .until(check_lease, |_| was_asked = true)
+            .await
+        {
             Err(error) if !was_asked => Err(error),
             // If the guard has not yielded yet, the run waits for it again when acquiring the lock.
             _ => Ok(true),
@@ -98,6 +102,14 @@ impl Handle {
     /// Returns a `LockWait` that waits for the guard, but not for another user.
     fn wait_for_guard<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
         let (cluster, clock, who) = (&self.cluster, self.clock.machine(), &self.who);
-        LockWait { cluster, clock, names, who, for_guard: YIELDS_WITHIN, for_person: Duration::ZERO, pause }
+        LockWait {
+            cluster,
+            clock,
+            names,
+            who,
+            guard_timeout: YIELD_TIMEOUT,
+            user_timeout: Duration::ZERO,
+            pause,
+        }
     }
 }

@@ -6,13 +6,13 @@ use crate::{clients::input, value::limit};
 
 /// Returns true if the process exists and is not a zombie. Uses `kill(2)` with signal 0, which also detects
 /// other users' processes.
-pub fn runs(id: u32) -> bool {
-    let none = |id| test_kill_process(id) == Err(rustix::io::Errno::SRCH);
-    !i32::try_from(id).ok().and_then(Pid::from_raw).is_some_and(none) && !has_ended(id)
+pub fn is_running(id: u32) -> bool {
+    let is_missing = |id| test_kill_process(id) == Err(rustix::io::Errno::SRCH);
+    !i32::try_from(id).ok().and_then(Pid::from_raw).is_some_and(is_missing) && !is_zombie(id)
 }
 
 /// In a container without an init process, a zombie persists for as long as its parent runs.
-fn has_ended(id: u32) -> bool {
+fn is_zombie(id: u32) -> bool {
     stat(id)
         .and_then(|stat| stat.into_iter().next())
         .is_some_and(|state| ["Z", "X"].contains(&state.as_str()))
@@ -36,20 +36,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_process_of_another_user_runs_and_one_that_ended_does_not() {
-        assert!(runs(1) && runs(std::process::id()));
+    fn other_users_process_is_running_and_exited_process_is_not() {
+        assert!(is_running(1) && is_running(std::process::id()));
         let mut child = std::process::Command::new("true").spawn().unwrap();
         child.wait().unwrap();
-        assert!(!runs(child.id()));
+        assert!(!is_running(child.id()));
     }
 
     #[test]
     fn a_zombie_does_not_run() {
         let mut child =
             std::process::Command::new("cat").stdin(std::process::Stdio::piped()).spawn().unwrap();
-        assert!(runs(child.id()));
+        assert!(is_running(child.id()));
         drop(child.stdin.take());
-        while runs(child.id()) {
+        while is_running(child.id()) {
             std::thread::yield_now();
         }
         assert!(start_time(child.id()).is_some(), "it is there still");

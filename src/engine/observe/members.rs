@@ -44,15 +44,15 @@ pub async fn auth(
     stack: &Stack,
 ) -> Lookup<Auth> {
     let Members::Read(reading) = members else { return Lookup::Absent };
-    let is_ours = live.journal.found().is_some_and(|journal| !journal.auth.is_nothing());
+    let manages_auth = live.journal.found().is_some_and(|journal| !journal.auth.is_nothing());
     // The auth setting determines whether a cluster can be adopted, and adoption preserves it.
-    let is_theirs = !live.former.is_absent() || !stack.inherited.is_nothing();
+    let is_adopted = !live.former.is_absent() || !stack.inherited.is_nothing();
     // The auth setting also determines whether members may stop verifying client certificates.
-    let is_open = stack.tls.clients != ClientTls::Mutual;
+    let lacks_mutual_tls = stack.tls.clients != ClientTls::Mutual;
     // Auth may have been enabled manually or by restored data, and may reject the users in these
     // certificates.
     let has_users = stack.auth.is_some() || !stack.tls.users.is_empty();
-    if !reading.linearizable || !(has_users || is_ours || is_theirs || is_open) {
+    if !reading.linearizable || !(has_users || manages_auth || is_adopted || lacks_mutual_tls) {
         return Lookup::Absent;
     }
     let is_voter = |name: &&String| {
@@ -82,17 +82,17 @@ fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool) -> bool {
 }
 
 /// TLS handshake results, each with the member's name and the side (client or peer) that was probed.
-pub type Said = Vec<(String, Side, Handshake)>;
+pub type HandshakeResults = Vec<(String, Side, Handshake)>;
 
-pub fn note(handshakes: &mut Handshakes, said: Said) {
+pub fn add_handshakes(handshakes: &mut Handshakes, said: HandshakeResults) {
     for (name, side, said) in said {
         handshakes.entry(name).or_default().insert(side, said);
     }
 }
 
 /// Probes every pod's peer port concurrently to find out which CAs it has loaded.
-pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> Said {
-    let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return Said::new() };
+pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> HandshakeResults {
+    let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return HandshakeResults::new() };
     reader.expect_forwards(pods.len());
     let credentials = reader.credentials_in(names, &names.peer_secret()).await;
     let asked = pods.iter().map(async |pod| {
@@ -103,9 +103,9 @@ pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>
 }
 
 /// The results of querying every pod's client port.
-pub struct Asked {
+pub struct ClientResponses {
     pub members: Members,
-    pub said: Said,
+    pub said: HandshakeResults,
     /// Clients that later requests can reuse.
     pub clients: Clients,
     pub mixups: BTreeMap<String, Mixup>,
@@ -117,26 +117,26 @@ pub async fn ask_as_client(
     desired: &Desired,
     pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>>,
     journal: impl Future<Output = Option<Journal>>,
-) -> Asked {
+) -> ClientResponses {
     let pods = pods.shared();
     let found = pods.clone().map(|pods| pods.ok().and_then(|pods| pods.found().cloned()).unwrap_or_default());
     let operator = operator(reader, &desired.names, found).await;
-    let without = |members: Members| Asked {
+    let without_responses = |members: Members| ClientResponses {
         members,
         said: Vec::new(),
         clients: Clients::new(),
         mixups: BTreeMap::new(),
     };
     let pods = match pods.await {
-        Ok(Lookup::Found(pods)) if pods.is_empty() => return without(Members::NotRunning),
+        Ok(Lookup::Found(pods)) if pods.is_empty() => return without_responses(Members::NotRunning),
         Ok(Lookup::Found(pods)) => pods,
-        Ok(Lookup::Absent) => return without(Members::NotRunning),
-        Ok(Lookup::Failed(reason)) => return without(Members::Failed(reason)),
-        Err(error) => return without(Members::Failed(error.to_string())),
+        Ok(Lookup::Absent) => return without_responses(Members::NotRunning),
+        Ok(Lookup::Failed(reason)) => return without_responses(Members::Failed(reason)),
+        Err(error) => return without_responses(Members::Failed(error.to_string())),
     };
     let operator = match operator {
         Ok(operator) => operator,
-        Err(reason) => return without(Members::Failed(reason)),
+        Err(reason) => return without_responses(Members::Failed(reason)),
     };
     let known = pods.iter().filter_map(|pod| Some((desired.names.ordinal_named(&pod.name)?, pod)));
     let known: Vec<(usize, &Pod)> = known.collect();
@@ -147,11 +147,11 @@ pub async fn ask_as_client(
     let ask_all = || join_all(clients.iter().map(|(ordinal, client)| ask(*ordinal, client)));
     let began = tokio::time::Instant::now();
     let (mut answers, journal) = tokio::join!(ask_all(), journal);
-    let mut mixups = identify(&mut answers, &desired.names, journal.as_ref());
-    while began.elapsed() < ELECTION && is_electing(&answers) {
+    let mut mixups = reject_mismatched_members(&mut answers, &desired.names, journal.as_ref());
+    while began.elapsed() < ELECTION_TIMEOUT && is_electing(&answers) {
         tokio::time::sleep(Duration::from_millis(250)).await;
         answers = ask_all().await;
-        mixups = identify(&mut answers, &desired.names, journal.as_ref());
+        mixups = reject_mismatched_members(&mut answers, &desired.names, journal.as_ref());
     }
     let alarms = alarms(&clients, &answers).await;
     let said =
@@ -167,15 +167,15 @@ pub async fn ask_as_client(
             Some((desired.names.member(*ordinal), Side::Client, said))
         });
     let said = join_all(said).await.into_iter().flatten().collect();
-    let mut members = reading(desired, answers, alarms);
+    let mut members = combine_responses(desired, answers, alarms);
     let named = |(ordinal, client): (usize, Result<etcd::Client, etcd::Error>)| {
         Some((desired.names.member(ordinal), client.ok()?))
     };
     let clients = clients.into_iter().filter_map(named).collect();
     if let Members::Read(reading) = &mut members {
-        look_again(reading, &clients).await;
+        wait_for_lagging_voters(reading, &clients).await;
     }
-    Asked { members, said, clients, mixups }
+    ClientResponses { members, said, clients, mixups }
 }
 
 /// Creates a client for each pod, without connecting yet.
@@ -211,27 +211,27 @@ async fn operator(
 
 /// Polls lagging voters until they have applied the committed entries or time out. On a cluster without
 /// writes, this makes no requests.
-async fn look_again(reading: &mut EtcdReading, clients: &Clients) {
+async fn wait_for_lagging_voters(reading: &mut EtcdReading, clients: &Clients) {
     let EtcdReading { membership, statuses, due, .. } = reading;
     let (membership, due) = (&*membership, *due);
     let again = statuses.iter_mut().map(|(name, status)| {
         let client = clients.get(name);
-        let until_it_has = async move {
-            let mut turns = tokio::time::interval(Duration::from_millis(100));
+        let catch_up = async move {
+            let mut ticks = tokio::time::interval(Duration::from_millis(100));
             while let Some(client) = client
                 && status.as_ref().is_ok_and(|status| membership.lags(status, due))
             {
                 // The first tick is immediate.
-                turns.tick().await;
+                ticks.tick().await;
                 *status = client.status().await.map_err(|error| error.to_string());
             }
         };
-        tokio::time::timeout(KEEPS_UP, until_it_has)
+        tokio::time::timeout(KEEPS_UP, catch_up)
     });
     join_all(again).await;
 }
 
-struct Answer {
+struct MemberResponse {
     ordinal: usize,
     status: Result<Status, String>,
     list: Result<(Membership, bool), String>,
@@ -239,16 +239,20 @@ struct Answer {
 
 /// Replaces a pod's response with an error if its identity contradicts the journal. Returns the mismatches by
 /// member name.
-fn identify(answers: &mut [Answer], names: &Names, journal: Option<&Journal>) -> BTreeMap<String, Mixup> {
+fn reject_mismatched_members(
+    answers: &mut [MemberResponse],
+    names: &Names,
+    journal: Option<&Journal>,
+) -> BTreeMap<String, Mixup> {
     // If an entirely different cluster has replaced the recorded one, the journal may be wrong instead. Keep
     // the responses, and let the plan report the conflict.
-    let is_successor = |answer: &Answer| {
+    let is_successor = |answer: &MemberResponse| {
         let (Ok(status), Ok((list, _))) = (&answer.status, &answer.list) else { return true };
         journal.is_some_and(|journal| journal.cluster_id != Some(status.cluster_id))
             && list.at(&names.peer_url(answer.ordinal)).is_some_and(|listed| listed.id == status.member_id)
     };
-    let is_whole = 2 * answers.iter().filter(|answer| answer.status.is_ok()).count() > answers.len();
-    let journal = journal.filter(|_| !(is_whole && answers.iter().all(is_successor)));
+    let has_majority = 2 * answers.iter().filter(|answer| answer.status.is_ok()).count() > answers.len();
+    let journal = journal.filter(|_| !(has_majority && answers.iter().all(is_successor)));
     let identified = answers.iter_mut().filter_map(|answer| {
         let name = names.member(answer.ordinal);
         let mixup = Mixup::of(&name, answer.status.as_ref().ok()?, journal?)?;
@@ -260,24 +264,25 @@ fn identify(answers: &mut [Answer], names: &Names, journal: Option<&Journal>) ->
 }
 
 /// How long to wait for the members to agree on a leader before accepting their responses as they are.
-const ELECTION: Duration = Duration::from_secs(3);
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Returns true if an election may be in progress: a quorum of voters responded, but they do not agree on a
 /// leader or none returned a linearizable member list.
-fn is_electing(answers: &[Answer]) -> bool {
+fn is_electing(answers: &[MemberResponse]) -> bool {
     let statuses = answers.iter().flat_map(|answer| &answer.status);
-    let leaders: Vec<Id> = statuses.filter(|one| one.role == Role::Voter).map(|one| one.leader).collect();
+    let leaders: Vec<Id> =
+        statuses.filter(|status| status.role == Role::Voter).map(|status| status.leader).collect();
     let lists = || answers.iter().flat_map(|answer| &answer.list);
     let agree = leaders.iter().all(|leader| leader.0 != 0 && *leader == leaders[0]);
     lists().any(|(list, _)| leaders.len() >= quorum(list.voters()))
         && !(agree && lists().any(|(_, confirmed)| *confirmed))
 }
 
-async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Answer {
+async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> MemberResponse {
     let client = match client {
         Ok(client) => client,
         Err(error) => {
-            return Answer { ordinal, status: Err(error.to_string()), list: Err(error.to_string()) };
+            return MemberResponse { ordinal, status: Err(error.to_string()), list: Err(error.to_string()) };
         }
     };
     let (status, list) = client.status_and_members().await;
@@ -288,14 +293,14 @@ async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Answ
         (Ok(_), Err(_)) => client.members(false).await.map(|membership| (membership, false)),
     };
     let describe = |error: etcd::Error| error.to_string();
-    Answer { ordinal, status: status.map_err(describe), list: list.map_err(describe) }
+    MemberResponse { ordinal, status: status.map_err(describe), list: list.map_err(describe) }
 }
 
 /// Returns the active alarms. Listing alarms writes an entry to the Raft log, so we only do it if a member's
 /// status mentions an alarm.
 async fn alarms(
     clients: &[(usize, Result<etcd::Client, etcd::Error>)],
-    answers: &[Answer],
+    answers: &[MemberResponse],
 ) -> Result<Vec<Alarm>, String> {
     let mut statuses = answers.iter().filter_map(|answer| answer.status.as_ref().ok());
     if !statuses.any(Status::repeats_alarms) {
@@ -303,17 +308,22 @@ async fn alarms(
     }
     let ours = clients.iter().zip(answers).filter(|(_, answer)| answer.status.is_ok());
     let asked = ours.filter_map(|((_, client), _)| client.as_ref().ok()).map(etcd::Client::alarms);
-    let mut told = join_all(asked).await.into_iter();
-    told.find_map(Result::ok).ok_or_else(|| "alarms cannot be read".to_owned())
+    let mut results = join_all(asked).await.into_iter();
+    results.find_map(Result::ok).ok_or_else(|| "alarms cannot be read".to_owned())
 }
 
 /// Combines the members' responses, preferring a linearizable member list.
-fn reading(desired: &Desired, answers: Vec<Answer>, alarms: Result<Vec<Alarm>, String>) -> Members {
+fn combine_responses(
+    desired: &Desired,
+    answers: Vec<MemberResponse>,
+    alarms: Result<Vec<Alarm>, String>,
+) -> Members {
     let confirmed =
         answers.iter().find_map(|answer| answer.list.as_ref().ok().filter(|(_, linearizable)| *linearizable));
     let any = confirmed.or_else(|| answers.iter().find_map(|answer| answer.list.as_ref().ok()));
     let Some((membership, linearizable)) = any.cloned() else {
-        let reason = |answer: Answer| Some((desired.names.member(answer.ordinal), answer.list.err()?));
+        let reason =
+            |answer: MemberResponse| Some((desired.names.member(answer.ordinal), answer.list.err()?));
         return Members::Failed(each_once(answers.into_iter().filter_map(reason).collect()));
     };
     // Listing alarms needs a quorum, so a failure is expected if the member list was not linearizable.
@@ -336,7 +346,7 @@ mod tests {
     use super::*;
 
     /// Builds the response of a voter in a three-member cluster.
-    fn answer(leader: u64, confirmed: bool) -> Answer {
+    fn answer(leader: u64, confirmed: bool) -> MemberResponse {
         let status = json!({
             "cluster_id": Id(9), "member_id": Id(1), "leader": Id(leader), "role": Role::Voter,
             "version": "", "storage_version": "", "db_size": 0, "db_size_in_use": 0, "db_size_quota": 0,
@@ -345,13 +355,13 @@ mod tests {
         let voter = |id| json!({ "id": Id(id), "name": "a", "peer_urls": [], "client_urls": [], "role": Role::Voter });
         let list = json!({ "cluster_id": Id(9), "members": [voter(1), voter(2), voter(3)] });
         let list = Ok((serde_json::from_value(list).unwrap(), confirmed));
-        Answer { ordinal: 0, status: Ok(serde_json::from_value(status).unwrap()), list }
+        MemberResponse { ordinal: 0, status: Ok(serde_json::from_value(status).unwrap()), list }
     }
 
     #[test]
-    fn a_silent_member_of_an_adopted_cluster_may_be_older_than_the_others() {
+    fn unresponsive_member_of_adopted_cluster_may_be_older_than_the_others() {
         let may_be_old = |versions: [Option<&str>; 3], is_adopted| {
-            let Answer { status, list, .. } = answer(1, true);
+            let MemberResponse { status, list, .. } = answer(1, true);
             let status = |(version, id): (Option<&str>, u64)| {
                 let version = version.ok_or_else(String::new)?.to_owned();
                 Ok(Status { version, member_id: Id(id), ..status.clone()? })
@@ -381,12 +391,14 @@ mod tests {
         let stack =
             crate::stack::parse_and_check("s.toml", "[stack]\nname = 's'\nnamespace = 'n'").unwrap().stack;
         let desired = crate::desired::desired(&stack);
-        let mut answers = vec![answer(1, true), Answer { ordinal: 1, ..answer(0, false) }];
+        let mut answers = vec![answer(1, true), MemberResponse { ordinal: 1, ..answer(0, false) }];
         answers[0].status.as_mut().unwrap().cluster_id = Id(7);
         let journal = Journal { cluster_id: Some(Id(9)), ..Journal::default() };
-        let mixups = identify(&mut answers, &desired.names, Some(&journal));
+        let mixups = reject_mismatched_members(&mut answers, &desired.names, Some(&journal));
         assert_eq!(mixups, [("s-0".to_owned(), Mixup::Foreign(Id(7)))].into());
-        let Members::Read(read) = reading(&desired, answers, Ok(Vec::new())) else { panic!("s-1 answers") };
+        let Members::Read(read) = combine_responses(&desired, answers, Ok(Vec::new())) else {
+            panic!("s-1 answers")
+        };
         assert!(!read.linearizable && read.statuses["s-0"].is_err());
     }
 

@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// How long to wait for the metrics of a member that has already failed to answer.
-const METRICS: Duration = Duration::from_secs(2);
+const METRICS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Returns the pods, with the last eviction of each unready pod, and the reasons why missing pods could not
 /// be created.
@@ -71,30 +71,30 @@ pub async fn evidence(
     };
     let id = |known: &Known<'_>| known.id().or(known.record.map(|record| record.id));
     let down: Vec<_> = roster.members().filter(is_down).map(|known| (known.ordinal, id(known))).collect();
-    let mut all =
+    let mut by_member =
         if down.is_empty() { BTreeMap::new() } else { reader.evidence(names, pods, &down, now).await };
     // If we cannot query any member, assume that Ready pods are serving unless there is evidence of a fault.
-    all.retain(|name, it| {
-        let has_fault = it.log.iter().flatten().any(|line| crash_log::is_lasting_fault(&line.text));
+    by_member.retain(|name, evidence| {
+        let has_fault = evidence.log.iter().flatten().any(|line| crash_log::is_lasting_fault(&line.text));
         roster.reading.is_some()
             || has_fault
-            || it.is_unpublished
+            || evidence.is_unpublished
             || live.pod(name).is_none_or(|pod| !pod.ready)
     });
     if roster.reading.is_none() {
-        let running = all.iter_mut().filter(|(name, _)| live.pod(name).is_some_and(Pod::runs));
+        let running = by_member.iter_mut().filter(|(name, _)| live.pod(name).is_some_and(Pod::runs));
         join_all(
             running.map(async |(name, evidence)| evidence.has_leader = has_leader(reader, names, name).await),
         )
         .await;
     }
-    all
+    by_member
 }
 
 /// Checks for a leader through the metrics port. A member that started without a quorum responds there, but
 /// not on its client port.
 async fn has_leader(reader: &Reader, names: &Names, member: &str) -> Option<bool> {
     let dial = tunnel::dial(reader, names.pod(names.ordinal_named(member)?), names.ports.metrics);
-    let page = tokio::time::timeout(METRICS, etcd::page(dial(), "/metrics")).await.ok()?.ok()?;
+    let page = tokio::time::timeout(METRICS_TIMEOUT, etcd::page(dial(), "/metrics")).await.ok()?.ok()?;
     vitals::has_leader(&String::from_utf8_lossy(&page))
 }

@@ -18,7 +18,7 @@ use futures::{
 use jiff::Timestamp;
 
 use super::{
-    members::{self, Asked, Clients, note},
+    members::{self, ClientResponses, Clients, add_handshakes},
     setbacks::{evidence, setbacks},
     snapshots, vitals,
 };
@@ -53,10 +53,10 @@ pub struct Survey<'a> {
 }
 
 /// Selects further reads once the Kubernetes objects are known, while the members are still being queried.
-pub type Meanwhile = fn(&Desired, &mut Observed, &Intent) -> Reads;
+pub type SelectReads = fn(&Desired, &mut Observed, &Intent) -> Reads;
 
 /// A closure that stores the result of a read in `Observed`.
-type Answer = Box<dyn FnOnce(&mut Observed) + Send>;
+type Update = Box<dyn FnOnce(&mut Observed) + Send>;
 
 impl<'a> Survey<'a> {
     pub fn new(reader: &'a Reader, intent: &'a Intent) -> Self {
@@ -75,12 +75,12 @@ impl<'a> Survey<'a> {
         &mut self,
         wanted: &Desired,
         set: &[Read],
-        meanwhile: Meanwhile,
+        select_reads: SelectReads,
     ) -> Result<(Desired, Observed), Error> {
         let reader = self.reader;
         // Without boxing, every caller would embed copies of this large future and overflow the thread's
         // stack.
-        let stack = Box::pin(self.stack(wanted, set, meanwhile));
+        let stack = Box::pin(self.stack(wanted, set, select_reads));
         let (target, (desired, mut observed)) = reader.on_one_connection(reader.target(), stack).await?;
         observed.live.target = target;
         Ok((desired, observed))
@@ -92,12 +92,12 @@ impl<'a> Survey<'a> {
         &mut self,
         wanted: &Desired,
         set: &[Read],
-        meanwhile: Meanwhile,
+        select_reads: SelectReads,
     ) -> Result<(Desired, Observed), Error> {
         let (reader, intent) = (self.reader, self.intent);
         let running = if wanted.stack.hibernate { 0 } else { wanted.stack.members.into() };
         let pods = reader.pods_of_members(&wanted.names, running).shared();
-        let (is_read, journal) = tokio::sync::oneshot::channel();
+        let (journal_sender, journal) = tokio::sync::oneshot::channel();
         let objects = async {
             let mut observed = Observed {
                 live: Live::unread(),
@@ -107,24 +107,24 @@ impl<'a> Survey<'a> {
             };
             let first = reads::due(set, Milestone::File, wanted, &observed, intent);
             let live = reader.live(wanted, observed.live.target.clone(), pods.clone());
-            let (live, answers) = try_join(live, self.answers(first, wanted, &observed)).await?;
+            let (live, updates) = try_join(live, self.fetch_all(first, wanted, &observed)).await?;
             observed.live = in_its_folder(wanted, live);
-            drop(is_read.send(observed.live.journal.found().cloned()));
-            answers.into_iter().for_each(|answer| answer(&mut observed));
+            drop(journal_sender.send(observed.live.journal.found().cloned()));
+            updates.into_iter().for_each(|update| update(&mut observed));
             self.read(reads::due(set, Milestone::Objects, wanted, &observed, intent), wanted, &mut observed)
                 .await?;
             let desired = settle(wanted, &observed.live);
-            self.read(meanwhile(&desired, &mut observed, intent), &desired, &mut observed).await?;
+            self.read(select_reads(&desired, &mut observed, intent), &desired, &mut observed).await?;
             Ok((desired, observed))
         };
-        let (objects, Asked { members, said, clients, mixups }) = join(
+        let (objects, ClientResponses { members, said, clients, mixups }) = join(
             objects,
             members::ask_as_client(reader, wanted, pods.clone(), async { journal.await.ok()? }),
         )
         .await;
         let (desired, mut observed) = objects?;
         (observed.members, observed.live.mixups, self.clients) = (members, mixups, clients);
-        note(&mut observed.handshakes, said);
+        add_handshakes(&mut observed.handshakes, said);
         self.read(reads::due(set, Milestone::Members, &desired, &observed, intent), &desired, &mut observed)
             .await?;
         Ok((desired, observed))
@@ -154,28 +154,29 @@ impl<'a> Survey<'a> {
         desired: &Desired,
         observed: &mut Observed,
     ) -> Result<(), Error> {
-        self.answers(reads, desired, observed).await?.into_iter().for_each(|answer| answer(observed));
+        self.fetch_all(reads, desired, observed).await?.into_iter().for_each(|update| update(observed));
         Ok(())
     }
 
-    async fn answers(
+    async fn fetch_all(
         &mut self,
         reads: Reads,
         desired: &Desired,
         observed: &Observed,
-    ) -> Result<Vec<Answer>, Error> {
+    ) -> Result<Vec<Update>, Error> {
         self.done.extend(&reads);
-        let asked: Vec<_> = reads.into_iter().map(|read| self.ask(read, desired, observed).boxed()).collect();
+        let asked: Vec<_> =
+            reads.into_iter().map(|read| self.fetch(read, desired, observed).boxed()).collect();
         try_join_all(asked).await
     }
 
-    async fn ask(&self, read: Read, desired: &Desired, observed: &Observed) -> Result<Answer, Error> {
+    async fn fetch(&self, read: Read, desired: &Desired, observed: &Observed) -> Result<Update, Error> {
         let Survey { reader, intent, folder, clock, ref clients, .. } = *self;
         let (Desired { stack, names, .. }, live) = (desired, &observed.live);
         Ok(match read {
             Read::Passwords => {
-                let Some(auth) = &stack.auth else { return Ok(nothing()) };
-                answer(reader.passwords(&stack.namespace, auth).await?, |to, it| to.live.passwords = it)
+                let Some(auth) = &stack.auth else { return Ok(no_update()) };
+                update(reader.passwords(&stack.namespace, auth).await?, |to, value| to.live.passwords = value)
             }
             Read::Bindings => {
                 let read = crate::plan::bindings::all(desired, live).into_iter().map(|binding| async move {
@@ -184,44 +185,52 @@ impl<'a> Survey<'a> {
                         found => Ok((binding.object.key, found.map_err(|error| error.to_string()))),
                     }
                 });
-                answer(try_join_all(read).await?, |to, it| to.live.bound = it.into_iter().collect())
+                update(try_join_all(read).await?, |to, value| to.live.bound = value.into_iter().collect())
             }
-            Read::Kinds => answer(reader.unknown_kinds(desired).await?, |to, it| to.live.unknown_kinds = it),
-            Read::LimitRanges => answer(reader.limit_ranges(&names.namespace).await?, |to, ranges| {
+            Read::Kinds => {
+                update(reader.unknown_kinds(desired).await?, |to, value| to.live.unknown_kinds = value)
+            }
+            Read::LimitRanges => update(reader.limit_ranges(&names.namespace).await?, |to, ranges| {
                 to.live.limit_ranges = ranges
             }),
-            Read::GuardView => answer(reader.view_of_guard(desired).await, |to, it| to.live.guard_view = it),
+            Read::GuardView => {
+                update(reader.view_of_guard(desired).await, |to, value| to.live.guard_view = value)
+            }
             Read::WholeGuardView => {
-                answer(reader.whole_view_of_guard(desired).await, |to, it| to.live.guard_view = it)
+                update(reader.whole_view_of_guard(desired).await, |to, value| to.live.guard_view = value)
             }
-            Read::GuardObstacles => {
-                answer(super::guard::obstacles(reader, names).await, |to, it| to.live.guard_obstacles = it)
+            Read::GuardObstacles => update(super::guard::obstacles(reader, names).await, |to, value| {
+                to.live.guard_obstacles = value
+            }),
+            Read::Prometheuses => {
+                update(reader.prometheuses().await, |to, value| to.live.prometheuses = value)
             }
-            Read::Prometheuses => answer(reader.prometheuses().await, |to, it| to.live.prometheuses = it),
-            Read::Slices => answer(reader.slices(names).await?, |to, it| to.live.network.slices = it),
+            Read::Slices => update(reader.slices(names).await?, |to, value| to.live.network.slices = value),
             Read::Policies => {
                 let policies = reader.policies(&names.namespace).await?;
                 let has_foreign =
                     policies.found().into_iter().flatten().any(|policy| !desired.is_own_policy(policy));
                 let asked = if has_foreign { desired.application_namespaces() } else { [].into() };
-                answer((policies, reader.namespace_labels(asked).await), |to, it| {
-                    (to.live.network.policies, to.live.network.namespaces) = it
+                update((policies, reader.namespace_labels(asked).await), |to, value| {
+                    (to.live.network.policies, to.live.network.namespaces) = value
                 })
             }
             Read::Rejections => {
-                let Some(pods) = live.pods.found() else { return Ok(nothing()) };
-                answer(reader.rejections(desired, pods).await, |to, it| to.live.network.rejections = it)
+                let Some(pods) = live.pods.found() else { return Ok(no_update()) };
+                update(reader.rejections(desired, pods).await, |to, value| to.live.network.rejections = value)
             }
-            Read::Revisions => answer(reader.revisions(desired).await?, |to, it| to.live.revisions = it),
+            Read::Revisions => {
+                update(reader.revisions(desired).await?, |to, value| to.live.revisions = value)
+            }
             Read::Former => {
-                let Some(set) = live.object(&names.stateful_set()) else { return Ok(nothing()) };
-                answer(reader.former(names, set).await, |to, it| to.live.former = it)
+                let Some(set) = live.object(&names.stateful_set()) else { return Ok(no_update()) };
+                update(reader.former(names, set).await, |to, value| to.live.former = value)
             }
             Read::SavedSnapshot => {
-                answer(snapshots::has_saved(live, stack).await, |to, it| to.live.has_snapshot = it)
+                update(snapshots::has_saved(live, stack).await, |to, value| to.live.has_snapshot = value)
             }
             Read::Snapshots => {
-                answer(store::everywhere(stack, folder).await, |to, it| to.live.snapshots = it)
+                update(store::everywhere(stack, folder).await, |to, value| to.live.snapshots = value)
             }
             Read::Source => {
                 let (journal, target) = (names.journal(), reader.target().await?);
@@ -229,17 +238,17 @@ impl<'a> Survey<'a> {
                     let limits = Some(stack.etcd.request_limits());
                     etcd::Source::from_environment()?.read(&journal, target.cluster_uid.found(), limits).await
                 };
-                answer(read.await, |to, it| to.live.source = Some(it))
+                update(read.await, |to, value| to.live.source = Some(value))
             }
             Read::SnapshotAuth => {
-                let Some(Restore::Snapshot { path, .. }) = &intent.restore else { return Ok(nothing()) };
-                answer(snapshot::auth(Path::new(path)), |to, it| to.live.snapshot_auth = it)
+                let Some(Restore::Snapshot { path, .. }) = &intent.restore else { return Ok(no_update()) };
+                update(snapshot::auth(Path::new(path)), |to, value| to.live.snapshot_auth = value)
             }
             Read::BackupClaim => {
-                let Some(name) = stack.backup_claim() else { return Ok(nothing()) };
+                let Some(name) = stack.backup_claim() else { return Ok(no_update()) };
                 let found =
                     reader.object(&ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name)).await;
-                answer(found.is_absent(), |to, it| to.live.lacks_backup_claim = it)
+                update(found.is_absent(), |to, value| to.live.lacks_backup_claim = value)
             }
             Read::FreeSpace => {
                 // Skip unready pods, whose nodes may be unresponsive.
@@ -248,13 +257,13 @@ impl<'a> Survey<'a> {
                     ready.filter_map(|pod| names.ordinal_named(&pod.name)).map(|ordinal| async move {
                         (names.member(ordinal), reader.free_bytes(names, ordinal).await)
                     });
-                answer(join_all(asked).await, |to, it| to.live.free_bytes = it.into_iter().collect())
+                update(join_all(asked).await, |to, value| to.live.free_bytes = value.into_iter().collect())
             }
             Read::Keys => {
-                let Some(asked) = to_compare(desired, observed, intent) else { return Ok(nothing()) };
+                let Some(asked) = to_compare(desired, observed, intent) else { return Ok(no_update()) };
                 let member = members::follower(observed, clients);
-                answer(snapshots::compare(asked, Sources { member, stack, folder }).await, |to, it| {
-                    to.live.keys = Some(it)
+                update(snapshots::compare(asked, Sources { member, stack, folder }).await, |to, value| {
+                    to.live.keys = Some(value)
                 })
             }
             Read::Neighbours => {
@@ -269,30 +278,30 @@ impl<'a> Survey<'a> {
                     is_unfinished.then(|| [restorer, holder, saver, volume_reader].map(|pod| pod(names)));
                 let ours: Vec<_> =
                     live.objects.keys().cloned().chain(claims).chain(left.into_iter().flatten()).collect();
-                answer(reader.neighbours(names, &ours).await?, |to, it| to.live.neighbours = it)
+                update(reader.neighbours(names, &ours).await?, |to, value| to.live.neighbours = value)
             }
             Read::AdoptedStacks => {
                 let adopted = reader.adopted_stacks(&names.namespace, &live.neighbours).await;
-                answer(adopted, |to, it| to.live.neighbours.adopted = it)
+                update(adopted, |to, value| to.live.neighbours.adopted = value)
             }
-            Read::Setbacks => answer(setbacks(reader, names, live).await, |to, (pods, refusals)| {
+            Read::Setbacks => update(setbacks(reader, names, live).await, |to, (pods, refusals)| {
                 to.live.pods = pods;
                 to.proposals.extend(refusals);
             }),
             Read::Evidence => {
-                answer(evidence(reader, names, observed, reader.corrected(clock())).await, |to, it| {
-                    to.live.evidence = it
+                update(evidence(reader, names, observed, reader.corrected(clock())).await, |to, value| {
+                    to.live.evidence = value
                 })
             }
             Read::Surroundings => {
-                answer(reader.read_surroundings(desired).await?, |to, note| note(&mut to.live))
+                update(reader.read_surroundings(desired).await?, |to, apply| apply(&mut to.live))
             }
             Read::PermissionsToAdopt => {
-                answer(reader.permissions_to_adopt(names).await?, |to, it| to.live.rights.extend(it))
+                update(reader.permissions_to_adopt(names).await?, |to, value| to.live.rights.extend(value))
             }
             Read::PermissionToDelete(kind) => {
-                answer(reader.permissions_to_delete(names, &[kind].into()).await?, |to, it| {
-                    to.live.rights.extend(it)
+                update(reader.permissions_to_delete(names, &[kind].into()).await?, |to, value| {
+                    to.live.rights.extend(value)
                 })
             }
             Read::DryRuns => {
@@ -303,27 +312,27 @@ impl<'a> Survey<'a> {
                 };
                 questions.extend(snapshot_pods(desired, live, intent));
                 let both = join(reader.ask(&questions), reader.ask_adopting(&adoptions)).await;
-                answer(both, |to, (asked, adopted)| to.proposals.extend(asked.into_iter().chain(adopted)))
+                update(both, |to, (asked, adopted)| to.proposals.extend(asked.into_iter().chain(adopted)))
             }
             Read::RecoveringPod => {
                 let pod = Vec::from_iter(recovering_pod(desired, observed, intent));
-                answer(reader.ask(&pod).await, |to, it| to.proposals.extend(it))
+                update(reader.ask(&pod).await, |to, value| to.proposals.extend(value))
             }
             Read::Successor(ordinal) => {
                 let proposal = (names.pod(ordinal), reader.ask_for_successor(names, ordinal).await);
-                answer(proposal, |to, it| to.proposals.extend([it]))
+                update(proposal, |to, value| to.proposals.extend([value]))
             }
-            Read::Nodes => answer(reader.nodes().await?, |to, it| to.live.nodes = it),
-            Read::Volumes => answer(reader.volumes(desired).await?, |to, it| to.live.volumes = it),
-            Read::Peers => answer(members::ask_as_peer(reader, names, &live.pods).await, |to, it| {
-                note(&mut to.handshakes, it)
+            Read::Nodes => update(reader.nodes().await?, |to, value| to.live.nodes = value),
+            Read::Volumes => update(reader.volumes(desired).await?, |to, value| to.live.volumes = value),
+            Read::Peers => update(members::ask_as_peer(reader, names, &live.pods).await, |to, value| {
+                add_handshakes(&mut to.handshakes, value)
             }),
-            Read::Auth => answer(members::auth(observed, clients, stack).await, |to, auth| {
+            Read::Auth => update(members::auth(observed, clients, stack).await, |to, auth| {
                 if let Members::Read(reading) = &mut to.members {
                     reading.auth = auth;
                 }
             }),
-            Read::Vitals => answer(vitals::read(reader, desired, observed, clients).await, |to, vitals| {
+            Read::Vitals => update(vitals::read(reader, desired, observed, clients).await, |to, vitals| {
                 if let Members::Read(reading) = &mut to.members {
                     reading.vitals = vitals;
                 }
@@ -332,10 +341,10 @@ impl<'a> Survey<'a> {
     }
 }
 
-fn answer<T: Send + 'static>(found: T, note: fn(&mut Observed, T)) -> Answer {
-    Box::new(move |observed| note(observed, found))
+fn update<T: Send + 'static>(found: T, apply: fn(&mut Observed, T)) -> Update {
+    Box::new(move |observed| apply(observed, found))
 }
 
-fn nothing() -> Answer {
+fn no_update() -> Update {
     Box::new(|_| {})
 }

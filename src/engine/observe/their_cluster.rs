@@ -36,7 +36,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     let named = |name: &str| services.iter().find(|service| service.key.name == name);
     let peers = stateful_set.body["spec"]["serviceName"].as_str().and_then(named);
     let selector = selector(&stateful_set, peers);
-    let with_address = |service: &&Object| {
+    let is_client_service = |service: &&Object| {
         let wanted = &service.body["spec"]["selector"];
         service.body["spec"]["clusterIP"] != "None" && *wanted != json!({}) && selects(wanted, &selector)
     };
@@ -44,7 +44,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     let tag = pods.iter().find_map(|pod| Version::of_image(pod.image.as_deref()?));
     let theirs = Theirs {
         peer_service: peers.cloned(),
-        client_service: services.iter().find(with_address).cloned(),
+        client_service: services.iter().find(is_client_service).cloned(),
         services: services.iter().map(|service| service.key.name.clone()).collect(),
         selector,
         volumes: claims.iter().filter_map(|claim| claim.requested).min(),
@@ -53,15 +53,15 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         asks_for_certificates: false,
         stateful_set,
     };
-    let with = async |has_long_names: bool| {
+    let observe_draft = async |has_long_names: bool| {
         let file = from_cluster_with(&theirs, has_long_names)?;
         let stack = parse_and_check("the new file", &file).map_err(|findings| findings.count())?.stack;
         let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
         Ok::<_, String>((Names::of(&stack), observed))
     };
-    let (names, observed) = with(false).await?;
+    let (names, observed) = observe_draft(false).await?;
     let has_long_names = has_long_names(&names, &observed);
-    let observed = if has_long_names { with(true).await?.1 } else { observed };
+    let observed = if has_long_names { observe_draft(true).await?.1 } else { observed };
     let theirs = Theirs { asks_for_certificates: observed.client_authorities().is_some(), ..theirs };
     let why = match observed.members {
         Members::Read(reading) => match reading.versions().first() {
@@ -81,8 +81,9 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
 /// Returns true if the server certificate covers the first pod's host name only with the cluster domain
 /// appended.
 fn has_long_names(names: &Names, observed: &Observed) -> bool {
-    let held = observed.live.secrets.get(&names.server_secret()).and_then(|held| held.certificate.as_ref());
-    let Some(Ok(facts)) = held else { return false };
+    let certificate =
+        observed.live.secrets.get(&names.server_secret()).and_then(|secret| secret.certificate.as_ref());
+    let Some(Ok(facts)) = certificate else { return false };
     !facts.is_for(&names.host(0)) && facts.is_for(&format!("{}.{}", names.host(0), names.domain))
 }
 

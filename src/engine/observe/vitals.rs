@@ -32,10 +32,11 @@ pub async fn read(
     reader.expect_forwards(links::answering(reading).count());
     let clients =
         if clients.is_empty() { &connect(reader, names, pods).await.unwrap_or_default() } else { clients };
-    let asked = links::answering(reading).filter_map(|(name, _)| clients.get_key_value(name));
-    let asked = asked
+    let requests = links::answering(reading).filter_map(|(name, _)| clients.get_key_value(name));
+    let requests = requests
         .map(async |(name, client)| (name.clone(), client.vitals().await.map_err(|error| error.to_string())));
-    let mut reading = EtcdReading { vitals: join_all(asked).await.into_iter().collect(), ..reading.clone() };
+    let mut reading =
+        EtcdReading { vitals: join_all(requests).await.into_iter().collect(), ..reading.clone() };
     for name in links::witnesses(&reading) {
         if let (Some(ordinal), Some(Ok(vitals))) = (names.ordinal_named(&name), reading.vitals.get_mut(&name))
         {
@@ -44,15 +45,15 @@ pub async fn read(
     }
     let answering: BTreeSet<Id> = links::answering(&reading).map(|(_, status)| status.member_id).collect();
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
-    let silent = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
+    let unresponsive = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
     let logs_warnings = ["debug", "info", "warn"].contains(&stack.etcd.log_level.to_string().as_str());
     // The guard has no permission to read logs.
     for (name, vitals) in reading.vitals.iter_mut().filter(|_| logs_warnings && !reader.is_beside_pods()) {
         if let (Some(ordinal), Ok(Vitals { connected: Some(connected), heard, .. })) =
             (names.ordinal_named(name), vitals)
-            && !connected.is_disjoint(&silent)
+            && !connected.is_disjoint(&unresponsive)
         {
-            *heard = reader.heard_by(&names.pod(ordinal), &*connected & &silent).await;
+            *heard = reader.heard_by(&names.pod(ordinal), &*connected & &unresponsive).await;
         }
     }
     reading.vitals
@@ -64,8 +65,8 @@ pub async fn add_recent(reader: &Reader, names: &Names, reading: &mut EtcdReadin
         .vitals
         .iter_mut()
         .filter_map(|(name, vitals)| Some((names.ordinal_named(name)?, vitals.as_mut().ok()?)));
-    let asked = all.filter(|(_, vitals)| vitals.performance.needs_log()).map(async |(ordinal, vitals)| {
+    let requests = all.filter(|(_, vitals)| vitals.performance.needs_log()).map(async |(ordinal, vitals)| {
         vitals.performance.recent = reader.recent(&names.pod(ordinal)).await;
     });
-    join_all(asked).await;
+    join_all(requests).await;
 }

@@ -21,10 +21,10 @@ use crate::{
 };
 
 /// How long a pod may go without making progress.
-const IDLE: Duration = Duration::from_secs(45);
+const POD_IDLE_TIMEOUT: Duration = Duration::from_secs(45);
 /// The timeout for the backup test, once its pod is admitted.
-const TEST: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_millis(500);
+const TEST_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 impl LiveWorld {
     /// Records next to the backups that the user chose the data on member `via`, so that later advice does
@@ -82,14 +82,14 @@ impl LiveWorld {
         {
             return None;
         }
-        let end = Instant::now() + TEST + POLICY_DELAY;
+        let end = Instant::now() + TEST_TIMEOUT + POLICY_DELAY;
         let cut_short = async {
             while !stop.after_the_step() && Instant::now() < end {
-                sleep(PAUSE).await;
+                sleep(POLL_INTERVAL).await;
             }
         };
         let mut why = tokio::select! {
-            tested = self.try_backup(end - 4 * PAUSE) => tested.err().map(|why| why.to_string()),
+            tested = self.try_backup(end - 4 * POLL_INTERVAL) => tested.err().map(|why| why.to_string()),
             () = cut_short => {
                 self.pods().ok()?.end(&saver(&self.names)).await;
                 Some(UNFINISHED.to_owned())
@@ -122,7 +122,7 @@ impl LiveWorld {
 
     /// Runs the backup test. If the stack does not use pods for backups, this machine lists the bucket.
     /// Otherwise a pod runs the test with the CronJob's credentials. The streamer, if enabled, must then
-    /// become Ready within `TEST` and before `end`.
+    /// become Ready within `TEST_TIMEOUT` and before `end`.
     async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
         let Desired { stack, streamer, names, .. } = self.pods()?.desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
@@ -131,7 +131,7 @@ impl LiveWorld {
             return self.while_renewing_lock(listed).await;
         };
         self.ask_pod(&pod).await?;
-        let end = end.min(Instant::now() + TEST);
+        let end = end.min(Instant::now() + TEST_TIMEOUT);
         let Some(key) = streamer.as_ref().filter(|_| !stack.hibernate).map(|deployment| &deployment.key)
         else {
             return Ok(());
@@ -145,14 +145,14 @@ impl LiveWorld {
                 )));
             }
             self.hold_lock().await?;
-            sleep(PAUSE).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
 
     /// Runs a pod that performs one small task in the bucket. Returns the pod's error if the task fails.
     async fn ask_pod(&self, pod: &Object) -> Result<(), Failure> {
-        let done = self.in_pod(&pod.key, self.pods()?.ask_pod(pod, IDLE)).await?;
+        let done = self.in_pod(&pod.key, self.pods()?.ask_pod(pod, POD_IDLE_TIMEOUT)).await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.in_pod(&pod.key, async {}).await?;
         match done {

@@ -33,7 +33,7 @@ impl LiveWorld {
         let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
         let (pod, mut detour) = (saver(&self.names), Detour::new(stack, fallback));
         let detour = match self
-            .in_pod(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle))
+            .in_pod(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle_timeout))
             .await?
         {
             Ok(stored) => return Ok(Some(stored)),
@@ -53,7 +53,7 @@ impl LiveWorld {
             return Err(refused(why));
         }
         report(Update::Note(format!("the snapshot goes through this machine, because {}", detour.reasons())));
-        self.follow(Route::ThroughHere(fallback)).await;
+        self.set_route(Route::ThroughHere(fallback)).await;
         *self.snapshots.detour.lock().await = Some(detour);
         Ok(None)
     }
@@ -83,11 +83,11 @@ impl LiveWorld {
     /// Tries the detour's carriers in turn until one has stored the snapshot in the bucket. If all fail, the
     /// route's fallback decides whether the run stops, or the snapshot stays in the folder.
     async fn take_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
-        let (pods, here) = (self.pods()?, saved.path.display().to_string());
+        let (pods, local_path) = (self.pods()?, saved.path.display().to_string());
         while let Some(carrier) = detour.next() {
             let stored = match carrier {
                 Carrier::Pod => {
-                    let stored = pods.store_by_pod(saved, self.snapshots.idle);
+                    let stored = pods.store_by_pod(saved, self.snapshots.idle_timeout);
                     match self.in_pod(&saver(&self.names), stored).await? {
                         Ok(location) => Ok(location),
                         Err(backup::Error::NeedsHelp(why)) => Err(why),
@@ -107,7 +107,7 @@ impl LiveWorld {
             match stored {
                 Ok(location) => {
                     report(Update::Note(format!(
-                        "the snapshot had to go through this machine, which keeps a copy: {here}"
+                        "the snapshot had to go through this machine, which keeps a copy: {local_path}"
                     )));
                     return Ok(location);
                 }
@@ -117,7 +117,7 @@ impl LiveWorld {
         if let Some(why) = detour.refusal() {
             return Err(refused(why));
         }
-        detour.leave_here(&here);
+        detour.leave_here(&local_path);
         report(Update::Note(
             "the snapshot cannot get into the bucket, so it stays on this machine".to_owned(),
         ));

@@ -29,7 +29,7 @@ impl LiveWorld {
     ) -> Result<Result<T, etcd::Error>, Failure> {
         let answer = question(self.client(ordinal).await?).await;
         if let Err(error) = &answer {
-            self.forget(ordinal, error).await;
+            self.drop_client_on_connection_error(ordinal, error).await;
         }
         Ok(answer)
     }
@@ -44,7 +44,7 @@ impl LiveWorld {
         self.while_renewing_lock(async {
             let answer = read(self.client(ordinal).await?).await;
             if let Err(snapshot::Error::Member(error)) = &answer {
-                self.forget(ordinal, error).await;
+                self.drop_client_on_connection_error(ordinal, error).await;
             }
             Ok(answer?)
         })
@@ -52,7 +52,7 @@ impl LiveWorld {
     }
 
     /// Drops a member's cached client if the error may be a connection failure.
-    async fn forget(&self, ordinal: usize, error: &etcd::Error) {
+    async fn drop_client_on_connection_error(&self, ordinal: usize, error: &etcd::Error) {
         if matches!(error, etcd::Error::Unreachable(_) | etcd::Error::Refused(_) | etcd::Error::Ambiguous(_))
         {
             self.members.lock().await.remove(&ordinal);
@@ -87,7 +87,7 @@ impl LiveWorld {
 
     /// Fails unless the operator certificate is for `root`. With any other user, enabling auth would lock
     /// this tool out.
-    pub(super) async fn is_root(&self) -> Result<(), Failure> {
+    pub(super) async fn require_root_certificate(&self) -> Result<(), Failure> {
         let certificate = self.credentials().await?.certificate_pem;
         match pki::facts(certificate.as_bytes(), None, None) {
             Ok(facts) if facts.subject == ROOT => Ok(()),

@@ -32,7 +32,7 @@ use crate::{
 };
 
 /// A run's snapshot destinations, and details of the snapshots that it has saved.
-pub(super) struct Places {
+pub(super) struct SnapshotState {
     folder: Option<PathBuf>,
     /// The stack, whose file says how pods reach the bucket. `None` until `with_stack` is called.
     pub(super) desired: Option<Desired>,
@@ -41,7 +41,7 @@ pub(super) struct Places {
     /// The remaining ways to upload a local snapshot to the bucket. `None` until a snapshot needs a detour.
     pub(super) detour: Mutex<Option<Detour>>,
     /// How long a pod that saves a snapshot may go without making progress.
-    pub(super) idle: Duration,
+    pub(super) idle_timeout: Duration,
     /// The sizes of the snapshots that this run has saved, by address. We keep them because this machine may
     /// have no access to the bucket.
     sizes: Mutex<BTreeMap<String, u64>>,
@@ -50,14 +50,14 @@ pub(super) struct Places {
     pub(super) fresh: Mutex<Option<SnapshotFile>>,
 }
 
-impl Places {
+impl SnapshotState {
     pub(super) fn new(folder: Option<PathBuf>) -> Self {
-        Places {
+        SnapshotState {
             folder,
             desired: None,
             route: Route::Folder.into(),
             detour: Mutex::default(),
-            idle: Duration::ZERO,
+            idle_timeout: Duration::ZERO,
             sizes: Mutex::default(),
             fresh: Mutex::default(),
         }
@@ -75,12 +75,12 @@ impl LiveWorld {
     pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
         let saver = Saver::Run(FolderFrom::setting(self.snapshots.folder.as_deref()), Risk::None);
         self.snapshots.route = Route::of(&desired.stack, saver).into();
-        (self.snapshots.desired, self.snapshots.idle) = (Some(desired.clone()), step_timeout);
+        (self.snapshots.desired, self.snapshots.idle_timeout) = (Some(desired.clone()), step_timeout);
         self
     }
 
     /// Sets the route for all later snapshots.
-    pub(crate) async fn follow(&self, route: Route) {
+    pub(crate) async fn set_route(&self, route: Route) {
         *self.snapshots.route.lock().await = route;
     }
 
@@ -130,7 +130,7 @@ impl LiveWorld {
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }
 
-    /// Remembers the size of a stored snapshot for `sized`, and returns the journal's entry for the snapshot.
+    /// Remembers the size of a stored snapshot for `with_disk_for_snapshot`, and returns the journal's entry for the snapshot.
     async fn journal_entry(&self, stored: Stored, saved_at: Timestamp) -> Snapshot {
         self.snapshots.sizes.lock().await.insert(stored.location.to_string(), stored.bytes);
         stored.recorded(saved_at)
@@ -154,7 +154,7 @@ impl LiveWorld {
             }
             Ok(Ok(snapshot::save_as(copy, cluster, revision, place, saved_at).await?))
         };
-        match self.in_pod(&pod.key, pods.read_volume(pod, self.snapshots.idle, keep)).await? {
+        match self.in_pod(&pod.key, pods.read_volume(pod, self.snapshots.idle_timeout, keep)).await? {
             Ok(Ok(newer)) => Ok(OnVolume::Saved(self.carry_and_record(newer, saved_at).await?)),
             Ok(Err(older)) => Ok(OnVolume::Older(older)),
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
@@ -186,7 +186,7 @@ impl LiveWorld {
 
     /// Gives the pod the disk space that it needs for this snapshot. If the snapshot's size is not known, the pod
     /// may use enough for a full database, but reserves nothing.
-    pub(super) async fn sized(&self, pod: Object, file: &SnapshotFile) -> Object {
+    pub(super) async fn with_disk_for_snapshot(&self, pod: Object, file: &SnapshotFile) -> Object {
         let Some(Desired { stack, .. }) = &self.snapshots.desired else { return pod };
         let saved = self.snapshots.sizes.lock().await.get(&file.path).copied();
         let bytes = match (saved, Location::named(&file.path)) {
@@ -216,8 +216,9 @@ impl LiveWorld {
         if self.names.data_in_pods {
             return self.while_renewing_lock(self.read_keys(file)).await;
         }
-        if let Some(pod) = self.fetching(&self.sized(drill_pod(stack, &self.names, "run"), file).await, file)
-            && self.in_pod(&pod.key, pods.prove(&pod, None, None, self.snapshots.idle)).await?.is_ok()
+        if let Some(pod) = self
+            .fetching(&self.with_disk_for_snapshot(drill_pod(stack, &self.names, "run"), file).await, file)
+            && self.in_pod(&pod.key, pods.prove(&pod, None, None, self.snapshots.idle_timeout)).await?.is_ok()
         {
             return Ok(());
         }

@@ -75,14 +75,18 @@ impl LiveWorld {
         let (member, _) = source.member(cluster_id).await?;
         let (saved, _) = self.while_renewing_lock(self.snapshot_of(member, None)).await?;
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
-        let hash = self.while_renewing_lock(hash_in_trial(source, saved.revision)).await?;
+        let hash = self.while_renewing_lock(common_hash_at(source, saved.revision)).await?;
         // The drill reuses the name of the pod that saves snapshots, so that the next run deletes it if this
         // run is killed.
         let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
         drill.key = saver(&self.names);
         drill.body["metadata"]["name"] = json!(drill.key.name);
-        let proven =
-            pods.prove(&drill, Some(&file), Some(hash.map_or(0, |_| saved.revision)), self.snapshots.idle);
+        let proven = pods.prove(
+            &drill,
+            Some(&file),
+            Some(hash.map_or(0, |_| saved.revision)),
+            self.snapshots.idle_timeout,
+        );
         let too_large = warn_of_large_values(saved.path.clone(), pods.desired.stack.etcd.max_request);
         let (copy, ()) = self.in_pod(&drill.key, join(proven, too_large)).await?;
         // The source grows until it is fenced, so the pod gets room for a quarter more.
@@ -166,7 +170,7 @@ impl LiveWorld {
 /// `None` if there is no common hash, as after a compaction in between. If the members cannot hash that revision,
 /// they are asked to hash all their data instead, so that a source which cannot be hashed at all fails before the
 /// fence.
-async fn hash_in_trial(source: &etcd::Source, revision: i64) -> Result<Option<DataHash>, Failure> {
+async fn common_hash_at(source: &etcd::Source, revision: i64) -> Result<Option<DataHash>, Failure> {
     let Ok(hashes) = source.hashes_in_turn(revision).await else {
         return Ok(source.hashes_in_turn(0).await.map(|_| None)?);
     };
