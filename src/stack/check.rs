@@ -45,14 +45,22 @@ pub(super) use pod::reserved_folder;
 
 type Texts = BTreeMap<String, String>;
 
+/// How the cluster was created. Some limits are looser for adopted clusters, which may already exceed them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    Bootstrapped,
+    Adopted,
+}
+
 /// Builds a `Stack` from the keys that passed the schema check, and adds any errors and warnings to `f`.
 pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let names = file.stack.unwrap_or_default();
-    basics::check_stack_section(&names, file.inherited.is_some(), f);
+    let origin = if file.inherited.is_some() { Origin::Adopted } else { Origin::Bootstrapped };
+    basics::check_stack_section(&names, origin, f);
     let name = names.name.unwrap_or_default();
     let inherited = file.inherited.map(|section| inherited::inherited(f, &name, section)).unwrap_or_default();
     let cluster = file.cluster.unwrap_or_default();
-    let (version, version_pinned, image) =
+    let image::ResolvedImage { version, version_pinned, image } =
         image::image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
     let folder = cluster.data_folder.clone();
     let mut cluster = basics::cluster(cluster, f);
@@ -63,7 +71,8 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let namespace = names.namespace.unwrap_or_default();
     let mut tls = tls::tls(&name, &namespace, file.tls.unwrap_or_default(), f);
     inherited::check_jobs_can_log_in(f, &inherited, tls.clients);
-    let etcd = etcd::etcd(version, storage.size, !inherited.is_nothing(), file.etcd.unwrap_or_default(), f);
+    let data_origin = if inherited.is_nothing() { Origin::Bootstrapped } else { Origin::Adopted };
+    let etcd = etcd::etcd(version, storage.size, data_origin, file.etcd.unwrap_or_default(), f);
     let ports = service::ports(file.ports.unwrap_or_default(), f);
     let bucket_secret = file.backup.as_ref().and_then(|section| section.secret.clone());
     let mut stack = Stack {
@@ -80,7 +89,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         network: file.network.and_then(|section| network::network(f, section)),
         monitoring: monitoring::monitoring(file.monitoring.unwrap_or_default(), f),
         maintenance: maintenance::maintenance(f, file.maintenance.unwrap_or_default()),
-        backup: file.backup.and_then(|section| backup::backup(f, cluster.token.is_some(), version, section)),
+        backup: file.backup.and_then(|section| backup::backup(f, cluster.token.as_deref(), version, section)),
         guard: None,
         ownership: ownership::ownership(file.ownership.unwrap_or_default(), f),
         inherited,

@@ -16,13 +16,14 @@ pub struct Gap {
 
 /// Returns the checklist items that the stack does not meet, most serious first.
 pub fn gaps(stack: &Stack) -> Vec<Gap> {
-    let (request, limit) = (stack.resources.requests.get("memory"), stack.resources.limits.get("memory"));
+    let request = stack.resources.requests.get("memory");
+    let limit = stack.resources.limits.get("memory");
     let memory_risk = match request.zip(limit) {
-        Some((request, limit)) if limit.bytes() / 2 <= request.bytes() => String::new(),
-        Some((request, limit)) => format!(
+        Some((request, limit)) if limit.bytes() / 2 <= request.bytes() => None,
+        Some((request, limit)) => Some(format!(
             "members may use {limit} of memory but request {request}, so a full node evicts them first"
-        ),
-        None => "members have no memory limit, so one can take its node down".to_owned(),
+        )),
+        None => Some("members have no memory limit, so one can take its node down".to_owned()),
     };
     let text = serde_json::json!(stack).to_string();
     let unreplaced: BTreeSet<&str> = text.split('"').filter(|value| value.contains(PLACEHOLDER)).collect();
@@ -84,9 +85,9 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
             "list `certificates` and `space`, and set `guard.image`; costs one small pod, which can read the CAs",
         ),
         (
-            !memory_risk.is_empty(),
+            memory_risk.is_some(),
             "resources.requests.memory",
-            &memory_risk,
+            memory_risk.as_deref().unwrap_or_default(),
             "request at least half the limit, or lower `etcd.quota`, which the limit follows; costs that memory on each node, and a rolling restart",
         ),
         (
@@ -126,7 +127,7 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
     ];
     checklist
         .into_iter()
-        .filter(|row| row.0)
+        .filter(|(is_unmet, ..)| *is_unmet)
         .map(|(_, key, risk, remedy)| Gap { key, risk: risk.to_owned(), remedy })
         .collect()
 }

@@ -29,7 +29,10 @@ fn check_total_size(f: &mut Finder, table: &str, own: &Texts, stack_wide: &Texts
         .map(|annotation| bytes(&annotation))
         .sum();
     let total = shared + own.iter().map(|annotation| bytes(&annotation)).sum::<usize>();
-    let Some(largest) = own.iter().max_by_key(bytes).filter(|_| total > MAX_BYTES) else { return };
+    if total <= MAX_BYTES {
+        return;
+    }
+    let Some(largest) = own.iter().max_by_key(bytes) else { return };
     let with = if shared > 0 { " together with `stack.annotations`" } else { "" };
     let message = format!("`{table}` has {total} bytes{with}, but the limit is {MAX_BYTES}");
     f.unworkable("stack::too_large", &join(table, largest.0), message)

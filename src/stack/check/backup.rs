@@ -17,7 +17,7 @@ const MAX_CONTINUOUS_HOURS: u64 = 336;
 
 pub(super) fn backup(
     f: &mut Finder,
-    has_token: bool,
+    cluster_token: Option<&str>,
     version: Version,
     section: BackupSection,
 ) -> Option<Backup> {
@@ -69,7 +69,7 @@ pub(super) fn backup(
             .help("set `backup.image` as well, or remove this");
     }
     let only_scheduled = [("keep", keep.is_some()), ("disk", disk.is_some())];
-    let continuous = parse_continuous(f, continuous.as_deref(), version, schedule.is_some());
+    let continuous = parse_continuous(f, continuous.as_deref(), version, schedule.as_deref());
     for (key, _) in only_scheduled.iter().filter(|(_, is_set)| *is_set && schedule.is_none()) {
         let key = format!("backup.{key}");
         f.misplaced(&key, format!("`{key}` has no effect without a schedule"))
@@ -81,7 +81,7 @@ pub(super) fn backup(
             .label("all snapshots are kept")
             .help("set `backup.keep` as well, or remove this");
     }
-    if keep.is_some() && has_token {
+    if keep.is_some() && cluster_token.is_some() {
         f.misplaced("backup.keep", "`backup.keep` cannot be combined with `cluster.token`")
             .label("would delete snapshots of an earlier cluster")
             .help(
@@ -102,11 +102,15 @@ pub(super) fn backup(
             .label(reason);
     }
     let disk = parse_bytes(f, "backup.disk", disk.as_deref());
-    let unscheduled = image.clone().filter(|_| schedule.is_none()).map(|image| BucketPods {
-        image,
-        secret: secret.clone(),
-        service_account: service_account.clone(),
-    });
+    let unscheduled = if schedule.is_none() {
+        image.clone().map(|image| BucketPods {
+            image,
+            secret: secret.clone(),
+            service_account: service_account.clone(),
+        })
+    } else {
+        None
+    };
     let schedule = schedule.map(|at| {
         let key = "backup.schedule";
         super::check_schedule(f, key, &at);
@@ -171,7 +175,12 @@ fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -
 }
 
 /// Validates `backup.continuous` and returns it in seconds.
-fn parse_continuous(f: &mut Finder, text: Option<&str>, version: Version, has_schedule: bool) -> Option<u64> {
+fn parse_continuous(
+    f: &mut Finder,
+    text: Option<&str>,
+    version: Version,
+    schedule: Option<&str>,
+) -> Option<u64> {
     let key = "backup.continuous";
     let seconds = parse_duration(f, key, text)? / 1000;
     if !(60..=MAX_CONTINUOUS_HOURS * 3600).contains(&seconds) {
@@ -179,7 +188,7 @@ fn parse_continuous(f: &mut Finder, text: Option<&str>, version: Version, has_sc
             .label("out of range")
             .help("to go back further, keep more snapshots with `backup.keep`");
     }
-    if !has_schedule {
+    if schedule.is_none() {
         f.misplaced(key, format!("`{key}` needs `backup.schedule`"))
             .label("the scheduled job proves the change log, and deletes its old parts")
             .help("set `backup.schedule` as well, such as \"0 3 * * *\"");

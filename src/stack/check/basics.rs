@@ -1,6 +1,6 @@
 //! Validates `[stack]` and `[cluster]`.
 
-use super::{Texts, check_annotations, check_labels, check_optional, check_syntax};
+use super::{Origin, Texts, check_annotations, check_labels, check_optional, check_syntax};
 use crate::{
     stack::{
         file::{ClusterSection, StackSection},
@@ -26,10 +26,10 @@ const RESERVED_SUFFIXES: [&str; 11] = [
     "-lock",
 ];
 
-pub(super) fn check_stack_section(section: &StackSection, is_inherited: bool, f: &mut Finder) {
+pub(super) fn check_stack_section(section: &StackSection, origin: Origin, f: &mut Finder) {
     let StackSection { name, namespace, context, .. } = section;
     if let Some(name) = name {
-        check_stack_name(f, name, if is_inherited { 52 } else { 40 });
+        check_stack_name(f, name, if origin == Origin::Adopted { 52 } else { 40 });
     }
     check_optional(f, "stack.namespace", namespace, "a valid namespace name", |name| {
         syntax::dns_label(name, 63)

@@ -15,10 +15,13 @@ pub(super) fn warn_about_disk_space(f: &mut Finder, stack: &Stack) {
 }
 
 fn warn_about_large_wal(f: &mut Finder, stack: &Stack) {
-    let (key, etcd, size) = ("etcd.snapshot_count", &stack.etcd, stack.storage.size);
+    let key = "etcd.snapshot_count";
+    let etcd = &stack.etcd;
+    let size = stack.storage.size;
     let default = log::snapshot_count(etcd.quota, size, etcd.max_request);
     if etcd.snapshot_count > default && stack.log_can_fill_the_disk() {
-        let (count, largest) = (etcd.snapshot_count, Quantity::in_mebibytes(etcd.largest_log()));
+        let count = etcd.snapshot_count;
+        let largest = Quantity::in_mebibytes(etcd.largest_log());
         f.warning(
             "stack::long_log",
             key,

@@ -1,6 +1,6 @@
 //! Validates `[etcd]` and converts its values to the units that etcd's flags use.
 
-use super::{flags, parse_bytes, parse_duration};
+use super::{Origin, flags, parse_bytes, parse_duration};
 use crate::{
     stack::{Compaction, Etcd, file::EtcdSection, finding::Finder, log},
     value::{quantity::Quantity, version::Version},
@@ -21,11 +21,11 @@ const MAX_RECOMMENDED_REQUEST: u64 = 10 * MEBI;
 pub(super) fn etcd(
     version: Version,
     size: Quantity,
-    is_inherited: bool,
+    origin: Origin,
     section: EtcdSection,
     f: &mut Finder,
 ) -> Etcd {
-    let quota = parse_quota(f, section.quota.as_deref(), size, is_inherited);
+    let quota = parse_quota(f, section.quota.as_deref(), size, origin);
     let (heartbeat, election_timeout) =
         parse_raft_timing(f, section.heartbeat.as_deref(), section.election_timeout.as_deref());
     let auto_compaction = parse_compaction(f, section.auto_compaction.as_deref());
@@ -54,7 +54,7 @@ pub(super) fn etcd(
     etcd
 }
 
-fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, is_inherited: bool) -> u64 {
+fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, origin: Origin) -> u64 {
     let key = "etcd.quota";
     let room = u64::try_from(u128::from(size.bytes()) * QUOTA_PERCENT / 100).unwrap_or(u64::MAX);
     // Whole mebibytes are easier to read, unless the volume is tiny.
@@ -65,7 +65,7 @@ fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, is_inherited
         let max_quota = Quantity::from_bytes(max_quota);
         // Only warn for an adopted cluster, which may already run with this quota and have a database that
         // large.
-        let report = if is_inherited { Finder::warning } else { Finder::error };
+        let report = if origin == Origin::Adopted { Finder::warning } else { Finder::error };
         report(
             f,
             "stack::contradiction",
@@ -117,7 +117,8 @@ fn parse_max_request(f: &mut Finder, value: Option<&str>, quota: u64) -> u64 {
 /// etcd refuses to start if the election timeout is less than 5 heartbeats or more than 50 s:
 /// <https://etcd.io/docs/v3.6/tuning/>.
 fn parse_raft_timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&str>) -> (u32, u32) {
-    let (heartbeat_key, election_key) = ("etcd.heartbeat", "etcd.election_timeout");
+    let heartbeat_key = "etcd.heartbeat";
+    let election_key = "etcd.election_timeout";
     let heartbeat = parse_duration(f, heartbeat_key, heartbeat).unwrap_or(100);
     let election = parse_duration(f, election_key, election).unwrap_or(1000);
     if heartbeat == 0 {
@@ -151,7 +152,8 @@ fn parse_raft_timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&
 
 /// Parses a retention such as `"1h"`, `"1000 revisions"` or `"off"`.
 fn parse_compaction(f: &mut Finder, value: Option<&str>) -> Compaction {
-    let (key, default) = ("etcd.auto_compaction", Compaction::Periodic(3600));
+    let key = "etcd.auto_compaction";
+    let default = Compaction::Periodic(3600);
     let Some(text) = value else { return default };
     if text == "off" {
         return Compaction::Off;

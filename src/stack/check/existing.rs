@@ -57,8 +57,11 @@ pub(super) fn existing(f: &mut Finder, stack: &str, section: ExistingSection) ->
     // from `client_secret`.
     let uses_server_ca =
         operator_keys.as_ref().is_some_and(|own_keys| own_keys.ca.is_none()) && keys[0] == "ca.crt";
-    let server_trust =
-        client_secret.clone().filter(|_| uses_server_ca).map(|name| Named { kind: Kind::Secret, name });
+    let server_trust = if uses_server_ca {
+        client_secret.clone().map(|name| Named { kind: Kind::Secret, name })
+    } else {
+        None
+    };
     let operator =
         provided("operator_secret", operator_secret, operator_keys, client_trust.clone().or(server_trust));
     let client = provided("client_secret", client_secret, None, client_trust);

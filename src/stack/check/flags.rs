@@ -87,7 +87,7 @@ fn reserved_flag_help(f: &Finder, flag: &str) -> Option<&'static str> {
         Some(prefix) => flag.starts_with(prefix),
         None => flag == pattern,
     };
-    RESERVED_FLAGS.iter().find(|row| matches(row.0)).map(|row| row.1)
+    RESERVED_FLAGS.iter().find(|(pattern, _)| matches(pattern)).map(|&(_, help)| help)
 }
 
 pub(super) fn check_extra_args(f: &mut Finder, version: Version, texts: &Texts) {

@@ -10,7 +10,8 @@ use crate::{
 
 /// Returns the smallest of `guard.sizes`, which a new cluster starts with, or `None` if no sizes are listed.
 pub(super) fn initial_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
-    let (key, sizes) = ("guard.sizes", section?.sizes.as_ref()?);
+    let key = "guard.sizes";
+    let sizes = section?.sizes.as_ref()?;
     if sizes.is_empty() && f.right(&[key]) {
         f.error("stack::out_of_range", key, format!("`{key}` is empty"))
             .label("names no size")
@@ -44,8 +45,9 @@ pub(super) fn add_to_stack(
     let service_account_annotations = service_account_annotations.unwrap_or_default();
     check_annotations(f, "guard.service_account_annotations", &service_account_annotations);
     check_optional(f, "guard.image", &image, "a valid image name", syntax::image);
-    let (listed, sizes) = (repairs.unwrap_or_default(), BTreeSet::from_iter(sizes.unwrap_or_default()));
-    let implied_by_sizes = [Repair::Sizes, Repair::Replicas].into_iter().filter(|_| !sizes.is_empty());
+    let listed = repairs.unwrap_or_default();
+    let sizes = BTreeSet::from_iter(sizes.unwrap_or_default());
+    let implied_by_sizes = if sizes.is_empty() { Vec::new() } else { vec![Repair::Sizes, Repair::Replicas] };
     let largest = sizes.last().copied().unwrap_or(stack.members);
     let mut guard = Guard {
         image: image.unwrap_or_default(),

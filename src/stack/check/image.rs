@@ -6,10 +6,17 @@ use crate::{
     value::version::Version,
 };
 
+pub(super) struct ResolvedImage {
+    pub version: Version,
+    /// Whether the file sets the version, in `cluster.version` or in the tag.
+    pub version_pinned: bool,
+    pub image: Image,
+}
+
 /// Determines the image and the etcd version.
 ///
 /// A tag that starts with a version also pins the version, because the flags must match the etcd binary.
-pub(super) fn image(version: Option<&str>, section: ImageSection, f: &mut Finder) -> (Version, bool, Image) {
+pub(super) fn image(version: Option<&str>, section: ImageSection, f: &mut Finder) -> ResolvedImage {
     let ImageSection { repository, tag, digest, pull_policy, pull_secrets } = section;
     let declared = version.and_then(|text| parse_version(f, text));
     let tagged = tag.as_deref().and_then(Version::of_tag);
@@ -24,7 +31,7 @@ pub(super) fn image(version: Option<&str>, section: ImageSection, f: &mut Finder
     check_image_syntax(f, &image);
     warn_about_bitnami_image(f, &image);
     check_tag_matches_version(f, declared, tagged, &image);
-    (version, declared.or(tagged).is_some(), image)
+    ResolvedImage { version, version_pinned: declared.or(tagged).is_some(), image }
 }
 
 fn parse_version(f: &mut Finder, text: &str) -> Option<Version> {
@@ -77,10 +84,12 @@ fn check_image_syntax(f: &mut Finder, image: &Image) {
 /// Warns about a Bitnami image. Bitnami's chart also has `image.repository` and `image.tag`, so users may copy
 /// their values from there.
 fn warn_about_bitnami_image(f: &mut Finder, image: &Image) {
-    let key = match () {
-        () if image.repository.split('/').any(|part| part.starts_with("bitnami")) => "image.repository",
-        () if image.tag.contains("-debian-") => "image.tag",
-        () => return,
+    let key = if image.repository.split('/').any(|part| part.starts_with("bitnami")) {
+        "image.repository"
+    } else if image.tag.contains("-debian-") {
+        "image.tag"
+    } else {
+        return;
     };
     f.warning(
         "stack::bitnami_image",
@@ -97,7 +106,8 @@ fn check_tag_matches_version(
     tagged: Option<Version>,
     image: &Image,
 ) {
-    let (version_key, tag_key) = ("cluster.version", "image.tag");
+    let version_key = "cluster.version";
+    let tag_key = "image.tag";
     if !f.right(&[version_key, tag_key]) {
         return;
     }

@@ -5,7 +5,8 @@ use crate::stack::{Monitoring, file::MonitoringSection, finding::Finder, places:
 pub(super) fn monitoring(section: MonitoringSection, f: &mut Finder) -> Monitoring {
     let MonitoringSection { pod_monitor, rules, labels, separate_job_labels, alert_labels, runbook_url } =
         section;
-    let (labels, alert_labels) = (labels.unwrap_or_default(), alert_labels.unwrap_or_default());
+    let labels = labels.unwrap_or_default();
+    let alert_labels = alert_labels.unwrap_or_default();
     super::check_labels(f, "monitoring.labels", &labels, syntax::label_value);
     for name in alert_labels.keys() {
         super::check_syntax(

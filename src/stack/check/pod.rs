@@ -24,8 +24,8 @@ const RESERVED_PATHS: [&str; 2] = [DATA_MOUNT, "/etc/etcd"];
 const NONROOT: i64 = 65532;
 
 pub(super) fn pod(section: PodSection, data_volume: &str, f: &mut Finder) -> Pod {
-    let (pod_labels, pod_annotations) =
-        (section.labels.unwrap_or_default(), section.annotations.unwrap_or_default());
+    let pod_labels = section.labels.unwrap_or_default();
+    let pod_annotations = section.annotations.unwrap_or_default();
     check_labels(f, "pod.labels", &pod_labels, syntax::label_value);
     check_annotations(f, "pod.annotations", &pod_annotations);
     if let Some(account) = &section.service_account {

@@ -15,7 +15,8 @@ use crate::stack::{
 };
 
 pub(super) fn check_kubernetes_fields(f: &mut Finder, stack: &Stack) {
-    let (placement, network) = (&stack.placement, stack.network.as_ref());
+    let placement = &stack.placement;
+    let network = stack.network.as_ref();
     let lists = [
         ("placement.tolerations", Some(&placement.tolerations)),
         ("placement.topology_spread", Some(&placement.topology_spread)),
@@ -99,7 +100,8 @@ fn find_conflict(table: &str, fields: &Value) -> Option<(&'static str, String)> 
     let list = |key: &str| fields[key].as_array().map_or(&[][..], Vec::as_slice);
     match table {
         "matchExpressions" | "matchFields" => {
-            let (operator, values) = (fields["operator"].as_str()?, list("values"));
+            let operator = fields["operator"].as_str()?;
+            let values = list("values");
             let is_number = |value: &Value| value.as_str().is_some_and(|text| text.parse::<i64>().is_ok());
             let needs = match operator {
                 "In" | "NotIn" if values.is_empty() => "needs at least one value",
@@ -139,11 +141,9 @@ fn is_proper_subnet(part: &str, block: &str) -> Option<bool> {
         Some((is_v4, bits, length.parse::<u32>().ok()?))
     };
     let (is_v4, bits, length) = parse_cidr(block)?;
-    Some(
-        parse_cidr(part).is_some_and(|part| {
-            part.0 == is_v4 && part.2 > length && (part.1 ^ bits).leading_zeros() >= length
-        }),
-    )
+    Some(parse_cidr(part).is_some_and(|(part_is_v4, part_bits, part_length)| {
+        part_is_v4 == is_v4 && part_length > length && (part_bits ^ bits).leading_zeros() >= length
+    }))
 }
 
 fn require_relative_path(path: &str) -> Result<(), String> {

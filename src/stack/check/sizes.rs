@@ -44,11 +44,12 @@ pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut F
     if kind != StorageKind::Volume {
         report_pvc_keys(f);
     }
+    let folder = check_data_folder(f, folder);
     Storage {
         kind,
         size: given.unwrap_or(default),
         class,
-        folder: check_data_folder(f, folder).filter(|_| kind == StorageKind::Volume),
+        folder: if kind == StorageKind::Volume { folder } else { None },
         access_mode: access_mode.unwrap_or_else(|| "ReadWriteOnce".to_owned()),
         on_scale_down: on_scale_down.unwrap_or(OnScaleDown::Retain),
         on_destroy: on_destroy.unwrap_or(OnScaleDown::Retain),
@@ -82,9 +83,10 @@ fn report_pvc_keys(f: &mut Finder) {
 /// others.
 pub(super) fn check_members_without_pvcs(f: &mut Finder, kind: StorageKind, members: u8) {
     if kind != StorageKind::Volume && members < 3 {
-        let (key, typed) = ("cluster.members", f.given("cluster.members"));
+        let key = "cluster.members";
+        let blamed = if f.given(key) { key } else { "storage.kind" };
         f.contradiction(
-            if typed { key } else { "storage.kind" },
+            blamed,
             format!("`{key}` is {members}, but a cluster that keeps its data in its pods needs at least 3"),
         )
         .label("at least 3")
@@ -99,7 +101,8 @@ pub(super) fn resources(
     f: &mut Finder,
 ) -> Resources {
     let ResourcesSection { requests, limits } = section;
-    let (mut requests, in_memory) = (requests.unwrap_or_default(), storage.in_memory());
+    let mut requests = requests.unwrap_or_default();
+    let in_memory = storage.in_memory();
     let requests_disk = storage.is_on_node() && !requests.contains_key(DISK);
     requests.retain(|name, amount| name != DISK || amount != "none");
     let mut requests = parse_resource_amounts(f, "resources.requests", requests);
@@ -116,7 +119,9 @@ pub(super) fn resources(
         }
     }
     let explicit_limit = limits.get("memory").copied();
-    explicit_limit.into_iter().for_each(|limit| check_memory_limit(f, limit, in_memory, quota));
+    if let Some(limit) = explicit_limit {
+        check_memory_limit(f, limit, in_memory, quota);
+    }
     // Defaults adapt to the explicit values: a default limit is never less than the request, and a default
     // request is never more than the limit.
     let former =
@@ -140,7 +145,8 @@ pub(super) fn resources(
 
 /// Reports a memory limit that members would exceed before their database is full.
 fn check_memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64) {
-    let (key, suggested) = ("resources.limits.memory", memory::rounded_up_limit(quota, in_memory));
+    let key = "resources.limits.memory";
+    let suggested = memory::rounded_up_limit(quota, in_memory);
     if limit <= in_memory {
         f.contradiction(
             key,

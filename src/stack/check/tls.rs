@@ -101,7 +101,8 @@ fn parse_extra_names(f: &mut Finder, table: &str, section: NamesSection) -> Extr
 }
 
 fn parse_users(f: &mut Finder, stack: &str, stack_namespace: &str, sections: Vec<UserSection>) -> Vec<User> {
-    let (mut names, mut secrets) = (BTreeSet::new(), reserved_secrets(f, stack));
+    let mut names = BTreeSet::new();
+    let mut secrets = reserved_secrets(f, stack);
     let mut users: Vec<User> = Vec::new();
     for (index, UserSection { name, secret, login, namespace, labels, annotations }) in
         sections.into_iter().enumerate()
@@ -112,7 +113,8 @@ fn parse_users(f: &mut Finder, stack: &str, stack_namespace: &str, sections: Vec
         super::check_optional(f, &format!("{table}.namespace"), &namespace, "a valid namespace", |name| {
             syntax::dns_label(name, 63)
         });
-        let (labels, annotations) = (labels.unwrap_or_default(), annotations.unwrap_or_default());
+        let labels = labels.unwrap_or_default();
+        let annotations = annotations.unwrap_or_default();
         super::check_labels(f, &format!("{table}.labels"), &labels, syntax::label_value);
         super::check_annotations(f, &format!("{table}.annotations"), &annotations);
         let mut secret = secret.unwrap_or_else(|| format!("{stack}-user-{name}"));
@@ -170,7 +172,8 @@ fn check_user_name(f: &mut Finder, key: &str, name: &str, names: &mut BTreeSet<S
 }
 
 fn check_user_secret(f: &mut Finder, table: &str, user: &User, secrets: &mut BTreeMap<String, String>) {
-    let (key, name_key) = (format!("{table}.secret"), format!("{table}.name"));
+    let key = format!("{table}.secret");
+    let name_key = format!("{table}.name");
     if !f.right(&["stack.name", &name_key]) {
         return;
     }
