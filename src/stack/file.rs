@@ -78,8 +78,8 @@ pub(super) struct StackFile {
     /// Where the snapshots of this stack are kept, and how often one is saved. `backup`,
     /// `backups`, `drill` and `--restore latest` use the bucket by default.
     pub backup: Option<BackupSection>,
-    /// A pod next to the members that repairs them while nobody runs `apply`. It makes only the
-    /// repairs that are named here, and only on proof. It can read all of the stack's data.
+    /// The guard is a pod that repairs the cluster between runs of `apply`. It only makes the repairs listed
+    /// here, and only after it has confirmed the fault. It can read all of the stack's data.
     pub guard: Option<GuardSection>,
     /// What happens to fields that another tool or user sets.
     pub ownership: Option<OwnershipSection>,
@@ -108,8 +108,8 @@ pub(super) struct StackSection {
     /// names, or the current one.
     #[schemars(length(min = 1))]
     pub context: Option<String>,
-    /// When this stack is applied together with others: lowest wave first, and only
-    /// while the stacks of earlier waves are healthy. Stacks without a wave go last.
+    /// Rollout order when several stacks are applied together. The lowest wave goes first, and later waves only
+    /// proceed while the stacks of earlier waves are healthy. Stacks without a wave go last.
     #[schemars(range(min = 0, max = 1000))]
     pub wave: Option<u16>,
     /// Labels for the objects of the stack, except pods, PVCs, the journal and the
@@ -128,10 +128,9 @@ pub(super) struct ClusterSection {
     /// Defaults to `3`, or to one of `guard.sizes`.
     #[schemars(range(min = 1, max = 7), extend("default" = 3))]
     pub members: Option<u8>,
-    /// etcd version, without a leading `v`. It determines the image tag and which
-    /// flags are accepted. Defaults to `3.6.16` for a new cluster; a running
-    /// cluster keeps its version. 3.5 must be 3.5.11 or newer. 3.3 and 3.4 are accepted only with `[inherited]`,
-    /// on the way to 3.5.
+    /// etcd version, without a leading `v`. It determines the image tag and which flags are accepted. Defaults
+    /// to `3.6.16` for a new cluster; a running cluster keeps its version. 3.5 must be 3.5.11 or newer. 3.3 and
+    /// 3.4 are accepted only with `[inherited]`, so that you can upgrade an adopted cluster to 3.5.
     #[schemars(regex(pattern = r"^3\.[34567]\.[0-9]+$"), extend("examples" = ["3.6.16"]))]
     pub version: Option<String>,
     /// Whether the cluster hibernates: all members are stopped, and their volumes are
@@ -147,9 +146,10 @@ pub(super) struct ClusterSection {
     /// generated when the cluster is bootstrapped.
     #[schemars(length(min = 1, max = 128))]
     pub token: Option<String>,
-    /// A name that no other stack has, even in another Kubernetes cluster. Each member then keeps its data below `NAME/POD` on its
-    /// volume, so it never starts on the volume of another member or cluster. `init` sets it. Cannot
-    /// change later. Without it, the data is in the same place on every volume.
+    /// A directory name that is unique to this stack, even across Kubernetes clusters. Each member keeps its
+    /// data under `NAME/POD` on its volume, so it never starts with the data of another member or cluster.
+    /// `init` sets this key, and it cannot change later. By default, the data directory has the same path on
+    /// every volume.
     #[schemars(extend("examples" = ["etcd-orders"]))]
     pub data_folder: Option<String>,
 }
@@ -342,7 +342,8 @@ pub(super) struct NetworkSection {
     /// Who can connect to the client port, as in the `from` of a NetworkPolicy; an
     /// empty list means nobody. By default, everyone can.
     pub allow_clients: Option<Vec<Source>>,
-    /// Who can connect to the metrics port, in the same way.
+    /// Who can connect to the metrics port, as in the `from` of a NetworkPolicy; an empty list means nobody. By
+    /// default, everyone can.
     pub allow_metrics: Option<Vec<Source>>,
 }
 
@@ -370,7 +371,8 @@ pub(super) struct BackupSection {
     /// Google Cloud Storage, or `az://` and a container for Azure Blob Storage.
     #[schemars(extend("examples" = ["s3://backups/etcd"]))]
     pub bucket: Option<String>,
-    /// Instead of `bucket`: a PVC in the stack's namespace, which you create and the tool never deletes. Needs `image`.
+    /// A PVC in the stack's namespace to use instead of `bucket`. You create the PVC, and the tool never
+    /// deletes it. Needs `image`.
     #[schemars(extend("examples" = ["etcd-backups"]))]
     pub claim: Option<String>,
     /// Region of an S3 bucket. Defaults to AWS_REGION, or else to `us-east-1`. Pods read
@@ -385,12 +387,13 @@ pub(super) struct BackupSection {
     /// AZURE_STORAGE_ENDPOINT, which pods read from `secret`.
     #[schemars(extend("examples" = ["https://minio.example.com"]))]
     pub endpoint: Option<String>,
-    /// When to save a snapshot, as a cron expression in UTC. A CronJob does it, and proves each
-    /// snapshot by restoring a copy. By default, nothing is saved on a schedule.
+    /// When to save a snapshot, as a cron expression in UTC. A CronJob saves each snapshot and proves it with a
+    /// test restore. By default, there are no scheduled backups.
     #[schemars(extend("examples" = ["0 3 * * *"]))]
     pub schedule: Option<String>,
-    /// An image with this tool in it: `etcdctl-stack image` writes one. The CronJob needs it. With it,
-    /// pods also move all other snapshots to and from the bucket, instead of your machine.
+    /// A container image that contains this tool, which you can build with `etcdctl-stack image`. Required for
+    /// `schedule`. If it is set, pods also transfer all other snapshots to and from the bucket, so they do not
+    /// pass through your machine.
     #[schemars(length(min = 1), extend("examples" = ["registry.example.com/etcdctl-stack:0.1.0"]))]
     pub image: Option<String>,
     /// How many proven snapshots to keep. Older ones are deleted once a new one is proven. By
@@ -405,16 +408,16 @@ pub(super) struct BackupSection {
     /// to `false`.
     #[schemars(extend("default" = false))]
     pub compress: Option<bool>,
-    /// Disk that the CronJob's pod reserves and may use. It needs twice the database and 150Mi. By
-    /// default it reserves none, and may use enough for a database that has reached `etcd.quota`.
+    /// Disk request and limit of the CronJob's pod, which needs twice the size of the database plus 150Mi. By
+    /// default, it requests no disk, and its limit fits a database that has reached `etcd.quota`.
     #[schemars(extend("examples" = ["2Gi"]))]
     pub disk: Option<String>,
-    /// How far back a restore can go to any moment, at most 336h. A Deployment then copies every change
-    /// to the bucket within seconds. Needs `schedule`, and etcd 3.5.18 or newer.
+    /// How far back a point-in-time restore can go, at most 336h. If this is set, a Deployment copies every
+    /// change to the bucket within seconds. Needs `schedule`, and etcd 3.5.18 or newer.
     #[schemars(extend("examples" = ["72h"]))]
     pub continuous: Option<String>,
-    /// Public keys of [age](https://age-encryption.org), to which everything in the bucket is encrypted.
-    /// To read it, set ESTACK_AGE_KEY to the private key of one: on your machine, and in `secret`.
+    /// Encrypt everything in the bucket to these [age](https://age-encryption.org) public keys. To decrypt, set
+    /// ESTACK_AGE_KEY to one of the private keys, both on your machine and in `secret`.
     #[schemars(length(min = 1), extend("examples" = [["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"]]))]
     pub encrypt_to: Option<Vec<String>>,
     /// Secret with the variables that give pods access to the bucket, such as AWS_ACCESS_KEY_ID and
@@ -439,8 +442,8 @@ pub(super) struct MonitoringSection {
     /// a member is missing or the database is nearly full. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub rules: Option<bool>,
-    /// Labels for both objects, in addition to `stack.labels`. By default, kube-prometheus-stack
-    /// ignores both unless their label `release` is the name of its Helm release.
+    /// Labels for the PodMonitor and the PrometheusRule, in addition to `stack.labels`. By default,
+    /// kube-prometheus-stack ignores both unless their `release` label is the name of its Helm release.
     pub labels: Option<Texts>,
     /// Whether the series of the guard and the streamer get the `job` labels `stack-guard` and
     /// `stack-streamer`. Otherwise their job is `NAMESPACE/NAME-guard` or `NAMESPACE/NAME-streamer`, and if
@@ -463,8 +466,8 @@ pub(super) struct OwnershipSection {
     pub take: Option<Vec<FieldSection>>,
     /// Fields to leave to another tool or user, whatever their value.
     pub tolerate: Option<Vec<FieldSection>>,
-    /// Finalizers of other programs that remove them by themselves. Any other finalizer
-    /// on a member's pod or PVC blocks a plan that would delete that pod or PVC.
+    /// Finalizers that their controllers remove automatically. Any other finalizer on a member's pod or PVC
+    /// blocks a plan that would delete that pod or PVC.
     pub finalizers: Option<Vec<String>>,
 }
 
@@ -480,12 +483,11 @@ pub(super) struct InheritedSection {
     /// Defaults to `data`.
     #[schemars(extend("default" = "data"))]
     pub claim: Option<String>,
-    /// Folder on each volume that holds the data; `.` is the volume itself. Defaults
-    /// to `data`.
+    /// Data directory on each volume; `.` is the root of the volume. Defaults to `data`.
     #[schemars(extend("default" = "data"))]
     pub data_dir: Option<String>,
-    /// Folder on each volume that holds the write-ahead log, if the cluster ran with `--wal-dir`.
-    /// After a restore, the log is in the folder with the data.
+    /// Directory on each volume that holds the write-ahead log, if the cluster ran with `--wal-dir`. After a
+    /// restore, the log is in the data directory.
     #[schemars(extend("examples" = ["wal"]))]
     pub wal_dir: Option<String>,
     /// Labels that the members' pods have, and no other pods. Services and the

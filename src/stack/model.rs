@@ -257,13 +257,13 @@ pub enum StorageKind {
     Node,
 }
 
-/// What happens to the claims of removed members, or of a destroyed stack.
+/// What happens to the PVCs of removed members, or of a destroyed stack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum OnScaleDown {
-    /// They are kept with their data, and never reused automatically.
+    /// The PVCs are kept with their data, and never reused automatically.
     Retain,
-    /// They are deleted with their data, if apply is allowed to.
+    /// The PVCs and their data are deleted, if the run is allowed to delete them.
     Delete,
 }
 
@@ -377,11 +377,11 @@ pub struct Provided {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ClientTls {
-    /// A certificate.
+    /// TLS with a client certificate.
     Mutual,
-    /// TLS, but no certificate.
+    /// TLS without a client certificate.
     Server,
-    /// Nothing, and there is no TLS.
+    /// No TLS.
     Off,
 }
 
@@ -436,7 +436,7 @@ impl User {
     }
 }
 
-/// How a client tells etcd who it is.
+/// How a client authenticates to etcd.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Login {
@@ -459,7 +459,7 @@ impl Login {
 pub enum Spread {
     /// A pod waits rather than share a node or zone.
     Required,
-    /// A pod shares one if it must.
+    /// A pod shares a node or zone if it must.
     Preferred,
     /// No rule.
     Off,

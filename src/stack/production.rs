@@ -23,7 +23,7 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         Some((request, limit)) => Some(format!(
             "members may use {limit} of memory but request {request}, so a full node evicts them first"
         )),
-        None => Some("members have no memory limit, so one can take its node down".to_owned()),
+        None => Some("members have no memory limit, so a member can exhaust its node's memory".to_owned()),
     };
     let text = serde_json::json!(stack).to_string();
     let unreplaced: BTreeSet<&str> = text.split('"').filter(|value| value.contains(PLACEHOLDER)).collect();
@@ -37,19 +37,19 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         (
             stack.backup.as_ref().is_none_or(|backup| backup.schedule.is_none()),
             "backup.schedule",
-            "nothing brings the data back once the volumes are lost",
+            "the data cannot be recovered if the volumes are lost",
             "set it with `backup.bucket` and `backup.image`; costs a bucket, and a pod for each backup",
         ),
         (
             stack.members < 3,
             "cluster.members",
             "every restart is an outage",
-            "set it to 3; costs a node and a volume for each",
+            "set it to 3; costs a node and a volume for each member",
         ),
         (
             stack.storage.kind != StorageKind::Volume,
             "storage.kind",
-            "the data is lost if most pods go at once",
+            "the data is lost if most pods are deleted at the same time",
             "use volumes; needs a new stack",
         ),
         (
@@ -67,7 +67,7 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         (
             !stack.monitoring.rules,
             "monitoring.rules",
-            "nobody is told of a lost quorum, a failing backup or an expiring certificate",
+            "there are no alerts for a lost quorum, a failing backup or an expiring certificate",
             "set it and `monitoring.pod_monitor` to true; needs the Prometheus operator",
         ),
         (
@@ -78,9 +78,9 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
                 .any(|repair| has_only_external_certificates || repair == Repair::Certificates),
             "guard.repairs",
             if has_only_external_certificates {
-                "a full database stays full until a person runs `apply`"
+                "a full database stays full until someone runs `apply`"
             } else {
-                "certificates expire unless a person runs `apply`"
+                "certificates expire unless someone runs `apply`"
             },
             "list `certificates` and `space`, and set `guard.image`; costs one small pod, which can read the CAs",
         ),
@@ -88,12 +88,12 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
             memory_risk.is_some(),
             "resources.requests.memory",
             memory_risk.as_deref().unwrap_or_default(),
-            "request at least half the limit, or lower `etcd.quota`, which the limit follows; costs that memory on each node, and a rolling restart",
+            "request at least half the limit, or lower `etcd.quota`, which determines the default limit; costs that memory on each node, and a rolling restart",
         ),
         (
             !stack.version_pinned,
             "cluster.version",
-            "a stack that is created again gets the default of the tool at hand",
+            "a recreated stack gets the tool's default etcd version, which can change between releases",
             "set it to the version that `status` shows; costs nothing",
         ),
         (
@@ -105,13 +105,13 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         (
             stack.budget != Budget::Quorum,
             "disruption.budget",
-            "a drain can take the quorum",
+            "draining nodes can cause a loss of quorum",
             "remove it; drains then wait for members",
         ),
         (
             stack.placement.nodes != Spread::Required && stack.placement.affinity.is_none(),
             "placement.nodes",
-            "one node can take the quorum",
+            "one node failure can cause a loss of quorum",
             "remove it; costs a node for each member, and a rolling restart",
         ),
         (
@@ -121,7 +121,7 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
                 .as_ref()
                 .is_some_and(|affinity| affinity.pointer(REQUIRED_ANTI_AFFINITY).is_none()),
             "placement.affinity",
-            "it replaces the rule that keeps members apart, so one node can take the quorum",
+            "it replaces the rule that keeps members apart, so one node failure can cause a loss of quorum",
             "add a required `podAntiAffinity`, or use `placement.node_selector` instead; costs a rolling restart",
         ),
     ];
@@ -164,7 +164,7 @@ size = "8Gi"
 class = "change-me-ssd"
 
 [etcd]
-quota = "1Gi" # the memory limit follows it
+quota = "1Gi" # determines the default memory limit
 
 [resources]
 requests = {{ cpu = "500m", memory = "3Gi" }}
@@ -181,8 +181,8 @@ compress = true
 [monitoring]
 pod_monitor = true
 rules = true
-labels = {{ release = "change-me-release" }} # kube-prometheus-stack loads only what names its Helm release
-separate_job_labels = true # or its own etcd alerts take the guard for a member
+labels = {{ release = "change-me-release" }} # kube-prometheus-stack needs the name of its Helm release here
+separate_job_labels = true # keeps that chart's etcd alerts from counting the guard as a member
 
 [guard]
 image = "{image}"

@@ -136,7 +136,7 @@ fn parse_users(
                 &key,
                 format!("the user `{name}` has neither a password nor a certificate with its name in `[[tls.users]]`"),
             )
-            .label("if it is new, nobody can log in as it")
+            .label("if this user is new, it has no way to log in")
             .help(match tls.users.iter().any(|user| user.name == name) {
                 true => "set `password_secret`: its entry in `[[tls.users]]` has `login = \"password\"`",
                 false => "add it to `[[tls.users]]`, or issue a certificate with this common name yourself",
@@ -166,7 +166,7 @@ fn check_client_certificates_required(f: &mut Finder, tls: &Tls) {
         let key = "tls.client.mode";
         f.contradiction(key, format!("`auth.enabled` needs `{key}` to be `mutual`"))
             .label("members don't ask for certificates")
-            .help("remove it: this tool is `root` by its certificate. For clients that log in with a password, also \
+            .help("remove it: this tool logs in as `root` by certificate. For clients that log in with a password, also \
                    over HTTP, add `[[tls.users]]` with a `name` and `login = \"password\"`");
     }
     if tls.accept_plain {

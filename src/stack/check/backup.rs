@@ -149,7 +149,7 @@ fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -
                 "backup",
                 "`backup.bucket` or `backup.claim` is required".to_owned(),
             )
-            .label("says nowhere to keep snapshots")
+            .label("no location for snapshots")
             .help("add `bucket = \"s3://backups/etcd\"`, or name a PVC in `backup.claim`");
         } else if bucket.as_deref().and_then(Cloud::of) == Some(Cloud::Claim) {
             f.misplaced("backup.bucket", "`backup.bucket` cannot name a PVC")
@@ -208,13 +208,13 @@ fn check_public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
             .label("nothing would be encrypted")
             .help("add a public key, or remove the line");
     }
-    check_each(f, key, &keys, "a public key of age", |public_key| recipient::parse(public_key).map(drop));
+    check_each(f, key, &keys, "an age public key", |public_key| recipient::parse(public_key).map(drop));
     if keys
         .windows(2)
         .any(|pair| recipient::is_post_quantum(&pair[0]) != recipient::is_post_quantum(&pair[1]))
     {
         f.contradiction(key, format!("`{key}` mixes post-quantum keys with others"))
-            .label("age encrypts a file to only one kind")
+            .label("age cannot encrypt a file to both kinds of key")
             .help("list only keys that start with `age1pq`, or none of them");
     }
     keys

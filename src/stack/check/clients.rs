@@ -19,7 +19,7 @@ pub(super) fn warn_about_client_access(f: &mut Finder, stack: &Stack) {
         f.warning(
             "stack::copies_all_secrets",
             &join("stack.annotations", name),
-            "this annotation offers the CAs and the admin certificate for copying",
+            "this annotation lets the CAs and the admin certificate be copied to other namespaces",
         )
         .label("is set on every Secret of the stack")
         .help("set `namespace` under `[[tls.users]]` instead, or move it to that user's `annotations`");

@@ -159,8 +159,10 @@ pub(super) fn check_extra_env(f: &mut Finder, version: Version, texts: &Texts, a
 fn check_execve_limits(f: &mut Finder, key: &str, assignment: &str) {
     const MAX_BYTES: usize = (128 << 10) - 1;
     if assignment.len() > MAX_BYTES {
-        let message =
-            format!("`{key}` has {} bytes with its name, but the limit is {MAX_BYTES}", assignment.len());
+        let message = format!(
+            "`{key}` has {} bytes including its name, but the limit is {MAX_BYTES}",
+            assignment.len()
+        );
         f.unworkable("stack::too_large", key, message)
             .label("Linux would not start etcd")
             .help("put it into a ConfigMap or Secret, and mount that with `pod.extra_volumes`");

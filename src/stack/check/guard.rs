@@ -125,7 +125,7 @@ fn check_snapshot_access(f: &mut Finder, stack: &Stack, guard: &Guard, listed: &
     // credentials.
     let (what, instead) = match (backup.pods().and_then(|pods| pods.service_account), &guard.bucket_secret) {
         (Some(_), _) => ("the guard does not run as `backup.service_account`", ""),
-        (None, None) => ("the guard has no keys to the bucket", "set `backup.secret`, or "),
+        (None, None) => ("the guard has no credentials for the bucket", "set `backup.secret`, or "),
         (None, Some(_)) => return,
     };
     f.warning("stack::bucket_access", &key, what.to_owned()).label("deletes nothing unless its snapshot is stored").help(

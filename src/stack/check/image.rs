@@ -66,7 +66,7 @@ fn check_supported(f: &mut Finder, key: &str, version: Version) -> bool {
         )
         .label("it lacks `/livez` and `/readyz`, which the probes need")
         .help(format!(
-            "use {}, or any release from {} on; it starts with the data of {version}",
+            "use {}, or any release from {} on; it can use the existing data of {version}",
             version.usable(),
             Version::OLDEST
         ));
@@ -94,7 +94,7 @@ fn warn_about_bitnami_image(f: &mut Finder, image: &Image) {
     f.warning(
         "stack::bitnami_image",
         key,
-        format!("`{key}` looks like that of Bitnami's image, in which members cannot start"),
+        format!("`{key}` seems to refer to Bitnami's image, in which members cannot start"),
     )
     .label("members run /usr/local/bin/etcd, as in the official image")
     .help("remove `image.repository` and `image.tag`, and set `cluster.version`");

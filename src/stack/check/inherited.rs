@@ -36,7 +36,7 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
     }
     if labels.is_empty() && f.given("inherited.labels") {
         f.error("stack::bad_text", "inherited.labels", "`inherited.labels` is empty")
-            .label("the labels that all members' pods have, and no others");
+            .label("must select all members' pods and no other pods");
     }
     let is_taken = peer_service.as_deref() == Some(client_service.as_deref().unwrap_or(stack));
     if is_taken && f.right(&["inherited.peer_service", "inherited.client_service", "stack.name"]) {

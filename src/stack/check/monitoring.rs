@@ -13,11 +13,14 @@ pub(super) fn monitoring(section: MonitoringSection, f: &mut Finder) -> Monitori
             f,
             &join("monitoring.alert_labels", name),
             name,
-            "a label of Prometheus",
+            "a valid Prometheus label",
             |name| {
                 let is_plain = name.starts_with(|c: char| c.is_ascii_alphabetic())
                     && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-                syntax::require(is_plain, "its name must be a letter, and then letters, digits or `_`")
+                syntax::require(
+                    is_plain,
+                    "its name must start with a letter and contain only letters, digits or `_`",
+                )
             },
         );
     }

@@ -19,7 +19,7 @@ pub(super) fn network(f: &mut Finder, section: NetworkSection) -> Option<Network
         }
         if given.is_some() && policy != Some(true) {
             f.contradiction(key, format!("`{key}` has no effect without a policy"))
-                .label("nothing is limited")
+                .label("access is not restricted")
                 .help("set `network.policy = true`");
         }
     }

@@ -10,9 +10,9 @@ use crate::value::access::Access;
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AuthSection {
-    /// Whether etcd checks permissions. Each client is then the user that its
-    /// certificate is for, and a client without a user is refused. Defaults to
-    /// `false`, which creates users and roles without any effect on clients.
+    /// Whether etcd checks permissions. If so, a client authenticates as the user named in its certificate, and
+    /// is refused if there is no such user. Defaults to `false`, which creates users and roles without any
+    /// effect on clients.
     #[schemars(extend("default" = false))]
     pub enabled: Option<bool>,
     /// Roles, and what each of them can do.
@@ -22,7 +22,7 @@ pub struct AuthSection {
     pub users: Option<Vec<AuthUserSection>>,
 }
 
-/// A role of etcd.
+/// An etcd role.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RoleSection {
@@ -53,7 +53,7 @@ pub struct PermissionSection {
     pub to: Option<String>,
 }
 
-/// A user of etcd.
+/// An etcd user.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AuthUserSection {

@@ -23,10 +23,10 @@ pub struct PlacementSection {
     /// sets no rule. Defaults to `preferred`.
     #[schemars(extend("default" = "preferred"))]
     pub zones: Option<Spread>,
-    /// Whether an autoscaler adds a node for a pod that fits on none. Members are then replaced
-    /// and restarted even if no node can run them yet, and stay down until one comes. Defaults to
-    /// `false`, which blocks such a plan. With `true`, a plan that stops all members also checks whether
-    /// their volumes would be deleted with their empty nodes.
+    /// Whether an autoscaler adds nodes for unschedulable pods. If so, members are replaced and restarted even
+    /// if no node can run them yet, and stay down until a node is added. Defaults to `false`, which blocks such
+    /// a plan. With `true`, a plan that stops all members also checks whether removing the empty nodes would
+    /// delete their volumes.
     #[schemars(extend("default" = false))]
     pub autoscaler: Option<bool>,
     /// Labels that a node must have to run members.
@@ -54,9 +54,9 @@ pub struct PodSection {
     /// Annotations for the same pods. Changing them restarts the members.
     /// `prometheus.io/*`, `container.*` and sidecar injection are set on members only.
     pub annotations: Option<Texts>,
-    /// Whether a service mesh may add its sidecar to the pods of backups, restores and
-    /// defragmentation. Only a native sidecar works there: any other keeps them from ending.
-    /// Defaults to `false`, with which these pods opt out.
+    /// Whether a service mesh may add its sidecar to backup, restore and defragmentation pods. Only native
+    /// sidecars work, because other sidecars keep these pods from finishing. Defaults to `false`, which opts
+    /// these pods out of injection.
     #[schemars(extend("default" = false))]
     pub sidecars_in_jobs: Option<bool>,
     /// ServiceAccount of the pods. Defaults to the namespace's default account.
@@ -70,8 +70,8 @@ pub struct PodSection {
     /// is `0`.
     #[schemars(range(min = 0, max = 2147483647), extend("default" = 65532))]
     pub fs_group: Option<i64>,
-    /// Whether pods name no user and no group, so that the platform assigns them, as OpenShift
-    /// does. Cannot be used with `run_as_user` or `fs_group`. Defaults to `false`.
+    /// Whether to leave the pods' user and group IDs unset, so that a platform such as OpenShift assigns them.
+    /// Cannot be used with `run_as_user` or `fs_group`. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub platform_ids: Option<bool>,
     /// How long a member can take to shut down before it is killed, in whole

@@ -55,19 +55,21 @@ pub struct ExistingSection {
     pub operator_secret: Option<String>,
     /// Names of the keys in these Secrets.
     pub keys: Option<KeysSection>,
-    /// The same for `peer_secret`, if they differ. Both can then be one Secret.
+    /// Names of the keys in `peer_secret`, if they differ from `keys`. This lets one Secret hold both the
+    /// server and the peer certificate.
     pub peer_keys: Option<KeysSection>,
-    /// The same for `operator_secret`. Without `ca`, the CAs are those in `ca.crt` of `client_secret`.
+    /// Names of the keys in `operator_secret`, if they differ from `keys`. Without `ca`, the CAs are read from
+    /// `ca.crt` in `client_secret`.
     pub operator_keys: Option<KeysSection>,
-    /// Whether the certificate in `client_secret` names the pods only with the cluster's domain, as in
-    /// `POD.SERVICE.NAMESPACE.svc.cluster.local`. Members then advertise those names. Defaults to `false`.
+    /// Whether the certificate in `client_secret` only has fully qualified pod names, such as
+    /// `POD.SERVICE.NAMESPACE.svc.cluster.local`. If so, members advertise those names. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub names_with_domain: Option<bool>,
-    /// Where the CAs of clients are, if not in `client_secret`: a
-    /// `ConfigMap/NAME` or `Secret/NAME` with the key `ca.crt`.
+    /// Where to read the client CAs, if they are not in `client_secret`: a `ConfigMap/NAME` or `Secret/NAME`
+    /// with the key `ca.crt`.
     pub client_trust: Option<String>,
-    /// Where the CAs of members are, if not in `peer_secret`, in the same
-    /// way.
+    /// Where to read the peer CAs, if they are not in `peer_secret`: a `ConfigMap/NAME` or `Secret/NAME` with
+    /// the key `ca.crt`.
     pub peer_trust: Option<String>,
 }
 
@@ -81,7 +83,7 @@ pub struct KeysSection {
     /// The certificate. Defaults to `tls.crt`.
     #[schemars(extend("default" = "tls.crt"))]
     pub cert: Option<String>,
-    /// Its private key. Defaults to `tls.key`.
+    /// The private key. Defaults to `tls.key`.
     #[schemars(extend("default" = "tls.key"))]
     pub key: Option<String>,
 }
@@ -94,11 +96,10 @@ pub struct PeerSection {
     /// changed while the cluster is running. Defaults to `mutual`.
     #[schemars(extend("default" = "mutual"))]
     pub mode: Option<PeerTls>,
-    /// Whether members also check in DNS that a peer connects from an address that its own
-    /// certificate names. That keeps out a stolen key, but not another certificate of the
-    /// same CA. A new member is then turned away, and restarts, until its name is
-    /// in DNS. Defaults to `true` with `tls.existing.peer_secret`, and otherwise to
-    /// `false`. Before etcd 3.5, they always check.
+    /// Whether members use DNS to verify that a peer's address matches a name in its certificate. This protects
+    /// against a stolen key, but not against another certificate from the same CA. A new member is rejected,
+    /// and restarts, until its name is in DNS. Defaults to `true` with `tls.existing.peer_secret`, and
+    /// otherwise to `false`. Before etcd 3.5, members always check.
     pub check_addresses: Option<bool>,
     /// Additional DNS names for the peer certificate; the first label may be `*`.
     pub extra_dns_names: Option<Vec<String>>,
@@ -114,8 +115,8 @@ pub struct ClientSection {
     /// clients without a certificate; `off` uses no TLS. Defaults to `mutual`.
     #[schemars(extend("default" = "mutual"))]
     pub mode: Option<ClientTls>,
-    /// Whether clients can also connect without TLS, on the same port. Use it while
-    /// you move clients from one to the other. Defaults to `false`.
+    /// Whether clients can also connect without TLS, on the same port. Use this while you migrate clients to or
+    /// from TLS. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub accept_plain: Option<bool>,
     /// Additional DNS names for every client certificate; the first label may be
@@ -165,13 +166,14 @@ pub struct UserSection {
     pub name: Option<String>,
     /// Secret that holds the certificate. Defaults to `<stack>-user-<name>`.
     pub secret: Option<String>,
-    /// How the client tells etcd who it is. With `password`, the certificate has no common name and
-    /// only lets the client connect: etcd's HTTP API refuses any other while auth is enabled.
-    /// Defaults to `certificate`.
+    /// How the client authenticates to etcd. With `password`, the certificate only lets the client connect. It
+    /// has no common name, because etcd's HTTP API rejects certificates with a common name while auth is
+    /// enabled. Defaults to `certificate`.
     #[schemars(extend("default" = "certificate"))]
     pub login: Option<Login>,
-    /// The application's namespace, which may be the stack's. `secret` is then kept there, and also has
-    /// etcd's address and the user's password, which is generated unless the user has a `password_secret`.
+    /// The application's namespace, which may be the same as the stack's. If this is set, `secret` is created
+    /// there and also contains etcd's address and the user's password. The password is generated unless the
+    /// user has a `password_secret`.
     pub namespace: Option<String>,
     /// Labels for `secret` alone.
     pub labels: Option<super::Texts>,
