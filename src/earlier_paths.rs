@@ -1,7 +1,7 @@
-//! Names that earlier releases had, so that programs written against them still compile.
+//! Aliases for names from earlier releases, so that programs written against them still compile.
 //!
-//! Nothing in this crate uses them. An old name inside a module that still exists has to be
-//! declared there. `tests/releases/` checks every one.
+//! Nothing in this crate uses the aliases. If a renamed item's module still exists, its alias has to be declared
+//! in that module instead. `tests/releases/` checks every alias.
 
 mod methods;
 

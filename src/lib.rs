@@ -5,17 +5,17 @@
 //!
 //! ```text
 //! value     quantities, versions, members, objects    shared by all
-//! stack     text -> Stack                             all mistakes at once
+//! stack     text -> Stack                             reports all errors at once
 //! desired   &Stack -> Desired                         objects, certificate requests
-//! world     what was read, steps, and their rules     shared by plan and run
+//! world     observed state, steps and safety rules    shared by planner and executor
 //! plan      desired, observed, intent, now -> Plan    cannot fail
-//! report    what a run did, what `status` shows       data
-//! clients   Kubernetes, etcd, certificates, files     each read up to its limit
-//! backup    snapshots, change log, buckets and PVCs   saves, proves, streams, finds
-//! engine    a handle on one Kubernetes cluster        plans and applies; never prints or asks
+//! report    what a run did, what `status` shows       plain data
+//! clients   Kubernetes, etcd, certificates, files     every read has a limit
+//! backup    snapshots, change log, buckets and PVCs   saves, verifies, streams, finds
+//! engine    a handle on one Kubernetes cluster        plans and applies; never prints or prompts
 //! output    &Plan -> file, terminal, JSON, Markdown, HTML
 //! review    comments and reviews on GitHub and GitLab
-//! cli       arguments, prompts, exit codes            the only one that prints
+//! cli       arguments, prompts, exit codes            the only module that prints
 //! ```
 
 pub mod backup;

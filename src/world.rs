@@ -1,4 +1,4 @@
-//! What is there, as data, and the rules that a plan and a run both judge it by.
+//! The observed state of a stack, and the rules that both the planner and the executor apply to it.
 
 pub mod observed;
 pub mod recording;

@@ -1,4 +1,4 @@
-//! Methods under the names that earlier releases had.
+//! Deprecated methods, kept for compatibility with earlier releases.
 
 use std::collections::BTreeSet;
 
@@ -107,15 +107,16 @@ impl Reader {
 }
 
 impl Snapshots {
-    /// The one of this cluster that has the most writes. Revisions of two clusters cannot be compared.
+    /// Returns this cluster's snapshot with the highest revision. Revisions of different clusters are not
+    /// comparable.
     #[deprecated(note = "a revision does not identify data; use `plan::remedy`")]
     pub fn newest_of(&self, cluster: Id) -> Option<&KnownSnapshot> {
         let of_it = self.found.iter().filter(|one| one.cluster_id == cluster);
         of_it.max_by_key(|one| (one.revision, one.saved_at))
     }
 
-    /// The one to go back to: of this cluster, or else of the last one that had any data. An empty
-    /// cluster may have taken the place of a lost one.
+    /// Picks the snapshot to restore: the newest of `cluster` if it has data, otherwise the newest of the last
+    /// cluster that had data. The fallback matters when an empty cluster has replaced a lost one.
     #[deprecated(note = "a revision does not identify data; use `plan::remedy`")]
     #[expect(deprecated, reason = "they go together")]
     pub fn to_restore(&self, cluster: Option<Id>) -> Option<&KnownSnapshot> {

@@ -1,8 +1,7 @@
-//! The observed state, as data only.
+//! Plain data types for the observed state of a stack.
 //!
-//! A failed read is never the same value as "does not exist": see [`Lookup`].
-//! There are no values of Secrets here, only the names of their keys and the
-//! [`Facts`] of their certificates.
+//! [`Lookup`] distinguishes a failed read from an object that does not exist. These types hold no Secret values,
+//! only key names and the [`Facts`] of certificates.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,15 +64,15 @@ pub use trouble::Trouble;
 pub use unread::{Tried, Unread, each_once, without_names};
 pub(crate) use volume_record::VolumeRecord;
 
-/// The answer to "does it exist?".
+/// The result of reading something that may not exist.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Lookup<T> {
-    /// Yes.
+    /// The value was read.
     Found(T),
-    /// The server says that it does not.
+    /// The server reported that the value does not exist.
     Absent,
-    /// Unknown, with the reason for a person to read.
+    /// The read failed, so the value may or may not exist. Holds the error message for the user.
     Failed(String),
 }
 
@@ -86,12 +85,12 @@ impl<T> Lookup<T> {
         }
     }
 
-    /// Whether the server said that it does not exist.
+    /// Whether the value is known not to exist. False if the read failed.
     pub fn is_absent(&self) -> bool {
         matches!(self, Lookup::Absent)
     }
 
-    /// The same answer about something that is made of the value.
+    /// Transforms a found value, leaving `Absent` and `Failed` unchanged.
     pub fn map<U>(self, make: impl FnOnce(T) -> U) -> Lookup<U> {
         match self {
             Lookup::Found(value) => Lookup::Found(make(value)),
@@ -101,26 +100,25 @@ impl<T> Lookup<T> {
     }
 }
 
-/// The cluster that was read.
+/// The Kubernetes cluster that was read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Target {
-    /// The kubeconfig context; `in-cluster` for a service account. Only for
-    /// display and the local check: two people can have different names for the
-    /// same cluster.
+    /// The kubeconfig context, or `in-cluster` for a service account. Only used for display and local checks,
+    /// because two users can have different names for the same cluster.
     pub context: String,
     /// The UID of the namespace `kube-system`, which identifies the cluster.
     pub cluster_uid: Lookup<String>,
 }
 
-/// Everything that was read before any dry-run.
+/// The state that is read before any dry run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Live {
-    /// Where it was read.
+    /// The Kubernetes cluster that the state was read from.
     pub target: Target,
     /// The API server's minor version, such as `1.36`, if known.
     pub kubernetes: Option<String>,
-    /// The live state of each desired object, whoever created it, and of each
-    /// object that earlier runs applied. Secrets without values.
+    /// The live state of each desired object, whoever created it, and of each object that earlier runs applied.
+    /// Secret values are omitted.
     pub objects: BTreeMap<ObjectKey, Lookup<Object>>,
     /// What each existing Secret contains.
     pub secrets: BTreeMap<ObjectKey, SecretFacts>,
@@ -128,18 +126,17 @@ pub struct Live {
     pub passwords: BTreeMap<String, Lookup<Password>>,
     /// Pods with the stack's labels, and members' pods that have lost them, sorted by name.
     pub pods: Lookup<Vec<Pod>>,
-    /// The pod templates that StatefulSets of the stack have had, if we are
-    /// allowed to list them. Not for display: values that other tools set may be
-    /// secret.
+    /// The current and past pod templates of the stack's StatefulSets, if we have permission to list them. Do not
+    /// display them: values set by other tools may be secret.
     pub revisions: Lookup<Vec<Revision>>,
-    /// Claims whose names the StatefulSet would use, sorted by name.
+    /// The PVCs whose names the StatefulSet would use, sorted by name.
     pub claims: Lookup<Vec<Claim>>,
     /// The StorageClasses of the cluster.
     pub storage_classes: Lookup<Vec<StorageClass>>,
     /// The nodes, if we are allowed to list them.
     pub nodes: Lookup<Vec<Node>>,
-    /// The volumes of the members' class; absent if they are created on demand.
-    /// Only read if members need new ones.
+    /// The PersistentVolumes of the members' StorageClass, or `Absent` if they are dynamically provisioned. Only
+    /// read if members need new volumes.
     pub volumes: Lookup<Vec<Volume>>,
     /// The quotas of the namespace, if we are allowed to list them.
     pub quotas: Lookup<Vec<Quota>>,
@@ -149,63 +146,64 @@ pub struct Live {
     pub journal: Lookup<Journal>,
     /// Whether this machine has the complete snapshot that the last run saved.
     pub has_snapshot: bool,
-    /// The stack's snapshots. Only looked for if the cluster may have to continue with other data.
+    /// The stack's snapshots. Only listed if a restore may be needed.
     #[serde(default)]
     pub snapshots: Snapshots,
-    /// How keys differ from those that are to be restored, if that was asked. It is never stored.
+    /// The differences between the live keys and the keys to restore, if a comparison was requested. Not
+    /// serialized.
     #[serde(skip)]
     pub keys: Option<Result<KeyChanges, NotCompared>>,
-    /// What is reported about each member that does not serve, by name. It is never stored.
+    /// Events and log excerpts for each member that is not serving clients, by name. Not serialized.
     #[serde(skip)]
     pub evidence: BTreeMap<String, Evidence>,
     /// Who holds the lock, or held it last without releasing it.
     pub lease: Lookup<LeaseHolder>,
-    /// The last pause of the guard, which may be over.
+    /// The guard's most recent pause, which may have expired.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pause: Option<guard::Pause>,
-    /// The pods that have answered with another identity than the journal records, by name. It is never stored.
+    /// The pods whose cluster ID or member ID contradicts the journal, by name. Not serialized.
     #[serde(skip)]
     pub mixups: BTreeMap<String, Mixup>,
-    /// The source of a move, if it was asked. It is never stored.
+    /// The state of a move's source cluster, if it was queried. Not serialized.
     #[serde(skip)]
     pub source: Option<Result<crate::value::source::SourceReading, String>>,
-    /// The users and roles in the snapshot that is to be restored, if that is a file. They are never stored.
+    /// The users and roles in the snapshot to restore, if the snapshot is a file. Not serialized.
     #[serde(skip)]
     pub snapshot_auth: Option<crate::value::access::Auth>,
-    /// Whether `backup.claim` is known not to exist. It is never stored.
+    /// Whether the PVC named by `backup.claim` is known not to exist. Not serialized.
     #[serde(skip)]
     pub lacks_backup_claim: bool,
-    /// The room on each member's volume, or why it is unknown, if a plan needs that. It is never stored.
+    /// The free space on each member's volume, or why it is unknown. Only read if the plan needs it. Not
+    /// serialized.
     #[serde(skip)]
     pub free_bytes: BTreeMap<String, Result<u64, String>>,
-    /// The Secrets that applications mount or have mounted, or why they cannot be read. It is never stored.
+    /// The Secrets that applications mount or have mounted, or why they cannot be read. Not serialized.
     #[serde(skip)]
     pub bound: BTreeMap<ObjectKey, Result<crate::value::binding::Bound, String>>,
-    /// The last test of the backup, if it has failed. It is never stored.
+    /// The last test of the backup, if it has failed. Not serialized.
     #[serde(skip)]
     pub failed_backup_test: Option<FailedTest>,
-    /// Whether the guard may list nodes and volumes. It is never stored.
+    /// Whether the guard may list nodes and volumes. Not serialized.
     #[serde(skip)]
     pub guard_view: guard::ClusterView,
-    /// What the guard says keeps it from its work; absent unless a running guard was asked. It is never stored.
+    /// The problems that the guard reports as blocking it. `Absent` unless a running guard was queried. Not
+    /// serialized.
     #[serde(skip, default = "absent")]
     pub guard_obstacles: Lookup<Vec<guard::Obstacle>>,
-    /// What lies between the applications and the members. It is never stored.
+    /// The network path from the applications to the members. Not serialized.
     #[serde(skip)]
     pub network: Network,
-    /// The Prometheus objects of the cluster; absent unless they were asked for. It is never stored.
+    /// The cluster's Prometheus objects. `Absent` unless requested. Not serialized.
     #[serde(skip, default = "absent")]
     pub prometheuses: Lookup<Vec<Prometheus>>,
-    /// The entries of the namespace's LimitRanges; absent unless they were asked for. It is never stored.
+    /// The entries of the namespace's LimitRanges. `Absent` unless requested. Not serialized.
     #[serde(skip, default = "absent")]
     pub limit_ranges: Lookup<Vec<serde_json::Value>>,
-    /// What another tool still has around a cluster that can be adopted.
+    /// The previous tool's setup, if there is a cluster to adopt.
     pub former: Lookup<Former>,
-    /// Kinds of the stack that this Kubernetes does not know, because the program that defines
-    /// them is not installed.
+    /// The kinds that the stack uses but whose CRDs are not installed.
     pub unknown_kinds: BTreeSet<Kind>,
-    /// What else is in the namespace. Except for other stacks, it is only read if
-    /// the stack is destroyed.
+    /// The other objects in the namespace. Apart from other stacks, they are only read when destroying the stack.
     pub neighbours: Neighbours,
 }
 
@@ -214,7 +212,7 @@ fn absent<T>() -> Lookup<T> {
 }
 
 impl Live {
-    /// Before anything is read. Much of it is only read if a plan depends on it.
+    /// Returns the state before anything is read. Many fields are only filled in if the plan depends on them.
     pub(crate) fn unread() -> Self {
         fn unread<T>() -> Lookup<T> {
             Lookup::Failed("they were not read".to_owned())
@@ -261,12 +259,13 @@ impl Live {
         }
     }
 
-    /// Whether the journal says that the current cluster began with a snapshot.
+    /// Whether the journal says that the current cluster was restored from a snapshot.
     pub fn is_restored(&self) -> bool {
         self.journal.found().is_some_and(Journal::is_restored)
     }
 
-    /// Whether the journal or the lock exists. What stands in for a deleted journal lists no runs or objects.
+    /// Whether the journal or the lock exists in Kubernetes. A journal that was reconstructed after a deletion
+    /// does not count, and is recognized by having no run and no inventory.
     pub(crate) fn has_records(&self) -> bool {
         let is_stored =
             |journal: &Journal| journal.run.is_some() || journal.inventory.keys().next().is_some();
@@ -278,7 +277,7 @@ impl Live {
         self.journal.found()?.from_version.as_deref()?.parse().ok()
     }
 
-    /// The pause of the guard, unless it is over.
+    /// Returns the guard's pause, unless it has expired.
     pub fn paused(&self, now: Timestamp) -> Option<&guard::Pause> {
         self.pause.as_ref().filter(|pause| pause.until > now)
     }
@@ -293,7 +292,7 @@ impl Live {
         self.pods.found()?.iter().find(|pod| pod.name == name)
     }
 
-    /// The claim with this name, if claims could be read.
+    /// The PVC with this name, if PVCs could be read.
     pub fn claim(&self, name: &str) -> Option<&Claim> {
         self.claims.found()?.iter().find(|claim| claim.name == name)
     }
@@ -302,37 +301,37 @@ impl Live {
 /// What a Secret contains, without its values.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SecretFacts {
-    /// The names of its keys.
+    /// The Secret's key names.
     pub keys: BTreeSet<String>,
     /// The certificate under `tls.crt`, or why it cannot be read.
     pub certificate: Option<Result<Facts, String>>,
-    /// The authorities under `ca.crt`, the newest first.
+    /// The CAs under `ca.crt`, newest first.
     #[serde(default)]
     pub trusts: Vec<Authority>,
-    /// The authority under `next.crt`, which is about to replace the one under `tls.crt`.
+    /// The CA under `next.crt`, which is about to replace the CA under `tls.crt`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<Authority>,
 }
 
-/// A Secret with a password of one of etcd's users.
+/// A Secret that holds an etcd user's password.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Password {
-    /// Which version of it was read.
+    /// The version of the Secret that was read.
     pub secret: SecretVersion,
-    /// Whether there is a password in it.
+    /// Whether the Secret contains a password.
     pub is_set: bool,
-    /// Whether it is longer than [`Password::LONGEST`].
+    /// Whether the password is longer than [`Password::LONGEST`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_too_long: bool,
 }
 
 impl Password {
-    /// The most bytes that etcd accepts, because it hashes passwords with bcrypt.
+    /// The maximum password length in bytes. The limit comes from bcrypt, which etcd uses to hash passwords.
     pub const LONGEST: usize = 72;
 }
 
-/// A permission that was checked, and the answer.
+/// The result of checking one Kubernetes permission.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Permission {
     /// `get`, `patch`, ...
@@ -343,16 +342,16 @@ pub struct Permission {
     pub resource: String,
     /// The namespace; `None` for the whole cluster.
     pub namespace: Option<String>,
-    /// The answer.
+    /// Whether the permission is granted.
     pub allowed: bool,
 }
 
 /// Who holds the lock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeaseHolder {
-    /// The run that holds it.
+    /// The identity of the run that holds the lock.
     pub identity: String,
-    /// When it expires unless renewed.
+    /// When the lock expires unless it is renewed.
     pub until: Timestamp,
 }
 
@@ -363,36 +362,36 @@ impl LeaseHolder {
     }
 }
 
-/// What the API server would store if one apply were sent.
+/// The result of a server-side dry run for one object.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Proposal {
-    /// The server would accept it.
+    /// The server would accept the object.
     Accepted {
-        /// The object that would be stored. Secrets without values.
+        /// The object that would be stored, without Secret values.
         object: Object,
-        /// The `Warning` headers of admission.
+        /// The `Warning` headers from admission control.
         warnings: Vec<String>,
     },
     /// Another manager owns fields that the apply would change.
     Conflict {
-        /// All of them.
+        /// The conflicting fields.
         conflicts: Vec<Conflict>,
-        /// The answer if all of them were taken.
+        /// The dry-run result when all conflicting fields are taken.
         forced: Box<Proposal>,
     },
-    /// A pod or claim with that name already exists.
+    /// A pod or PVC with that name already exists.
     Exists,
-    /// The server would reject it.
+    /// The server would reject the object.
     Rejected {
         /// The server's reason.
         message: String,
-        /// The fields that it names, if any.
+        /// The fields named in the rejection, if any.
         fields: Vec<String>,
     },
-    /// The namespace does not exist yet, so the server cannot answer.
+    /// The namespace does not exist yet, so a dry run is not possible.
     NamespaceMissing,
-    /// Unknown, because the request failed.
+    /// The request failed, so the result is unknown.
     Failed(String),
 }
 
@@ -419,27 +418,26 @@ pub struct Conflict {
 /// Everything that a plan is based on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Observed {
-    /// What was read.
+    /// The state that was read before the dry runs.
     pub live: Live,
-    /// The server's answer about each object. About the missing pod of a member, it is the one that the
-    /// StatefulSet last got.
+    /// The dry-run result for each object. For a member's missing pod, this is the server's response to the
+    /// StatefulSet controller's last attempt to create it.
     pub proposals: BTreeMap<ObjectKey, Proposal>,
     /// What etcd reports.
     pub members: Members,
-    /// What the ports of running members say in TLS handshakes, by pod name.
+    /// The results of TLS handshakes with running members, by pod name.
     pub handshakes: Handshakes,
 }
 
 impl Observed {
-    /// The authorities whose client certificates a running member accepts; `None` if no member asks
-    /// for a certificate.
+    /// Returns the CAs whose client certificates a running member accepts, or `None` if no member requests a
+    /// client certificate.
     pub fn client_authorities(&self) -> Option<&[String]> {
         self.handshakes.values().find_map(|said| said.get(&Side::Client)?.accepts.as_deref())
     }
 }
 
-/// What the ports of running members say in TLS handshakes, by pod name. Those that did
-/// not answer are left out.
+/// The results of TLS handshakes with running members, by pod name and port. Unresponsive ports are omitted.
 pub type Handshakes = BTreeMap<String, BTreeMap<Side, Handshake>>;
 
 /// The old name of [`Permission`].

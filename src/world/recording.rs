@@ -1,15 +1,13 @@
-//! The live state as a file, `state/orders.json`, so that a plan can be made without
-//! a cluster.
+//! Saves the live state to a file such as `state/orders.json`, so that a plan can be made without a cluster.
 //!
-//! It holds what a plan depends on, and nothing that changes by itself: no versions of
-//! objects, no status except the little that matters, no database sizes or progress of
-//! members, no labels or taints of nodes, no holder of the lock, and no time except that
-//! of the last apply. So the same state is always the same bytes, and two recordings
-//! differ only if something happened. It holds no secrets, because nothing observed
-//! does, and no permissions, because those belong to a user and not to the cluster.
+//! A recording holds what a plan depends on. It omits values that change on their own: resource versions, most
+//! status fields, database sizes, Raft progress, node labels and taints, the lock holder, and the time of
+//! recording. The same state therefore always produces the same bytes, and a diff means that something happened.
+//! A recording contains no secrets, because the observed state has none. It also omits permissions, which depend
+//! on the user.
 //!
-//! It cannot be used to approve anything, so it has no hash of its own: people review
-//! it, and git merges it.
+//! A recording has no checksum. It cannot be used to approve anything, and it is meant to be reviewed and merged
+//! in Git.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,8 +35,8 @@ mod journal;
 use etcd::Etcd;
 use journal::Past;
 
-/// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
-/// tools do not read; a new major is another format.
+/// The format version, `MAJOR.MINOR`. A new minor version adds keys, which older releases reject. A new major
+/// version is an incompatible format.
 pub const FORMAT_VERSION: &str = "1.8";
 
 /// The live state of one stack.
@@ -47,67 +45,67 @@ pub const FORMAT_VERSION: &str = "1.8";
 pub struct Recording {
     /// The stack's name.
     pub stack: String,
-    /// Its namespace.
+    /// The stack's namespace.
     pub namespace: String,
-    /// The uid of namespace `kube-system`: which cluster it is.
+    /// The UID of the `kube-system` namespace, which identifies the Kubernetes cluster.
     pub cluster_uid: Option<String>,
     /// The API server's minor version.
     kubernetes: Option<String>,
-    /// Each object; null if it does not exist.
+    /// The body of each object, or null if the object does not exist.
     objects: BTreeMap<ObjectKey, Option<Value>>,
     secrets: BTreeMap<ObjectKey, SecretFacts>,
-    /// The Secrets with passwords of etcd's users; null if it does not exist.
+    /// The Secrets with etcd users' passwords. A missing Secret is null.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     passwords: BTreeMap<String, Option<Password>>,
     pods: Vec<Pod>,
-    /// The templates that pods are made from; null if they could not be listed.
+    /// The templates of the existing pods, or null if ControllerRevisions could not be listed.
     revisions: Option<Vec<Template>>,
     claims: Vec<Value>,
     storage_classes: Option<Vec<StorageClass>>,
     nodes: Option<Vec<Node>>,
     quotas: Option<Vec<Quota>>,
-    /// What runs recorded; null if there is no journal.
+    /// Null if there is no journal.
     journal: Option<Past>,
-    /// What etcd says; null if no pod runs.
+    /// Null if no pod is running.
     etcd: Option<Etcd>,
-    /// What members say in TLS handshakes.
+    /// The results of TLS handshakes with the members.
     #[serde(default)]
     handshakes: Handshakes,
-    /// What another tool still has around a cluster that can be adopted.
+    /// The previous tool's setup, if there is a cluster to adopt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     former: Option<Former>,
-    /// Kinds of the stack that Kubernetes does not know.
+    /// The kinds that the stack uses but whose CRDs are not installed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     unknown_kinds: BTreeSet<Kind>,
 }
 
-/// A pod template that pods are made from.
+/// The stored form of a [`Revision`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Template {
     name: String,
     number: i64,
     owner: Option<String>,
-    /// Null if it is the StatefulSet's own.
+    /// Null if equal to the StatefulSet's current template.
     template: Option<Value>,
 }
 
-/// Why a file is not a recording.
+/// Why a file cannot be read as a recording.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Unreadable {
-    /// Something else.
+    /// The file is something else, such as a saved plan.
     #[error("it is not a recording: {0}")]
     NotARecording(String),
-    /// A later format.
+    /// The file has a newer format than this release supports.
     #[error("it is a recording of format {0}, but this version only reads formats up to {FORMAT_VERSION}")]
     Newer(String),
-    /// It was cut off, or edited.
+    /// The file was truncated or incorrectly edited.
     #[error("it is damaged: {0}")]
     Damaged(String),
 }
 
 impl Unreadable {
-    /// What to do about it.
+    /// Returns advice on how to fix the error.
     pub fn help(&self) -> &'static str {
         match self {
             Unreadable::NotARecording(_) => "create one with `etcdctl-stack record FILE`",
@@ -117,15 +115,15 @@ impl Unreadable {
     }
 }
 
-/// The reason for whatever could not be read when the recording was made.
+/// The error message for lists that could not be read when the recording was made.
 const NOT_RECORDED: &str = "they are not in the recording";
 
 impl Recording {
-    /// Keeps what was read of a stack.
+    /// Builds a recording from a stack's observed state.
     ///
     /// # Errors
     ///
-    /// What could not be read, in words: a recording is complete, or there is none.
+    /// Returns one message for each required read that failed. A recording must be complete.
     pub fn of(stack: &str, namespace: &str, observed: &Observed) -> Result<Recording, Vec<String>> {
         let Observed { live, members, handshakes, proposals: _ } = observed;
         let unread = unread(live, members);
@@ -167,18 +165,18 @@ impl Recording {
         })
     }
 
-    /// The file.
+    /// Serializes the recording as JSON.
     pub fn text(&self) -> String {
         let mut value = json!(self);
         value["format_version"] = json!(FORMAT_VERSION);
         readable(&value)
     }
 
-    /// Reads a file.
+    /// Parses the contents of a recording file.
     ///
     /// # Errors
     ///
-    /// When it is anything but a whole recording of a format that is known.
+    /// Fails unless `text` is a complete recording in a supported format.
     pub fn read(text: &str) -> Result<Recording, Unreadable> {
         let not = |reason: &str| Unreadable::NotARecording(reason.to_owned());
         let mut value: Value = serde_json::from_str(text).map_err(|error| match text.trim_start() {
@@ -208,13 +206,12 @@ impl Recording {
         }
     }
 
-    /// When the last apply finished with nothing left to do: the recording is at least
-    /// that recent.
+    /// Returns when the last run finished its plan, if it did. The recording is at least that recent.
     pub fn applied_at(&self) -> Option<Timestamp> {
         self.journal.as_ref()?.finished_at()
     }
 
-    /// What was read, without answers of the API server.
+    /// Rebuilds the observed state. A recording has no dry-run results.
     pub fn observed(&self) -> Observed {
         Observed {
             live: self.live(),
@@ -251,7 +248,7 @@ impl Recording {
             claims: Lookup::Found(self.claims.iter().filter_map(read_claim).collect()),
             storage_classes: listed(self.storage_classes.clone()),
             nodes: listed(self.nodes.clone()),
-            // Not recorded, and not worth a warning every time.
+            // Volumes are never recorded. `Failed` would cause a warning every time.
             volumes: Lookup::Absent,
             quotas: listed(self.quotas.clone()),
             rights: Vec::new(),
@@ -284,7 +281,7 @@ impl Recording {
     }
 }
 
-/// What a plan needs and could not be read.
+/// Returns a message for each failed read that a plan depends on.
 fn unread(live: &Live, members: &Members) -> Vec<String> {
     let objects = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
     let passwords =
@@ -314,7 +311,7 @@ fn sorted<T: Clone>(all: Option<&Vec<T>>, name: impl Fn(&T) -> String) -> Option
     Some(all)
 }
 
-/// A claim without its version, which every update of its status changes.
+/// Serializes a PVC without its resource version, which changes with every status update.
 fn claim(claim: &Claim) -> Value {
     let mut value = json!(claim);
     value.as_object_mut().map(|fields| fields.remove("version"));

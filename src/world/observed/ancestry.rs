@@ -1,4 +1,4 @@
-//! What is recorded beside a stack's backups about where their data came from.
+//! Metadata stored alongside a stack's backups that says where their data came from.
 
 use std::collections::BTreeMap;
 
@@ -7,14 +7,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::value::member::Id;
 
-/// A revision, and about when it was the newest.
+/// A revision, and the approximate time at which it was current.
 pub type Moment = (i64, Timestamp);
 
-/// How the copies of a stack's data descend from each other, as far as that was recorded.
+/// How a stack's backups descend from each other, as far as that was recorded.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ancestry {
     pub(crate) timelines: Vec<KnownTimeline>,
-    /// The last one.
+    /// The user's most recent choice of data.
     pub(crate) choice: Option<Choice>,
 }
 
@@ -25,38 +25,38 @@ pub struct KnownTimeline {
     pub cluster_id: Id,
     pub start: Moment,
     pub end: Moment,
-    /// The oldest revision that it still has.
+    /// The oldest revision that the timeline still holds.
     pub first: i64,
     /// `None` in a log of format 1.
     pub origin: Option<Origin>,
-    /// Other timelines, each with a revision for which both have the same changes.
+    /// Other timelines, each with a revision at which it has the same changes as this timeline.
     pub same: Vec<(String, i64)>,
-    /// The names of the snapshots that its streamers have saved.
+    /// The names of the snapshots saved by this timeline's streamers.
     pub saved: Vec<String>,
-    /// What `--restore` takes for its end; `None` without a snapshot to begin from.
+    /// The `--restore` argument for the end of the timeline. `None` if there is no base snapshot to replay from.
     pub typed: Option<String>,
 }
 
 /// Why a timeline began.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Origin {
-    /// Its cluster had none.
+    /// The cluster had no timeline yet.
     First,
-    /// The streamer missed the revisions after the end of this timeline.
+    /// The streamer missed revisions after the end of the named timeline.
     Gap(String),
-    /// Its cluster had other data than the timelines with its ID, or could have been that of several.
+    /// The cluster's data matched none of the timelines with its cluster ID, or could have matched several.
     Branch,
 }
 
-/// That a person has chosen the data to continue with. It is stored in this form.
+/// The stored record of a user's choice of which data to continue with.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choice {
     pub at: Timestamp,
-    /// The cluster that has the data, and its revision by then.
+    /// The cluster that holds the chosen data. `revision` is its revision at the time of the choice.
     pub cluster_id: Id,
     pub revision: i64,
-    /// The snapshot or the point that was restored.
+    /// The snapshot or point in time that was restored.
     pub source: Option<String>,
-    /// The snapshots and timelines that were given up, each up to a revision.
+    /// The snapshots and timelines that were abandoned, each up to the given revision.
     pub left: BTreeMap<String, i64>,
 }

@@ -1,58 +1,57 @@
-//! The members' claims, and their StorageClasses.
+//! The members' PVCs and their StorageClasses.
 
 use serde::{Deserialize, Serialize};
 
 use super::Pod;
 use crate::value::{claim_metadata::ClaimMetadata, member::Id, quantity::Quantity};
 
-/// A member's claim, or its pod if that holds the data.
+/// A member's PVC. Also represents a pod that stores its data without a PVC; see [`Claim::of_pod`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Claim {
-    /// Its name, such as `data-<stack>-<ordinal>`.
+    /// The PVC's name, such as `data-<stack>-<ordinal>`.
     pub name: String,
-    /// The server's identity for it.
+    /// The PVC's UID.
     pub uid: String,
-    /// The version that a write can be made conditional on.
+    /// The `resourceVersion`, for conditional writes.
     pub version: String,
     /// `Pending`, `Bound` or `Lost`.
     pub phase: String,
-    /// The cluster whose data it contains, as recorded on it.
+    /// The ID of the cluster whose data the PVC holds, from an annotation.
     pub cluster_id: Option<Id>,
-    /// The folder with that data, as recorded on it after a restore.
+    /// That cluster's data directory, from an annotation that is set after a restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
-    /// `cluster.data_folder`, as recorded on it with the cluster.
+    /// The value of `cluster.data_folder`, from an annotation that is set along with the cluster ID.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_folder: Option<String>,
-    /// What runs have recorded on it about the folders on the volumes, as JSON.
+    /// The JSON annotation in which runs describe the data directories on the volumes (a `VolumeRecord`).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
-    /// Whether it is being deleted.
+    /// Whether the PVC is being deleted.
     pub terminating: bool,
-    /// Its owners, with which it is deleted: `StatefulSet/orders`.
+    /// The PVC's owners, such as `StatefulSet/orders`. Kubernetes deletes the PVC along with them.
     pub owners: Vec<String>,
-    /// Its StorageClass.
+    /// The name of the StorageClass.
     pub class: Option<String>,
     /// The requested size.
     pub requested: Option<Quantity>,
-    /// The actual size of its volume.
+    /// The actual size of the volume.
     pub capacity: Option<Quantity>,
-    /// What its expansion is waiting for, as reported by the server: `Resizing`
-    /// or `FileSystemResizePending`.
+    /// The PVC's condition during a volume expansion: `Resizing` or `FileSystemResizePending`.
     pub growing: Option<String>,
-    /// Whether it is known to lack the annotations that keep Argo CD from pruning it.
+    /// Whether the PVC is known to lack the annotations that keep Argo CD from pruning it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub prunable: bool,
-    /// Whether it is known that only one pod at a time can use it.
+    /// Whether the PVC is known to be `ReadWriteOncePod`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_exclusive: bool,
-    /// The finalizers that other programs are known to have set on it.
+    /// The finalizers that other controllers are known to have set.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub finalizers: Vec<String>,
-    /// The labels and annotations that it has from a stack file.
+    /// The labels and annotations that came from a stack file.
     #[serde(default, skip_serializing_if = "ClaimMetadata::is_empty")]
     pub metadata: ClaimMetadata,
-    /// The name of its volume. It is never stored.
+    /// The name of the bound PersistentVolume. Not serialized.
     #[serde(skip)]
     pub volume: Option<String>,
 }
@@ -63,7 +62,8 @@ impl Claim {
         claims.iter().any(|claim| claim.uid == uid && claim.phase != "Lost")
     }
 
-    /// A pod that holds its member's data itself: it is gone with the pod, as with a claim.
+    /// Builds a stand-in PVC for a pod that stores its data without one. Deleting such a pod loses the data, just
+    /// as deleting a PVC would.
     pub fn of_pod(pod: &Pod) -> Self {
         Claim {
             name: pod.name.clone(),
@@ -88,8 +88,8 @@ impl Claim {
         }
     }
 
-    /// Whether its volume has grown except for the file system. With some drivers, that only
-    /// grows when the pod starts.
+    /// Whether the volume has been expanded but its file system has not. Some drivers only resize the file system
+    /// when the pod starts.
     pub fn waits_for_restart(&self) -> bool {
         self.growing.as_deref() == Some("FileSystemResizePending")
     }
@@ -98,11 +98,11 @@ impl Claim {
 /// A StorageClass.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StorageClass {
-    /// Its name.
+    /// The name of the StorageClass.
     pub name: String,
-    /// Whether claims without a class use it.
+    /// Whether PVCs that name no class use this one.
     pub is_default: bool,
-    /// Whether its volumes can grow.
+    /// Whether the class allows volume expansion.
     pub expandable: bool,
     /// `Immediate` or `WaitForFirstConsumer`.
     pub binding_mode: String,

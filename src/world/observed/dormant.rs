@@ -1,8 +1,8 @@
-//! Clusters whose data is in other folders of the members' volumes.
+//! Tracks dormant clusters, whose data is in inactive data directories on the members' volumes.
 //!
-//! A cluster that continues with other data gets a new folder, and the data that it had stays
-//! where it is. The bootstrap ConfigMap names the folder that members use. So it decides which
-//! of the recorded clusters is the current one, and changing it is a single write.
+//! A restore writes to a new data directory and leaves the old data in place. The bootstrap ConfigMap names the
+//! directory that the members use, and so determines which recorded cluster is current. Switching clusters
+//! therefore takes a single write.
 
 use std::mem;
 
@@ -13,13 +13,14 @@ use super::{
 use crate::value::{access::SecretVersion, member::Id, object::Object, source::Phase};
 
 impl Journal {
-    /// Makes the cluster in this folder the current one, if that is recorded.
+    /// Makes the dormant cluster in `folder` current, and the current cluster dormant. Does nothing if no dormant
+    /// cluster is recorded for that data directory.
     pub fn use_folder(&mut self, folder: &str) {
         let Some(next) = self.set_aside.remove(folder) else { return };
         let auth = if next.is_new { self.users_in_other_data() } else { next.auth };
         let old = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
         let old = old.map(str::to_owned).or_else(|| self.version.clone());
-        // `from_version` describes the old folder's data, not the new one's.
+        // `from_version` only applies to the data in the old directory.
         self.from_version = None;
         let left = DormantCluster {
             is_new: false,
@@ -31,14 +32,15 @@ impl Journal {
             auth: mem::replace(&mut self.auth, auth),
         };
         let Some(before) = self.folder.replace(folder.to_owned()) else { return };
-        // A restored cluster that never started is nothing to return to.
+        // `--restore previous` should not return to a restored cluster that never started.
         if left.cluster_id.is_some() || !next.is_new {
             self.before = Some(before.clone());
         }
         self.set_aside.insert(before, left);
     }
 
-    /// Makes `--restore previous` lead to the data that clients were last served, if the members have left it.
+    /// Points `--restore previous` at the data directory that last served clients, if that directory is now
+    /// dormant.
     pub(crate) fn return_to_served(&mut self, served: &Served) {
         let active = self.folder.as_deref().unwrap_or_default();
         if let Some(folder) = served.other_than(active).find(|folder| self.set_aside.contains_key(*folder)) {
@@ -46,24 +48,26 @@ impl Journal {
         }
     }
 
-    /// What is known about the users that runs have made, once a snapshot takes the place of the data.
+    /// Returns what is still known about the managed users and roles after a snapshot replaces the data.
     pub(crate) fn users_in_other_data(&self) -> Made {
         with_any_password(self.auth.clone())
     }
 
-    /// The journal of the same stack, before any cluster was bootstrapped in it.
+    /// Drops everything recorded about clusters, as if the stack had never been bootstrapped.
     pub(crate) fn without_cluster(self) -> Journal {
         let Journal { run, history, version, place, inventory, guard, .. } = self;
         Journal { run, history, version, place, inventory, guard, ..Journal::default() }
     }
 
-    /// Whether this StatefulSet shows that members may have served from the data directory in use. A move only creates
-    /// its StatefulSet to start the copy, so there it counts even if someone has scaled it to zero since.
+    /// Whether the StatefulSet shows that members may have served clients from the active data directory.
+    ///
+    /// A move only creates its StatefulSet to start the restored cluster. During a move, the StatefulSet
+    /// therefore counts even if someone has since scaled it to zero.
     pub(crate) fn may_have_started(&self, stateful_set: &Object) -> bool {
         stateful_set.replicas() != Some(0) || self.moving.is_some() && self.is_restored()
     }
 
-    /// Whether the PVC with the copy of a move is no longer among `claims`, although the source has been stopped.
+    /// Whether a move has stopped its source and then lost the volume that holds the copied data.
     pub(crate) fn has_lost_copy(&self, claims: &[Claim]) -> bool {
         let is_stopped = self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped);
         let mut bootstraps = self.set_aside.values().flat_map(|copy| &copy.founding).chain(&self.founding);
@@ -73,7 +77,8 @@ impl Journal {
             })
     }
 
-    /// Forgets the copy of a move, so that no member ever starts on it. The fence stays known, to be lifted or reused.
+    /// Forgets the data that a move has copied, so that no member ever starts on it. The fence (the CORRUPT alarm
+    /// that blocks writes to the source) stays recorded, so that it can be lifted or reused.
     pub(crate) fn give_up_copy(&mut self) {
         let Some(moving) = self.moving.as_mut().filter(|moving| moving.phase > Phase::Open) else { return };
         (moving.phase, moving.copied) = (Phase::Fenced, None);
@@ -81,29 +86,29 @@ impl Journal {
         self.set_aside.clear();
     }
 
-    /// Whether the volumes have data that members may start on, so that its place must not change.
+    /// Whether the volumes hold data that members may start on. If so, the data's location must not change.
     pub(crate) fn has_data(&self) -> bool {
         let has_copy = self.moving.as_ref().is_some_and(|moving| moving.copied.is_some());
         self.cluster_id.is_some() || self.is_restored() || self.previous().is_some() || has_copy
     }
 
-    /// The version of the data in this folder, if an unfinished restore replaces that data.
+    /// Returns the etcd version of the data in `folder`, if an unfinished restore is replacing that data.
     pub fn version_being_replaced(&self, folder: &str) -> Option<&str> {
         let restored = self.unfinished_restore()?;
         if restored.instead_of.as_deref() == Some(folder) { restored.old_version.as_deref() } else { None }
     }
 
-    /// How many clusters the members have had, with the current one.
+    /// Counts the clusters that the members have used, including the current one.
     pub fn clusters(&self) -> usize {
         1 + self.set_aside.values().filter(|one| !one.is_new).count()
     }
 
-    /// Whether the current cluster began with a snapshot.
+    /// Whether the current cluster was restored from a snapshot.
     pub fn is_restored(&self) -> bool {
         self.founding.as_ref().is_some_and(|founding| founding.snapshot.is_some())
     }
 
-    /// The cluster that the members had before the current one, and its folder.
+    /// Returns the data directory and the cluster that `--restore previous` returns to.
     pub fn previous(&self) -> Option<(&str, &DormantCluster)> {
         let folder = self.before.as_deref()?;
         let previous = self.set_aside.get(folder)?;
@@ -130,7 +135,8 @@ impl Journal {
     }
 }
 
-/// The same users. In a snapshot, each one that ever had a password may have any, or none.
+/// Marks the password of every user that ever had one as unknown. A snapshot may hold any password for such a
+/// user, or none.
 fn with_any_password(mut auth: Made) -> Made {
     let users = auth.users.iter_mut();
     let in_doubt = users.filter(|(name, secret)| secret.is_some() || auth.had_password.contains(*name));
@@ -166,7 +172,7 @@ mod tests {
             Some(("data", Some(Id(1))))
         );
 
-        // And back: what was written meanwhile can be reached in the same way.
+        // After switching back, the second cluster becomes the previous one, so its writes stay reachable.
         journal.cluster_id = Some(Id(2));
         journal.use_folder("data");
         assert_eq!((journal.cluster_id, &journal.members), (Some(Id(1)), &first.members));

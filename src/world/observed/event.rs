@@ -1,4 +1,4 @@
-//! What Kubernetes reports about an object.
+//! Kubernetes Events about a member.
 
 use std::fmt;
 
@@ -7,22 +7,22 @@ use jiff::Timestamp;
 use super::Pod;
 use crate::value::{object::ObjectKey, shell::inert};
 
-/// An event about a pod, its StatefulSet or its claim.
+/// An Event about a pod, its StatefulSet or its PVC.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// The claim that it is about; `None` if it is about the pod.
+    /// The name of the PVC, if the Event is about a PVC.
     pub claim: Option<String>,
-    /// One word, such as `FailedScheduling`.
+    /// The Event's reason, such as `FailedScheduling`.
     pub reason: String,
-    /// The rest.
+    /// The Event's message.
     pub message: String,
-    /// When it was last reported; `None` if that is not known.
+    /// When the Event was last reported, if known.
     pub at: Option<Timestamp>,
 }
 
 impl Event {
-    /// Whether a later change has answered the Event: the pod has become Ready since, or the Secret or ConfigMap that
-    /// the kubelet missed exists now.
+    /// Whether the Event is obsolete: the pod has since become Ready, or the Secret or ConfigMap that the kubelet
+    /// could not find now exists.
     pub(crate) fn is_answered(&self, pod: &Pod, existing: &[&ObjectKey]) -> bool {
         let is_ready_since = pod.ready
             && self.claim.is_none()
@@ -37,16 +37,16 @@ impl Event {
         is_ready_since || existing.iter().any(was_missed)
     }
 
-    /// How long ago it was last reported, as in `3 min ago`.
+    /// Formats the time since the Event was last reported, such as `3 min ago`.
     pub(crate) fn age(&self, now: Timestamp) -> Option<String> {
         let seconds = now.duration_since(self.at?).as_secs().max(0);
         Some(if seconds < 120 { format!("{seconds} s ago") } else { format!("{} min ago", seconds / 60) })
     }
 
-    /// Whether it says more than the pod's own state.
+    /// Whether the Event has information that the pod's status lacks.
     pub(crate) fn adds_to(&self, pod: &Pod) -> bool {
         let is = |reason: &str| self.claim.is_none() && self.reason == reason;
-        // The pod's own condition says so while it holds.
+        // The pod's conditions already report a scheduling failure for as long as it lasts.
         if is("FailedScheduling") {
             return false;
         }
@@ -69,11 +69,11 @@ impl fmt::Display for Event {
     }
 }
 
-/// The kubelet or the scheduler has ended a pod.
+/// The eviction of a pod by the kubelet or the scheduler.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Eviction {
-    /// When.
+    /// When the pod was evicted.
     pub at: Timestamp,
-    /// Why, in their words.
+    /// The message from the kubelet or scheduler.
     pub message: String,
 }

@@ -1,4 +1,4 @@
-//! What the system itself says about a member that does not serve, before anything is concluded from it.
+//! Raw Events, pod status and log lines for a member that is not serving clients. Diagnosis happens elsewhere.
 
 use std::collections::BTreeSet;
 
@@ -15,25 +15,28 @@ const MOST: [usize; 3] = [2, 3, 2];
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Evidence {
-    /// The current warnings about its pod, its claim or its StatefulSet, the newest first.
+    /// The current warning Events for the member's pod, PVC or StatefulSet, newest first.
     pub events: Vec<Event>,
-    /// What keeps its pod from being Ready besides etcd, and how etcd last ended if it runs again.
+    /// Reasons other than etcd why the pod is not Ready, and how etcd last exited if it has restarted.
     pub pod: Vec<String>,
-    /// What its log says, the most telling line first; `None` if that was not read.
+    /// Lines from the member's log, most relevant first. `None` if the log was not read.
     pub log: Option<Vec<Line>>,
-    /// When its log ends, if that is well before its pod stopped being Ready.
+    /// The time of the last log line, if the log went quiet before the pod stopped being Ready.
     pub log_ends: Option<Timestamp>,
-    /// Whether its last attempt to announce itself has failed. It opens its client port only after that.
+    /// Whether the member recently failed to publish itself to the cluster through Raft. etcd only opens its
+    /// client port once that succeeds.
     pub is_unpublished: bool,
-    /// The entry at which its database ends, and a later one that its write-ahead log continues from.
+    /// If there is a gap between the database and the write-ahead log: the database's last Raft index, and the
+    /// index that the log continues from.
     pub database_behind: Option<(u64, u64)>,
-    /// What other members have logged about it, each with the name of that member.
+    /// What peers have logged about the member, as (peer name, log line).
     pub reports: Vec<(String, Line)>,
-    /// Whether its metrics say that it has a leader. They are only read if no member answers; `None` if they were not.
+    /// Whether the member's metrics show a leader. `None` if they were not read; they are only read if no member
+    /// responds.
     pub has_leader: Option<bool>,
     /// When the logs were read, by the API server's clock; `None` if that is not known.
     pub read_at: Option<Timestamp>,
-    /// What could not be read, each with the command that reads it.
+    /// The evidence that could not be read, each with a command that the user can run to read it.
     pub unread: Vec<String>,
 }
 
@@ -41,17 +44,17 @@ pub struct Evidence {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Clue {
-    /// Who says it: `event`, `pod`, `log`, another member's log as in `log of orders-0`, or `not read`.
+    /// Where the clue comes from: `event`, `pod`, `log`, a peer's log such as `log of orders-0`, or `not read`.
     pub source: String,
-    /// What they say.
+    /// The text to display.
     pub text: String,
-    /// What is the same if several members have it.
+    /// The key used to recognize the same clue on several members.
     #[serde(skip)]
     kind: String,
 }
 
 impl Evidence {
-    /// As much as is shown. Events that only repeat the state of this pod are left out.
+    /// Returns the clues to display, omitting Events that only repeat the pod's status.
     pub(crate) fn clues(&self, pod: Option<&Pod>) -> Vec<Clue> {
         let clue = |source: &str, text: String, kind: String| Clue { source: source.to_owned(), text, kind };
         let words =
@@ -85,7 +88,8 @@ impl Evidence {
 }
 
 impl Clue {
-    /// A line for each of these clues, except those of a kind that was `shown` already, as for another member.
+    /// Formats one line per clue and adds the clue to `shown`. Skips clues that were already shown, for example
+    /// for another member.
     pub(crate) fn lines(clues: &[Clue], shown: &mut BTreeSet<String>) -> Vec<String> {
         let new = clues.iter().filter(|clue| shown.insert(clue.kind.clone()));
         let lines: Vec<String> = new.map(|clue| format!("{}: {}", clue.source, clue.text)).collect();

@@ -1,7 +1,7 @@
-//! What another tool still has around a cluster that this stack can adopt.
+//! How the previous tool set up a cluster that this stack can adopt.
 //!
-//! `helm uninstall` deletes whatever the stored manifest of a release lists, no matter who
-//! manages it today. Helm finds its releases by a label of the Secrets or ConfigMaps that hold them.
+//! `helm uninstall` deletes everything in a release's stored manifest, regardless of who manages those objects
+//! now. Helm finds its releases by a label on the Secrets or ConfigMaps that store them.
 
 use std::{
     borrow::Cow,
@@ -13,30 +13,32 @@ use serde::{Deserialize, Serialize};
 use super::Live;
 use crate::value::{object::Object, options::Starts};
 
-/// What another tool still has around a cluster.
+/// What remains of the previous tool's setup for a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Former {
-    /// The Helm release that lists it, as long as Helm finds it.
+    /// The Helm release that includes the cluster, if Helm can still find the release.
     pub release: Option<HelmRelease>,
-    /// Budgets that select its pods. With two for one pod, Kubernetes refuses every eviction.
+    /// The PodDisruptionBudgets that select the cluster's pods. Kubernetes refuses to evict a pod that has two.
     pub budgets: BTreeSet<String>,
-    /// The options that its members run with. Empty if they were not asked, as in older recordings.
+    /// The etcd options that the members run with. Empty if they were not read, as in older recordings.
     #[serde(default, skip_serializing_if = "Starts::is_empty")]
     pub starts: Starts,
-    /// What Argo CD or Flux says, if it has marked the StatefulSet.
+    /// Whether Argo CD or Flux still applies the StatefulSet. `None` if it has no label or annotation from
+    /// either.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub git_ops: Option<GitOps>,
-    /// The peer URL that etcd really lists for each member that a plan takes to be at its pod's address.
+    /// The peer URLs that etcd actually lists, by member name, where the planner has substituted the pod's
+    /// address.
     #[serde(skip)]
     pub listed_elsewhere: BTreeMap<String, String>,
-    /// The charts that may have installed etcd as a subchart, such as `apisix-2.14.0`. It is never stored.
+    /// The charts that may have installed etcd as a subchart, such as `apisix-2.14.0`. Not serialized.
     #[serde(skip)]
     pub charts: BTreeSet<String>,
     /// The NetworkPolicies that select the members, and that Argo CD or Flux applies along with the StatefulSet. `None`
-    /// if they were not read. It is never stored.
+    /// if they were not read. Not serialized.
     #[serde(skip)]
     pub policies: Option<BTreeSet<String>>,
-    /// The PVCs in the namespace whose volumes are known to ignore `fsGroup`. It is never stored.
+    /// The PVCs in the namespace whose volumes are known to ignore `fsGroup`. Not serialized.
     #[serde(skip)]
     pub pvcs_without_fs_group: BTreeSet<String>,
 }
@@ -45,16 +47,17 @@ pub struct Former {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum GitOps {
-    /// It does. This is its object, as `NAMESPACE/NAME`.
+    /// The StatefulSet is still applied by this Argo CD or Flux object, given as `NAMESPACE/NAME`.
     Applies(String),
-    /// It does not.
+    /// The StatefulSet is no longer applied.
     HasLetGo,
-    /// It cannot be asked, for this reason.
+    /// The check failed with this error message.
     Unknown(String),
 }
 
 impl Live {
-    /// A StatefulSet with the options of each member that has told them, by the name of its pod.
+    /// For each member whose running etcd options were read, returns its pod name and a copy of `set` with those
+    /// options.
     pub fn as_each_started(&self, set: &Object) -> Vec<(&str, Object)> {
         let starts = self.former.found().into_iter().flat_map(|former| &former.starts);
         starts
@@ -62,8 +65,8 @@ impl Live {
             .collect()
     }
 
-    /// The stack's StatefulSet with the options that its members run with. Only those of another
-    /// tool are asked; any other is as it was read.
+    /// Returns `set` with the etcd options that its members actually run with. Those are only read for another
+    /// tool's members, so any other StatefulSet is returned unchanged.
     pub fn as_started<'a>(&self, set: &'a Object) -> Cow<'a, Object> {
         self.as_each_started(set).into_iter().next().map_or(Cow::Borrowed(set), |(_, set)| Cow::Owned(set))
     }
@@ -72,32 +75,32 @@ impl Live {
 /// A Helm release.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HelmRelease {
-    /// Its name.
+    /// The release's name.
     pub name: String,
-    /// The namespace that it is stored in.
+    /// The namespace that the release is stored in.
     pub namespace: String,
-    /// What else it runs: `Deployment/web`.
+    /// The release's other workloads, such as `Deployment/web`.
     pub runs: BTreeSet<String>,
-    /// Set if etcd is only a part of it, or was.
+    /// Set if etcd is, or was, only one part of the release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub part: Option<PartOfRelease>,
 }
 
-/// What of a larger Helm release belongs to etcd. Objects are named as `Kind/name`.
+/// The part of a larger Helm release that belongs to etcd. Objects are named as `Kind/name`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PartOfRelease {
-    /// In any revision. Empty once none of them lists the StatefulSet.
+    /// etcd's objects across all revisions of the release. Empty once no revision lists the StatefulSet.
     pub objects: BTreeSet<String>,
-    /// What etcd's pods need, but stays in the release.
+    /// The objects that etcd's pods need but that stay in the release.
     pub shared: BTreeSet<String>,
     /// Whether the last revision lists the StatefulSet.
     pub is_current: bool,
-    /// The value that switches the subchart off, such as `etcd.enabled`.
+    /// The Helm value that disables the subchart, such as `etcd.enabled`.
     pub switch: Option<String>,
-    /// The hooks of etcd's own chart, which are taken out too. Empty if they were not read.
+    /// The hooks of the etcd chart, which are also removed from the release. Empty if they were not read.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub hooks: BTreeSet<String>,
-    /// Hooks that stay, and that an uninstall or a rollback runs. Empty if they were not read.
+    /// The remaining hooks that run on an uninstall or a rollback. Empty if they were not read.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub other_hooks: BTreeSet<String>,
 }

@@ -1,5 +1,5 @@
-//! What is recorded about a stack's guard: its counters and breakers in the journal, and a pause on
-//! the lock.
+//! The state of a stack's guard. Counters and circuit breakers are stored in the journal, and a pause is stored
+//! on the lock.
 
 use std::collections::BTreeMap;
 
@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::value::repair::Repair;
 
-/// What the identity of a guard begins with.
+/// The user name in a guard's identity, before the `@`.
 pub(crate) const GUARD_USER: &str = "etcdctl-stack-guard";
 
-/// The longest time that any limit looks back.
+/// The longest window of any rate limit on repairs.
 pub(crate) const DAY: SignedDuration = SignedDuration::from_hours(24);
 
 /// After this many failures in a row, a repair stops or slows down.
@@ -22,48 +22,48 @@ pub fn is_guard(identity: &str) -> bool {
     identity.split_once('@').is_some_and(|(user, _)| user == GUARD_USER)
 }
 
-/// The repairs of one run, each with its proof.
+/// The repairs of one run, each with the evidence that justified it.
 pub type Proofs = BTreeMap<Repair, String>;
 
-/// What limits a guard, and the size that it keeps.
+/// The state behind the guard's rate limits, and the cluster size that it maintains.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct GuardRecord {
     /// The size that was chosen among `guard.sizes`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub size: Option<u8>,
-    /// What was begun within a day before the last repair.
+    /// The repairs that were started in the 24 hours up to the latest repair.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub counted: Vec<Counted>,
     /// The repairs whose last run failed.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub failures: BTreeMap<Repair, Failures>,
-    /// The repairs that are stopped until a person resumes them.
+    /// The repairs that are suspended until a user resumes them.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub breakers: BTreeMap<Repair, Breaker>,
 }
 
-/// One thing that counts against a limit.
+/// A repair that counts against a rate limit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Counted {
-    /// What was done.
+    /// The kind of repair.
     pub repair: Repair,
-    /// When it began.
+    /// When the repair started.
     pub at: Timestamp,
-    /// The member or the Secret; empty for the whole cluster.
+    /// The member or Secret that was repaired. Empty for the whole cluster.
     pub subject: String,
-    /// What the subject was then: a second attempt at the same one is not counted again.
+    /// The subject's identity at the time. A retry on the same identity is not counted again.
     pub identity: String,
 }
 
-/// Failed runs of one repair, without a success since.
+/// The consecutive failed runs of one kind of repair.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Failures {
-    /// How many.
+    /// The number of failures since the last success.
     pub count: u32,
-    /// When the last one ended.
+    /// When the last run failed.
     pub at: Timestamp,
 }
 
@@ -71,61 +71,63 @@ pub struct Failures {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Breaker {
-    /// When it opened.
+    /// When the breaker opened.
     pub at: Timestamp,
-    /// Why.
+    /// Why the breaker opened.
     pub reason: String,
 }
 
-/// A time in which the guard leaves the stack to people.
+/// A period in which the guard makes no repairs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pause {
-    /// When it ends by itself.
+    /// When the pause expires.
     pub until: Timestamp,
-    /// Who asked for it.
+    /// Who requested the pause.
     pub by: String,
 }
 
-/// Whether a guard may list what it needs outside its namespace before it replaces a member.
+/// Whether the guard has permission to list the cluster-scoped resources that it checks before replacing a
+/// member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ClusterView {
-    /// Nobody has asked, or no repair depends on it.
+    /// The permissions were not checked, or no repair needs them.
     #[default]
     NotAsked,
-    /// It may.
+    /// The guard has the permissions.
     Granted,
-    /// It may not list these resources.
+    /// The guard lacks permission to list these resources.
     Lacks(Vec<String>),
-    /// The API server did not say, for this reason.
+    /// The check failed with this error message.
     Unknown(String),
 }
 
-/// The page on which a guard lists its obstacles, as JSON.
+/// The HTTP path at which the guard serves its obstacles as JSON.
 pub(crate) const OBSTACLES: &str = "/obstacles";
 
-/// Something that keeps a guard from its work. Only the guard knows: it has other permissions than a person.
+/// A problem that blocks the guard. The guard has to report it, because its permissions differ from the user's.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Obstacle {
-    /// What it is, and what helps if that is known.
+    /// A description of the problem, with the fix if one is known.
     pub text: String,
-    /// Whether the guard lacks access to something. That does not pass by itself, and nothing else shows it.
+    /// Whether the guard lacks access to something. Such a problem does not resolve itself and is not visible
+    /// elsewhere.
     pub is_of_access: bool,
-    /// The members from which the guard gets no answer, if that is the obstacle. Earlier releases do not say.
+    /// The members that the guard cannot reach, if that is the problem. Earlier releases omit this field.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreached: Vec<Unreached>,
 }
 
-/// A member whose pod runs, and from which a guard gets no answer.
+/// A member that does not respond to the guard, although its pod is running.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Unreached {
     /// The member's name.
     pub member: String,
-    /// Where the guard has tried to connect.
+    /// The address that the guard dialed.
     pub address: std::net::SocketAddr,
-    /// What came of that.
+    /// The resulting error message.
     pub error: String,
 }
 
@@ -135,12 +137,12 @@ impl GuardRecord {
         *self == GuardRecord::default()
     }
 
-    /// What was begun within this time.
+    /// Returns the repairs that started within the given duration before `now`.
     pub(crate) fn within(&self, time: SignedDuration, now: Timestamp) -> impl Iterator<Item = &Counted> {
         self.counted.iter().filter(move |one| now.duration_since(one.at) < time)
     }
 
-    /// Notes a failed run, and opens the breaker if it is not the first in a row.
+    /// Records a failed run. Repeated failures open the repair's circuit breaker, if it has one.
     pub(crate) fn fail(&mut self, repair: Repair, reason: &str, now: Timestamp) {
         let count = self.failures.get(&repair).map_or(0, |earlier| earlier.count).saturating_add(1);
         self.failures.insert(repair, Failures { count, at: now });
@@ -150,8 +152,8 @@ impl GuardRecord {
         }
     }
 
-    /// Closes every breaker, and returns their repairs. These begin to count again, together with those
-    /// that share their limits.
+    /// Closes all circuit breakers and returns their repairs. Also resets the rate limits of those repairs,
+    /// including the counts of other repairs that share a limit with them.
     pub fn close_breakers(&mut self) -> Vec<Repair> {
         let closed: Vec<Repair> = std::mem::take(&mut self.breakers).into_keys().collect();
         let shares = |one: Repair, other: Repair| {

@@ -1,16 +1,15 @@
-//! What runs record, so that the next one knows what this one was doing.
+//! The journal, in which each run records its progress for later runs.
 //!
-//! Plans are based on the live objects, the member list and the claims. The
-//! journal is only used for what these cannot say:
+//! Plans are based on the live objects, the member list and the PVCs. The journal is only used for what those
+//! cannot show:
 //!
-//! - whether the cluster was bootstrapped: once its ID is recorded, it never is again;
+//! - whether the cluster was bootstrapped (once its ID is recorded, it is never bootstrapped again);
 //! - who the members are while there is no quorum to list them;
-//! - which claim has a member's data, and so which member has lost it;
-//! - which objects, and which of etcd's users and roles, runs have created, and can
-//!   therefore delete;
-//! - which etcd version an unfinished upgrade began with;
+//! - which PVC holds each member's data, and therefore which members have lost their data;
+//! - which objects, etcd users and roles were created by runs, and may therefore be deleted;
+//! - which etcd version an unfinished upgrade started from;
 //! - what an unfinished run was asked to do, and the snapshot that it saved;
-//! - how often the guard has repaired, and which size was chosen.
+//! - how many repairs the guard has made, and which of `guard.sizes` was chosen.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,23 +32,23 @@ use crate::value::{
     source::Moving,
 };
 
-/// The version of the format, `MAJOR.MINOR`. It rises with every new field, value or meaning: a run
-/// rewrites the whole journal, so a tool must not touch one that it understands only in part.
+/// The format version, `MAJOR.MINOR`. Increment it whenever you add a field or a value, or change what one means.
+/// A run rewrites the whole journal, so a release must not modify a journal that it only partly understands.
 pub const FORMAT_VERSION: &str = "1.5";
 
-/// The format before moves, and before snapshots on claims.
+/// The last format without moves and snapshots on PVCs.
 pub(crate) const FIFTH_FORMAT: &str = "1.4";
 
-/// The format before [`Intended::put_back`], and before the points of a change log.
+/// The last format without [`Intended::put_back`] and point-in-time restores.
 pub(crate) const FOURTH_FORMAT: &str = "1.3";
 
-/// The format before the guard.
+/// The last format without the guard.
 pub const THIRD_FORMAT: &str = "1.2";
 
-/// The format before [`DataPlace::log`].
+/// The last format without [`DataPlace::log`].
 pub const SECOND_FORMAT: &str = "1.1";
 
-/// The format before [`Intended::read`] and [`Intended::reissue`].
+/// The last format without [`Intended::read`] and [`Intended::reissue`].
 pub const FIRST_FORMAT: &str = "1.0";
 
 /// The journal of one stack.
@@ -58,10 +57,10 @@ pub const FIRST_FORMAT: &str = "1.0";
 pub struct Journal {
     /// The current or last run.
     pub run: Option<Run>,
-    /// The runs before it, newest first. Plans never depend on them.
+    /// Earlier runs, newest first. Plans never depend on them.
     #[serde(default)]
     pub history: Vec<PastRun>,
-    /// The bootstrap, recorded just before its first effect.
+    /// The bootstrap, recorded just before it makes its first change.
     pub founding: Option<BootstrapRecord>,
     /// The cluster ID, recorded as soon as the first member serves clients.
     pub cluster_id: Option<Id>,
@@ -69,9 +68,9 @@ pub struct Journal {
     /// StatefulSet is deleted.
     #[serde(default)]
     pub version: Option<String>,
-    /// The oldest etcd version that a member ran when the last run began. It is carried over while
-    /// a member is unhealthy. It is cleared when members switch folders, or when a run that
-    /// restarts members finishes.
+    /// The oldest etcd version that a member ran when the last run began. The value is carried over while a
+    /// member is unhealthy. It is cleared when members switch data directories, or when a run that restarts
+    /// members finishes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_version: Option<String>,
     /// Where the stack file said that members keep their data.
@@ -82,56 +81,57 @@ pub struct Journal {
     /// The objects of all applied plans, including those that the stack file no
     /// longer asks for.
     pub inventory: Inventory,
-    /// What runs have made of etcd's own users and roles.
+    /// The etcd users and roles that runs have created.
     #[serde(default, skip_serializing_if = "Made::is_empty")]
     pub auth: Made,
-    /// The folder with this cluster's data; `None` if it never had another one.
+    /// The active data directory. `None` if the stack has only ever had one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
-    /// The folder that members used before that.
+    /// The data directory that `--restore previous` returns to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<String>,
-    /// The UIDs of claims with data of members that were removed from this cluster. Recorded
-    /// only if it began with a snapshot: then other claims may have no data of it.
+    /// The UIDs of PVCs that hold data of members removed from this cluster. Only recorded for a restored
+    /// cluster, where a leftover PVC does not necessarily hold any of the cluster's data.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub left: BTreeSet<String>,
-    /// The dormant clusters, whose data is in other folders, by folder.
+    /// The dormant clusters, by data directory.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub set_aside: BTreeMap<String, DormantCluster>,
-    /// What limits the guard.
+    /// The guard's counters and circuit breakers.
     #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
     pub guard: GuardRecord,
-    /// The move that brings this stack its first data.
+    /// The move that imports this stack's initial data from another etcd cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moving: Option<Moving>,
 }
 
-/// A recorded cluster that the members do not use.
+/// A cluster whose data is in an inactive data directory on the members' volumes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DormantCluster {
-    /// Whether a snapshot was restored into its folder that no member has used yet.
+    /// Whether the directory holds a freshly restored snapshot that no member has used yet.
     #[serde(default)]
     pub is_new: bool,
-    /// How it began.
+    /// How the cluster was bootstrapped.
     pub founding: Option<BootstrapRecord>,
-    /// Its ID.
+    /// The cluster ID, if one was recorded.
     pub cluster_id: Option<Id>,
-    /// Its members, by name.
+    /// The cluster's members, by name.
     pub members: BTreeMap<String, RecordedMember>,
-    /// Claims with data of its former members.
+    /// The UIDs of PVCs that hold data of removed members.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub left: BTreeSet<String>,
-    /// Its version of etcd.
+    /// The etcd version of the cluster's data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
-    /// Its users and roles that runs have made.
+    /// The users and roles that runs have created in the cluster.
     #[serde(default, skip_serializing_if = "Made::is_empty")]
     pub auth: Made,
 }
 
 impl Journal {
-    /// The oldest format that can hold it, so that older tools can share a stack for as long as possible.
+    /// Returns the oldest format that can represent this journal, so that older releases can keep working on the
+    /// stack for as long as possible.
     pub fn format(&self) -> &'static str {
         let is_new = |run: &Run| !run.intended.read.is_empty() || !run.intended.reissue.is_empty();
         let goes_to_a_point = |run: &Run| match run.intended.restore.as_ref().map(|restored| &restored.source)
@@ -167,16 +167,17 @@ impl Journal {
             || self.history.iter().any(|run| !run.repairs.is_empty())
     }
 
-    /// The last run of a person, if the guard has run since.
+    /// Returns the last run started by a user, if the guard has run since.
     pub fn before_repairs(&self) -> Option<&PastRun> {
         self.run.as_ref().filter(|run| run.is_repair())?;
         self.history.iter().find(|run| run.repairs.is_empty())
     }
 
-    /// Since when an unfinished restore has been saving the members' data.
+    /// Returns when the unfinished restore was first attempted. Any snapshot that it took of the members' data
+    /// was saved at or after this time.
     pub(crate) fn rescued_since(&self) -> Option<Timestamp> {
         let run = self.unfinished().filter(|run| run.intended.restore.is_some())?;
-        // The names of snapshots have whole seconds.
+        // Round down, because the timestamps in snapshot names are in whole seconds.
         Timestamp::from_second(run.changing_since().as_second()).ok()
     }
 
@@ -190,7 +191,7 @@ impl Journal {
         self.unfinished_restore().is_some_and(|restore| matches!(restore.source, Source::Folder(_)))
     }
 
-    /// The keys that the unfinished run has yet to put into a cluster that it creates.
+    /// Returns the keys that the unfinished run still has to restore into the cluster it is creating.
     pub(crate) fn keys_for_new_cluster(&self) -> Option<&PutBack> {
         let intended = &self.unfinished()?.intended;
         intended.put_back.as_ref().filter(|keys| keys.cluster_id.is_none() && !intended.keys_are_back)
@@ -202,18 +203,19 @@ impl Journal {
     }
 }
 
-/// What runs have made of etcd's own users and roles.
+/// The etcd users and roles that runs have created, and whether they enabled auth.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Made {
-    /// Whether a run was to enable auth, and none has disabled it since.
+    /// Whether a run set out to enable auth, and no run has disabled it since.
     pub enabled: bool,
-    /// Roles.
+    /// The role names.
     pub roles: BTreeSet<String>,
-    /// Users, each with the Secret that its password was read from. Another version of
-    /// the Secret means another password.
+    /// The users, each with the version of the Secret that its password was read from. A different version is
+    /// treated as a changed password.
     pub users: BTreeMap<String, Option<SecretVersion>>,
-    /// Users that had a password when they were deleted or recreated: a snapshot may still have it.
+    /// The users that had a password when they were deleted or recreated. A snapshot may still contain that
+    /// password.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub had_password: BTreeSet<String>,
 }
@@ -224,7 +226,8 @@ impl Made {
         *self == Made::default()
     }
 
-    /// Whether no run has made anything that is still there.
+    /// Whether runs currently manage no users, roles or auth setting. Unlike `is_empty`, this ignores
+    /// `had_password`.
     pub fn is_nothing(&self) -> bool {
         !self.enabled && self.roles.is_empty() && self.users.is_empty()
     }
@@ -241,40 +244,39 @@ pub struct Run {
     /// The members whose removal was approved.
     #[serde(default)]
     pub removed: BTreeSet<Id>,
-    /// Fields that other tools set or that admission changes, as shown in the
-    /// plan: a hash of each.
+    /// A hash of each field that the plan showed as set by another tool or changed by admission control.
     #[serde(default)]
     pub not_ours: BTreeSet<String>,
-    /// Who runs it: user, host and process.
+    /// The user, host and process that started the run.
     pub who: String,
     /// The tool's version.
     pub tool_version: String,
-    /// When it started.
+    /// When the run started.
     pub started_at: Timestamp,
-    /// When it finished its plan.
+    /// When the run finished its plan. `None` if it has not.
     pub finished_at: Option<Timestamp>,
     /// If this run follows a series of unfinished runs, the start time of the first one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earliest_start: Option<Timestamp>,
-    /// The one-time operations that it was asked for.
+    /// The one-time operations that were requested.
     #[serde(default)]
     pub intended: Intended,
-    /// What it changes, in numbers.
+    /// The plan's change counts, as text.
     #[serde(default)]
     pub summary: String,
-    /// How many steps it has, and how many of them are done.
+    /// The number of total and completed steps.
     #[serde(default)]
     pub steps: StepCount,
-    /// The snapshot that it saved.
+    /// The snapshot that the run saved.
     #[serde(default)]
     pub snapshot: Option<Snapshot>,
-    /// The text of the stack file that it applies, which drift is compared with.
+    /// The text of the applied stack file, which is the baseline for drift detection.
     #[serde(default)]
     pub stack: String,
 }
 
 impl Run {
-    /// A run of which only the start is known.
+    /// Returns an empty run with this start time.
     pub(crate) fn started(started_at: Timestamp) -> Self {
         Run {
             digest: String::new(),
@@ -294,12 +296,12 @@ impl Run {
         }
     }
 
-    /// Whether the guard began it.
+    /// Whether the guard started this run.
     pub fn is_repair(&self) -> bool {
         !self.intended.repairs.is_empty()
     }
 
-    /// When this run started, or the first of the unfinished ones right before it.
+    /// Returns this run's start time or, if it follows a series of unfinished runs, the start time of the first.
     pub fn changing_since(&self) -> Timestamp {
         self.earliest_start.unwrap_or(self.started_at)
     }
@@ -315,9 +317,10 @@ pub struct StepCount {
     pub done: usize,
 }
 
-/// The one-time operations that a run was asked for, with the identities that the
-/// objects had then: once such an object is gone, that part is done. So a resumed
-/// run needs no flags, and never replaces a member or restarts a pod twice.
+/// The one-time operations requested for a run.
+///
+/// Targets are recorded by the ID or UID that they had at the time, so an operation is done once its target is
+/// gone. A resumed run therefore needs no flags, and never replaces a member or restarts a pod twice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Intended {
@@ -327,10 +330,10 @@ pub struct Intended {
     /// Pods to restart: name and UID.
     #[serde(default)]
     pub restart: BTreeMap<String, String>,
-    /// Authorities to replace, by the SHA-256 of their public keys.
+    /// The CAs to rotate, each identified by the SHA-256 of its public key.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub rotate: BTreeMap<Side, String>,
-    /// The client authority that no client needs any more, in the same way.
+    /// The client CA that clients no longer need, identified by the SHA-256 of its public key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retire: Option<String>,
     /// Unknown members to remove.
@@ -345,43 +348,43 @@ pub struct Intended {
     /// Whether the whole stack is destroyed or released.
     #[serde(default)]
     pub end: Option<Ending>,
-    /// What is deleted with it, although it would be kept by default.
+    /// Objects to delete along with the stack, although they would be kept by default.
     #[serde(default)]
     pub delete: Inventory,
-    /// Whether the databases are compacted and defragmented.
+    /// Whether to compact and defragment the databases.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub maintain: bool,
-    /// Members whose databases were defragmented for that; `None` until they are compacted.
+    /// The members that maintenance has defragmented so far. `None` until compaction is done or skipped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub maintained: Option<BTreeSet<String>>,
-    /// The data that the cluster continues with.
+    /// The restore, recovery or move that replaces the cluster's data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restore: Option<Restored>,
-    /// The keys that are put back while the cluster serves.
+    /// The keys to restore into the running cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub put_back: Option<PutBack>,
-    /// Whether that is done.
+    /// Whether the keys of `put_back` have been restored.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keys_are_back: bool,
-    /// The members whose volumes a recovery has read, each with the revision of its database; `None`
-    /// if there is no usable one.
+    /// The members whose volumes a recovery has read, each with the revision of its database, or `None` if the
+    /// volume has no usable database.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub read: BTreeMap<String, Option<i64>>,
-    /// The sides whose lost authority is given up for a new one.
+    /// The sides (client or peer) that get a new CA because theirs was lost.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub reissue: BTreeSet<Side>,
-    /// What the guard repairs, and why; empty in the run of a person.
+    /// What the guard repairs, and why. Empty if a user started the run.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub repairs: Proofs,
 }
 
 impl Intended {
-    /// Whether maintenance has deleted the history already, or is not to delete it.
+    /// Whether maintenance has completed or skipped compaction.
     pub(crate) fn is_past_compaction(&self) -> bool {
         self.maintained.is_some()
     }
 
-    /// Lets maintenance continue with the defragmentation, without deleting any more history.
+    /// Marks compaction as done, so that maintenance goes on to defragment without deleting more history.
     pub(crate) fn pass_compaction(&mut self) {
         self.maintained.get_or_insert_default();
     }
@@ -391,13 +394,13 @@ impl Intended {
         self.maintained.as_ref().is_some_and(|done| done.contains(member))
     }
 
-    /// The cluster that moves in.
+    /// Returns the ID of the source cluster, if this is a move.
     pub(crate) fn moves_in(&self) -> Option<Id> {
         if let Source::Cluster(id) = self.restore.as_ref()?.source { Some(id) } else { None }
     }
 
-    /// Whether a person chooses which data the stack continues with: by a restore of all of it, by a recovery,
-    /// or by adopting volumes that a backup tool has restored.
+    /// Whether the user is choosing which data the stack continues with: through a full restore, a recovery, or
+    /// the adoption of volumes that a backup tool has restored.
     pub(crate) fn chooses_data(&self) -> bool {
         self.restore.is_some()
             || self.put_back.as_ref().is_some_and(|keys| keys.prefix.0.is_empty())
@@ -417,17 +420,17 @@ impl Intended {
     }
 }
 
-/// Data that a cluster continues with, instead of its own.
+/// A request to replace the cluster's data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Restored {
-    /// Where it comes from.
+    /// Where the new data comes from.
     pub source: Source,
-    /// The folder that members used before; `None` if there was no cluster. Once they use
-    /// another one, this is done.
+    /// The data directory that the members used before, or `None` if there was no cluster. The data counts as
+    /// replaced once they use a different directory.
     pub instead_of: Option<String>,
-    /// The etcd version of the data in that folder. A restore updates the template first, so the
-    /// StatefulSet may no longer show it.
+    /// The etcd version of the data in `instead_of`. A restore updates the pod template first, so the StatefulSet
+    /// may no longer show that version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub old_version: Option<String>,
 }
@@ -439,26 +442,26 @@ impl Restored {
     }
 }
 
-/// Where data comes from.
+/// Where restored data comes from.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Source {
     /// A snapshot.
     Snapshot {
-        /// The SHA-256 of its database.
+        /// The SHA-256 of the snapshot's database.
         sha256: String,
-        /// The file, on the machine of the run; or its address in a bucket, perhaps with `@REVISION`.
+        /// A file path on the machine that ran the restore, or a bucket or PVC URL with an optional `@REVISION`.
         path: String,
-        /// What is in it, so that a resumed restore can be checked against a changed stack file.
-        /// Older journals lack it, and must stay readable.
+        /// A summary of the snapshot's contents, so that a resumed restore can be checked against a changed stack
+        /// file. Older journals lack this field.
         #[serde(default)]
         contents: Contents,
     },
-    /// A folder on the volumes that the members used earlier.
+    /// A data directory that the members used earlier.
     Folder(String),
-    /// What members and their volumes still have, after most members were lost.
+    /// The data left on the surviving members and volumes after a majority was lost.
     Survivors,
-    /// An etcd that runs elsewhere, with this cluster ID.
+    /// The external etcd cluster with this ID, which is the source of a move.
     Cluster(Id),
 }
 
@@ -466,9 +469,9 @@ pub enum Source {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Adopted {
-    /// Which object.
+    /// The object to adopt.
     pub object: ObjectKey,
-    /// Its UID. A different object with the same name is not adopted.
+    /// The object's UID. A different object with the same name is not adopted.
     pub uid: String,
 }
 
@@ -488,18 +491,17 @@ pub enum Ending {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Replaced {
-    /// Its ID in the member list; `None` if etcd no longer listed it.
+    /// The member's ID, or `None` if etcd no longer listed the member.
     pub id: Option<Id>,
-    /// Whether it had ever started.
+    /// Whether the member had ever started.
     pub started: bool,
-    /// The UID of its claim, whose data is deleted; `None` if it had none.
+    /// The UID of the PVC whose data is deleted, or `None` if the member had no PVC.
     pub claim_uid: Option<String>,
 }
 
 impl Replaced {
-    /// Whether the member that is now listed in its place is still the one to
-    /// replace. If it had never started, it no longer needs to be replaced once
-    /// it has.
+    /// Whether the member now listed under this name still has to be replaced. A member that had never started no
+    /// longer needs replacing once it starts.
     pub fn is_still(&self, id: Id, started: bool) -> bool {
         self.id == Some(id) && (self.started || !started)
     }
@@ -509,14 +511,14 @@ impl Replaced {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Snapshot {
-    /// The file, on the machine of the run; or its address in a bucket.
+    /// A file path on the machine that saved the snapshot, or a bucket or PVC URL.
     pub path: String,
-    /// The revision that it includes at least.
+    /// A lower bound on the snapshot's revision.
     pub revision: i64,
-    /// The SHA-256 of its database, which identifies the file later.
+    /// The SHA-256 of the snapshot's database, used to identify the file later.
     #[serde(default)]
     pub sha256: String,
-    /// When it was saved.
+    /// When the snapshot was saved.
     pub saved_at: Timestamp,
 }
 
@@ -526,21 +528,21 @@ pub struct Snapshot {
 pub struct PastRun {
     /// The digest that was approved.
     pub digest: String,
-    /// Who ran it.
+    /// Who started the run.
     pub who: String,
     /// The tool's version.
     pub tool_version: String,
-    /// When it started.
+    /// When the run started.
     pub started_at: Timestamp,
-    /// When it finished its plan; `None` if it was interrupted.
+    /// When the run finished its plan. `None` if it was interrupted.
     pub finished_at: Option<Timestamp>,
-    /// What it changed, in numbers.
+    /// The plan's change counts, as text.
     pub summary: String,
-    /// How many steps it had, and how many of them were done.
+    /// The number of total and completed steps.
     pub steps: StepCount,
-    /// The snapshot that it saved.
+    /// The snapshot that the run saved.
     pub snapshot: Option<Snapshot>,
-    /// What the guard repaired, and why; empty in the run of a person.
+    /// What the guard repaired, and why. Empty if a user started the run.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub repairs: Proofs,
 }
@@ -549,12 +551,12 @@ pub struct PastRun {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BootstrapRecord {
-    /// When it started.
+    /// When the bootstrap started.
     pub started_at: Timestamp,
-    /// The UID of the first member's claim, once it was seen. A different UID
-    /// later means a different, empty volume.
+    /// The UID of the first member's PVC, once known. If the UID changes later, the member has a new, empty
+    /// volume.
     pub claim_uid: Option<String>,
-    /// The SHA-256 of the snapshot that was restored there; `None` if it began without data.
+    /// The SHA-256 of the snapshot that the cluster was restored from, or `None` if it started empty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,
 }
@@ -563,11 +565,11 @@ pub struct BootstrapRecord {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RecordedMember {
-    /// Its peer URL.
+    /// The member's peer URL.
     pub peer_url: String,
-    /// Its ID.
+    /// The member's ID.
     pub id: Id,
-    /// The UID of its claim.
+    /// The UID of the member's PVC.
     pub claim_uid: String,
 }
 

@@ -16,15 +16,15 @@ use crate::value::{
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Members {
-    /// There is no pod to ask.
+    /// There is no pod to query.
     NotRunning,
-    /// The answers.
+    /// At least one member responded.
     Read(EtcdReading),
-    /// There are pods, but none could be asked, or none answered.
+    /// Pods exist, but none could be queried or none responded.
     Failed(String),
 }
 
-/// The answers of the members.
+/// The cluster's status, as reported by its members.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EtcdReading {
     /// The member list.
@@ -36,21 +36,19 @@ pub struct EtcdReading {
     pub statuses: BTreeMap<String, Result<Status, String>>,
     /// Active alarms.
     pub alarms: Vec<Alarm>,
-    /// The newest entry that was committed when the members were first asked. A
-    /// voter that keeps up has applied it by the time of these statuses. Zero if
-    /// they were only asked once.
+    /// The highest committed Raft index when the members were first queried. A voter that is keeping up has
+    /// applied it by the time `statuses` is read. Zero if the members were only queried once.
     pub due: u64,
-    /// etcd's own users and roles; absent if the stack has nothing to do with them, so
-    /// that they were not read.
+    /// etcd's users and roles. `Absent` if they were not read because the stack does not manage them.
     pub auth: Lookup<Auth>,
-    /// Whom each voter reaches, or why that is unknown, by pod name. Only `status` and a plan that stops
-    /// members read it, and it is never stored.
+    /// Each voter's metrics, which show its peer connections, or an error message, by pod name. Only read for
+    /// `status` and for plans that stop members. Not serialized.
     #[serde(skip)]
     pub vitals: BTreeMap<String, Result<Vitals, String>>,
 }
 
 impl EtcdReading {
-    /// Whether a listed member has not answered, with or without a pod.
+    /// Whether any listed member is unresponsive, including members that have no pod.
     pub fn is_anybody_silent(&self) -> bool {
         let answers = |id: Id| self.statuses.values().flatten().any(|status| status.member_id == id);
         !self.membership.members.iter().all(|member| answers(member.id))
@@ -61,9 +59,8 @@ impl EtcdReading {
         self.statuses.values().flatten().filter_map(|status| status.version.parse().ok()).collect()
     }
 
-    /// The leader: the voter that most members name, if they are a quorum or if a
-    /// quorum confirmed the list. An isolated voter may still name a leader that
-    /// is gone.
+    /// Returns the voter that most members report as leader, provided that they form a quorum or that a quorum
+    /// confirmed the member list. An isolated voter may still report a leader that is gone.
     pub fn leader(&self) -> Option<Id> {
         let EtcdReading { membership, linearizable, statuses, .. } = self;
         let (id, voices) = membership.most_named(statuses.values().flatten())?;
@@ -71,8 +68,7 @@ impl EtcdReading {
         (voices >= enough).then_some(id)
     }
 
-    /// Whether the data of the member with this ID differs from that of the
-    /// others.
+    /// Whether this member has a CORRUPT alarm, which means that its data differs from its peers'.
     pub fn is_corrupt(&self, id: Id) -> bool {
         self.alarms.iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id)
     }

@@ -1,11 +1,11 @@
-//! A pod that runs on data which is not its member's. Nothing that it says counts.
+//! Detects a pod that runs on another member's or another cluster's data. Such a pod's responses must be ignored.
 
 use std::fmt;
 
 use super::Journal;
 use crate::value::member::{Id, Status};
 
-/// What follows the tag of an image that stops such a pod.
+/// Suffixes added to the image tag to stop such a pod. The cluster ID or member name follows.
 const OF_CLUSTER: &str = "-stopped-has-cluster-";
 const OF_MEMBER: &str = "-stopped-has-member-";
 
@@ -13,17 +13,20 @@ const OF_MEMBER: &str = "-stopped-has-member-";
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Mixup {
-    /// That of the cluster with this ID.
+    /// The pod has the data of the cluster with this ID.
     Foreign(Id),
-    /// That of the member with this name.
+    /// The pod has the data of the member with this name.
     Sibling(String),
-    /// Anyone's or none: etcd has found nothing in the member's own folder, and does not start.
+    /// etcd found nothing in the member's data directory and does not start. The volume may be empty or hold
+    /// anyone's data.
     Unseen,
 }
 
 impl Mixup {
-    /// Compares the answer of the pod with this name with the journal. A member that joins is not recorded yet, and
-    /// a cluster that a restore has replaced is on the same volumes.
+    /// Checks the IDs that the named pod reports against the journal.
+    ///
+    /// An unrecorded member ID is accepted, because a joining member is not recorded yet. So is a dormant
+    /// cluster's ID, because a restore leaves the old cluster on the same volumes.
     pub(crate) fn of(name: &str, status: &Status, journal: &Journal) -> Option<Self> {
         if status.cluster_id != journal.cluster_id? {
             return (!journal.is_dormant(status.cluster_id)).then_some(Mixup::Foreign(status.cluster_id));
@@ -32,8 +35,10 @@ impl Mixup {
         (owner != name).then(|| Mixup::Sibling(owner.clone()))
     }
 
-    /// An image that does not exist. Given to the pod, it ends etcd and its clients' connections, keeps the
-    /// StatefulSet from starting another pod, and says why to whoever looks next.
+    /// Returns the name of a nonexistent image that stops the pod, or `None` if etcd cannot start anyway.
+    ///
+    /// Setting this image on the pod terminates etcd and its client connections. The pod remains, so the
+    /// StatefulSet does not start another, and the tag tells anyone who inspects the pod why it was stopped.
     pub(crate) fn stopping(&self, image: &str) -> Option<String> {
         let image = image.split('@').next().unwrap_or(image);
         match self {
@@ -43,7 +48,7 @@ impl Mixup {
         }
     }
 
-    /// Reads the name of such an image.
+    /// Parses an image name produced by [`Self::stopping`].
     pub(crate) fn stopped_by(image: &str) -> Option<Self> {
         let foreign = image.split_once(OF_CLUSTER).and_then(|(_, id)| id.parse().ok().map(Mixup::Foreign));
         foreign.or_else(|| Some(Mixup::Sibling(image.split_once(OF_MEMBER)?.1.to_owned())))

@@ -1,4 +1,4 @@
-//! What lies between the applications and the members, as far as Kubernetes and the members' logs show it.
+//! The network path from the applications to the members, as far as Kubernetes and the members' logs show it.
 
 use std::{collections::BTreeMap, net::IpAddr, net::SocketAddr};
 
@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::Lookup;
 use crate::value::shell::inert;
 
-/// Each part is absent unless it was asked for.
+/// The observed state of the network path. Each field is `Absent` or empty unless it was requested.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Network {
@@ -16,12 +16,12 @@ pub struct Network {
     pub slices: Lookup<Vec<Value>>,
     /// The NetworkPolicies in the stack's namespace.
     pub policies: Lookup<Vec<Value>>,
-    /// The labels of the applications' namespaces, by name. They are only read if a policy of others may select by
-    /// them, and a namespace that could not be read is left out.
+    /// The labels of the applications' namespaces, by name. Only read if a NetworkPolicy from outside the stack
+    /// may select on them. Unreadable namespaces are omitted.
     pub namespaces: BTreeMap<String, Value>,
-    /// The connections that members have rejected lately.
+    /// The connections that members rejected recently.
     pub rejections: Lookup<Vec<Rejection>>,
-    /// Whether the pod of `probe --from` has just failed to get an answer. `false` if no probe has run.
+    /// Whether the pod of `probe --from` has just failed to get a response. `false` if no probe has run.
     pub(crate) has_failed_probe: bool,
 }
 
@@ -41,25 +41,26 @@ impl Default for Network {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Rejection {
-    /// The member that has logged it.
+    /// The member that logged the rejection.
     pub member: String,
-    /// When that was.
+    /// When the rejection was logged.
     pub at: Timestamp,
     /// Where the connection came from.
     pub address: IpAddr,
     /// The pod with that address, as `NAMESPACE/NAME`, if one was found.
     pub pod: Option<String>,
-    /// The host name that the client asked for; empty if it named none, or sent something that is no DNS name.
+    /// The server name (SNI) that the client sent. Empty if it was missing or not a DNS name.
     pub server_name: String,
-    /// What etcd says about the handshake.
+    /// The handshake error that etcd logged.
     pub error: String,
 }
 
 impl Rejection {
-    /// Those in a member's log, which has a time before each line. `shown` removes what may not be printed.
+    /// Parses the rejections in a member's log, where each line starts with a timestamp. The callback redacts
+    /// each error message.
     ///
-    /// Left out are this tool's own handshakes, which come through the loopback interface, and connections that
-    /// end before any handshake, as those of a load balancer's health check do.
+    /// Skips this tool's own handshakes, which arrive on the loopback interface, and connections that close
+    /// before the handshake, such as load balancer health checks.
     pub fn in_log(member: &str, log: &str, shown: impl Fn(&str) -> String) -> Vec<Rejection> {
         let rejection = |line: &str| {
             let (at, entry) = line.split_once(' ')?;
@@ -85,7 +86,7 @@ impl Rejection {
     }
 }
 
-/// Any client can send any text as the server name, even without a certificate.
+/// Validates a server name. Any client can send arbitrary text there, even without a certificate.
 fn is_host_name(name: &str) -> bool {
     name.len() <= 253 && name.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
 }

@@ -7,27 +7,26 @@ use serde_json::Value;
 
 use crate::value::{object::items, quantity::Quantity};
 
-/// What storage drivers call the label of a single node, after their own prefix:
+/// The label names, without prefix, that storage drivers use to identify a single node. Examples:
 /// `kubernetes.io/hostname`, `topology.topolvm.io/node`, `openebs.io/nodename`.
 const NODE_LABELS: [&str; 4] = ["hostname", "node", "nodename", "nodeid"];
 
-/// The words in their labels for a place with many nodes: `topology.gke.io/zone`,
+/// Words in topology labels that denote an area with many nodes. Examples: `topology.gke.io/zone`,
 /// `topology.csi.vmware.com/k8s-zone`, `csi.hetzner.cloud/location`, `region`.
 const AREA_WORDS: [&str; 4] = ["zone", "region", "location", "datacenter"];
 
 /// A node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Node {
-    /// Its name.
+    /// The node's name.
     pub name: String,
-    /// Its zone, by label.
+    /// The value of the node's zone label.
     pub zone: Option<String>,
-    /// Whether it is Ready.
+    /// Whether the node is Ready.
     pub ready: bool,
-    /// Whether new pods can be assigned to it.
+    /// Whether new pods can be scheduled on the node.
     pub schedulable: bool,
-    /// What determines which pods can run on it; `None` in a recording, which it
-    /// would make too large.
+    /// The node's labels and taints. `None` in a recording, because they would make the file too large.
     #[serde(skip)]
     pub traits: Option<Traits>,
 }
@@ -35,50 +34,53 @@ pub struct Node {
 /// What determines which pods can run on a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Traits {
-    /// Its labels.
+    /// The node's labels.
     pub labels: BTreeMap<String, String>,
-    /// Its taints, including one for a cordon.
+    /// The node's taints, including one for a cordon.
     pub taints: Vec<Value>,
 }
 
-/// A PersistentVolume that can be bound to a claim.
+/// A PersistentVolume.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Volume {
-    /// Its name.
+    /// The volume's name.
     pub name: String,
-    /// The claim that it is or was last bound to, as `NAMESPACE/NAME`.
+    /// The PVC that the volume is or was last bound to, as `NAMESPACE/NAME`.
     pub claim: Option<String>,
-    /// Whether that claim is gone. A new one may have the same name.
+    /// Whether that PVC was deleted. A new PVC may have the same name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
-    /// Whether it is available for a claim.
+    /// Whether the volume is `Available` and not reserved for a PVC.
     pub free: bool,
-    /// Whether more are created on demand, so that no claim needs a free one.
+    /// Whether more volumes are provisioned dynamically, so that a PVC does not need a free one.
     #[serde(default)]
     pub on_demand: bool,
-    /// Whether it is emptied or deleted after its claim is deleted.
+    /// Whether the reclaim policy is `Delete`, so that the volume is wiped or deleted along with its PVC.
     pub emptied: bool,
-    /// How large it is.
+    /// The volume's size.
     pub capacity: Option<Quantity>,
-    /// How it may be mounted.
+    /// The access modes, such as `ReadWriteOnce`.
     pub access_modes: Vec<String>,
     /// `Filesystem` or `Block`.
     pub mode: String,
-    /// The nodes that can use it, as a node selector; all nodes if null.
+    /// The volume's node affinity, as a node selector. Null means all nodes.
     pub nodes: Value,
 }
 
-/// A volume with a label that is not known here has no `only_node`, and does not reach new nodes either.
+/// If the node affinity only uses unrecognized labels, `only_node` is `None` and `reaches_new_nodes` is false.
 impl Volume {
-    /// The one node that can use it, as its label names that node. A driver that lists several nodes keeps
-    /// copies or serves the volume over the network, so its data may outlive all of them.
+    /// If exactly one node can use the volume, returns the name or label value that selects that node.
+    ///
+    /// A driver that lists several nodes replicates the volume or serves it over the network, so the data may
+    /// outlive all of them.
     pub(crate) fn only_node(&self) -> Option<&str> {
         let mut nodes = items(&self.nodes["nodeSelectorTerms"]).map(node_of);
         let first = nodes.next()??;
         nodes.all(|other| other == Some(first)).then_some(first)
     }
 
-    /// Whether a node that does not exist yet could mount it: it is tied to an area at most.
+    /// Whether a newly added node could mount the volume, because it is unrestricted or only tied to an area such
+    /// as a zone.
     pub(crate) fn reaches_new_nodes(&self) -> bool {
         let is_area =
             |one: &Value| label_of(one).split(['-', '_', '.']).any(|word| AREA_WORDS.contains(&word));
@@ -89,7 +91,8 @@ impl Volume {
     }
 }
 
-/// The node that a term of a node selector names. The only field that it can select is a node's name.
+/// Returns the node that a node selector term selects, if it names exactly one. `matchFields` needs no filter,
+/// because it only supports the node's name.
 fn node_of(term: &Value) -> Option<&str> {
     let is_of_a_node = |one: &&Value| NODE_LABELS.contains(&label_of(one).replace(['-', '_'], "").as_str());
     let mut all = items(&term["matchFields"]).chain(items(&term["matchExpressions"]).filter(is_of_a_node));
@@ -99,7 +102,7 @@ fn node_of(term: &Value) -> Option<&str> {
     })
 }
 
-/// The key of an expression, without its prefix.
+/// Returns a match expression's label key, in lower case and without its prefix.
 fn label_of(expression: &Value) -> String {
     let key = expression["key"].as_str().unwrap_or_default();
     key.rsplit('/').next().unwrap_or(key).to_lowercase()

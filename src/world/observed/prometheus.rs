@@ -1,27 +1,27 @@
-//! Which rules and monitors a Prometheus of the Prometheus operator loads.
+//! The selectors that determine which rules and monitors a Prometheus Operator instance loads.
 
 use serde_json::Value;
 
-/// A `Prometheus`, or an object that does part of its work.
+/// A `Prometheus`, `ThanosRuler` or `PrometheusAgent` object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prometheus {
-    /// `Prometheus`, `ThanosRuler`, which only loads rules, or `PrometheusAgent`, which only scrapes.
+    /// `Prometheus`, `ThanosRuler` (only loads rules) or `PrometheusAgent` (only scrapes).
     pub kind: &'static str,
-    /// Its namespace.
+    /// The object's namespace.
     pub namespace: String,
-    /// Its name.
+    /// The object's name.
     pub name: String,
-    /// How it chooses PrometheusRules.
+    /// The selectors for PrometheusRules.
     pub rules: Selection,
-    /// How it chooses PodMonitors.
+    /// The selectors for PodMonitors.
     pub monitors: Selection,
 }
 
-/// Two label selectors. An empty one selects everything.
+/// Label selectors for objects and their namespaces. An empty selector matches everything.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Selection {
-    /// For the objects; null selects none.
+    /// The object selector. Null matches nothing.
     pub objects: Value,
-    /// For their namespaces; null selects that of the Prometheus.
+    /// The namespace selector. Null matches only the Prometheus object's own namespace.
     pub namespaces: Value,
 }

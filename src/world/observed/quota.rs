@@ -1,4 +1,4 @@
-//! What a namespace can use, and what it uses.
+//! A namespace's resource quotas and current usage.
 
 use std::collections::BTreeMap;
 
@@ -10,13 +10,13 @@ use crate::value::quantity::Quantity;
 /// <https://kubernetes.io/docs/concepts/policy/resource-quotas/>
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quota {
-    /// Its name.
+    /// The quota's name.
     pub name: String,
     /// The limit for each resource, by its name in the quota.
     pub hard: BTreeMap<String, Quantity>,
-    /// How much of it is in use.
+    /// The current usage of each resource.
     pub used: BTreeMap<String, Quantity>,
-    /// Which pods it counts; all of them if empty.
+    /// The scopes that select which pods count against the quota. Empty means all pods.
     pub scopes: Vec<Scope>,
 }
 

@@ -1,13 +1,13 @@
-//! Which of the folders on the members' volumes clients were last served from.
+//! Tracks which data directory on the members' volumes last served clients.
 //!
-//! A restore points the members at another folder, and then starts them. A run can end before that start,
-//! during it, or after it, and the bootstrap ConfigMap looks the same in all three cases:
+//! A restore points the members at another directory and then starts them. A run can be interrupted before,
+//! during or after that start, and the bootstrap ConfigMap looks the same in all three cases:
 //!
 //! ```text
 //! the members use `data`       last: data
 //! they point at `data-7`       last: data                   a start would lose the writes in `data`
-//! one of them is started       last: data, since: data-7    either folder may have the newest writes
-//! it is seen to serve          last: data-7
+//! a member is started          last: data, since: data-7    either directory may have the newest writes
+//! it is seen serving clients   last: data-7
 //! ```
 
 use std::collections::BTreeSet;
@@ -19,21 +19,22 @@ use super::journal::{Journal, Source};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Served {
-    /// The last folder whose members were seen to serve.
+    /// The last data directory that members were seen serving clients from.
     pub last: Option<String>,
-    /// The other folders whose members were started after that. They may have served too.
+    /// Other directories that members were started on afterwards, and may also have served clients from.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub since: BTreeSet<String>,
 }
 
 impl Served {
-    /// The members were seen to serve this folder.
+    /// Returns the state after members were seen serving clients from `folder`.
     pub fn only(folder: &str) -> Self {
         Served { last: Some(folder.to_owned()), since: BTreeSet::new() }
     }
 
-    /// What a journal alone shows, as that of an earlier release must. `folder` is the one in use. A journal does
-    /// not say whether members were started, so they may have been.
+    /// Infers the state from the journal alone, which is all that earlier releases wrote. `folder` is the active
+    /// data directory. The journal does not say whether members were started, so we assume that they may have
+    /// been.
     pub fn by_journal(journal: &Journal, folder: &str) -> Self {
         let may_have_started =
             |last: Option<&str>| Served { last: last.map(str::to_owned), since: [folder.to_owned()].into() };
@@ -50,14 +51,14 @@ impl Served {
         }
     }
 
-    /// Notes that members may have served clients from this folder since `last`.
+    /// Records that members may have served clients from `folder` since `last`.
     pub fn may_include(&mut self, folder: &str) {
         if self.last.as_deref() != Some(folder) {
             self.since.insert(folder.to_owned());
         }
     }
 
-    /// Whether another folder has served clients, and no run has started members on this one since.
+    /// Whether clients were last served from another directory, and no run has started members on `folder` since.
     pub fn excludes(&self, folder: &str) -> bool {
         self.last.as_deref().is_some_and(|last| last != folder) && !self.since.contains(folder)
     }
@@ -67,7 +68,7 @@ impl Served {
         *self == Served::default()
     }
 
-    /// The folders that may have writes which this one lacks. The one that is known to have served comes first.
+    /// Returns the directories that may have writes that `folder` lacks, starting with `last`.
     pub fn other_than<'a>(&'a self, folder: &'a str) -> impl Iterator<Item = &'a str> {
         self.last.iter().chain(&self.since).map(String::as_str).filter(move |other| *other != folder)
     }

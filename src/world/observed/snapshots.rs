@@ -9,16 +9,16 @@ use crate::value::{member::Id, point::to_the_second};
 /// The revision of a database that nothing was ever written to.
 pub const EMPTY_REVISION: i64 = 1;
 
-/// What was found, and where it was looked for.
+/// The result of searching for a stack's snapshots.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshots {
-    /// In any order.
+    /// The snapshots, in no particular order.
     pub found: Vec<KnownSnapshot>,
-    /// The folder and the bucket that were listed.
+    /// The locations that were listed, such as a directory or a bucket.
     pub places: Vec<String>,
-    /// Why one of them was not.
+    /// The error message, if a location could not be listed.
     pub unread: Option<String>,
-    /// Where their data came from.
+    /// Where the snapshots' data came from.
     #[serde(default)]
     pub ancestry: Ancestry,
 }
@@ -26,29 +26,29 @@ pub struct Snapshots {
 /// A snapshot, as its name describes it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownSnapshot {
-    /// The file, or its address in a bucket. The end of a change log is `@end`, perhaps after an address.
+    /// A file path or bucket URL. The end of a change log is `@end`, optionally preceded by a URL.
     pub path: String,
-    /// The cluster that it is of.
+    /// The cluster that the snapshot was taken from.
     pub cluster_id: Id,
-    /// The revision that it includes at least.
+    /// A lower bound on the snapshot's revision.
     pub revision: i64,
-    /// When it was saved.
+    /// When the snapshot was saved.
     pub saved_at: Timestamp,
-    /// Its size.
+    /// The snapshot's size.
     pub bytes: u64,
 }
 
-/// That a run has found the backup not to work.
+/// A backup test that failed during a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailedTest {
-    /// When.
+    /// When the test failed.
     pub at: Timestamp,
-    /// The cause.
+    /// Why the test failed.
     pub why: String,
 }
 
 impl Snapshots {
-    /// Adds what another place has.
+    /// Merges in the results from another location.
     pub(crate) fn add(&mut self, Snapshots { found, places, unread, ancestry }: Snapshots) {
         self.found.extend(found);
         self.places.extend(places);
@@ -59,7 +59,7 @@ impl Snapshots {
         self.ancestry.choice = both.max_by_key(|choice| (choice.at, choice.left.len()));
     }
 
-    /// Says that there is none, as far as that is known.
+    /// Returns the message for when no snapshot was found, with the locations searched and any listing error.
     pub fn describe_none(&self) -> String {
         let places: Vec<String> = self.places.iter().map(|place| format!("`{place}`")).collect();
         let looked = (!places.is_empty()).then(|| format!("there is no snapshot in {}", places.join(" or ")));
@@ -69,7 +69,7 @@ impl Snapshots {
 }
 
 impl Live {
-    /// Whether everything was read that tells if data still exists.
+    /// Whether the PVCs, pods and journal were all read. They are needed to tell whether any data still exists.
     pub(crate) fn shows_what_is_left(&self) -> bool {
         !(matches!(self.claims, Lookup::Failed(_))
             || matches!(self.pods, Lookup::Failed(_))
@@ -78,20 +78,20 @@ impl Live {
 }
 
 impl KnownSnapshot {
-    /// The folder for the snapshots of a move's source, in the folder for snapshots.
+    /// The subdirectory of the snapshot directory that holds snapshots of a move's source.
     pub(crate) const MOVED: &str = "moved";
 
-    /// Whether it is a snapshot of a move's source.
+    /// Whether this is a snapshot of a move's source.
     pub(crate) fn is_of_move(&self) -> bool {
         self.path.rsplit('/').nth(1) == Some(Self::MOVED)
     }
 
-    /// Whether it is the end of a change log.
+    /// Whether this entry is the end of a change log rather than a snapshot.
     pub(crate) fn is_log(&self) -> bool {
         self.path.ends_with("@end")
     }
 
-    /// What it is called if nothing has more writes.
+    /// Returns the phrase that messages use for this backup when it is the newest.
     pub(crate) fn as_the_newest(&self) -> &'static str {
         if self.is_log() { "the end of the change log" } else { "the newest snapshot" }
     }

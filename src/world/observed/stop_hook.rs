@@ -1,8 +1,8 @@
-//! What a pod of another tool runs before it stops.
+//! The `preStop` hooks of pods created by other tools.
 //!
-//! Older charts take the member out of the cluster then, and some empty its volume. The
-//! kubelet runs the hook of the pod as it was created, whoever deletes it and however. But
-//! if the hook fails, it only notes that and stops the pod.
+//! Older charts use the hook to remove the member from the cluster, and some also wipe its volume. The kubelet
+//! runs the hook that the pod was created with, no matter how the pod is deleted. But if the hook fails, the
+//! kubelet just reports the failure and stops the pod, so we disarm a hook by making it fail.
 //! <https://kubernetes.io/docs/concepts/containers/container-lifecycle-hooks/>
 
 use serde::{Deserialize, Serialize};
@@ -10,21 +10,21 @@ use serde::{Deserialize, Serialize};
 /// A `preStop` hook that does more than wait.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StopHook {
-    /// The container that it runs in.
+    /// The container that the hook runs in.
     pub container: String,
-    /// What it runs, without passwords.
+    /// The hook's command, without passwords.
     pub command: String,
-    /// How it can be made to fail, if that is known.
+    /// The dependency that can be removed to make the hook fail, if known.
     pub needs: Option<Needs>,
 }
 
-/// What a hook cannot work without.
+/// A dependency without which a hook fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Needs {
-    /// The program `etcdctl`.
+    /// The `etcdctl` binary.
     Etcdctl,
-    /// The file in `ETCD_DATA_DIR` in which the member's ID is kept.
+    /// The `member_id` file in `ETCD_DATA_DIR`.
     MemberId,
 }
 
@@ -39,8 +39,9 @@ impl Needs {
         }
     }
 
-    /// The script that takes it away, and fails unless it is gone. Probes may use `etcdctl` as
-    /// well, so that only refuses to change or list members.
+    /// Returns the shell script that disarms the hook by removing this dependency. The script fails if it cannot.
+    ///
+    /// Probes may also use `etcdctl`, so it is replaced with a wrapper that only rejects `member` commands.
     pub fn taken_away(self) -> &'static str {
         match self {
             Needs::Etcdctl => {
@@ -49,7 +50,8 @@ impl Needs {
 printf '%s\n' '#!/bin/sh' 'case " $* " in *" member "*) exit 1;; esac' 'exec "$0.real" "$@"' > "$at"
 chmod 755 "$at" && ! etcdctl member list > /dev/null 2>&1"#
             }
-            // The plan does not see variables that come from a Secret.
+            // The script checks these variables itself, because the planner cannot see values that come from a
+            // Secret.
             Needs::MemberId => {
                 r#"on() { case "$1" in [Yy]*|[Tt]*|1) ;; *) false;; esac; }
 if on "$ETCD_DISABLE_STORE_MEMBER_ID" && ! on "$ETCD_DISABLE_PRESTOP"; then

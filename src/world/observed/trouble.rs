@@ -1,4 +1,4 @@
-//! Why a pod is not running, as reported by Kubernetes, but shorter.
+//! Summarizes what Kubernetes reports about a pod that is not running.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,13 +16,13 @@ const OFFICIAL: [&str; 2] = ["registry.k8s.io/etcd", "gcr.io/etcd-development/et
 /// Why a pod is not running.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trouble {
-    /// One word, as Kubernetes gives it.
+    /// The reason that Kubernetes reports, such as `CrashLoopBackOff`.
     pub reason: String,
-    /// The rest, as Kubernetes or the process gives it.
+    /// The message from Kubernetes or from the process.
     pub message: String,
-    /// The end of the process's own output, when it died.
+    /// The tail of the process's output, if it has exited.
     pub last_words: Option<String>,
-    /// How the process ended, when it died.
+    /// The process's exit code, if it has exited.
     pub exit_code: Option<i64>,
 }
 
@@ -32,15 +32,15 @@ impl Trouble {
         self.reason == "OOMKilled" || self.message.contains("OOM-killed")
     }
 
-    /// Whether the last words of the process say that its data is gone.
+    /// Whether the crash log shows that the member's data is lost.
     pub(crate) fn shows_loss(&self) -> bool {
         let loss = self.last_words.as_deref().and_then(crash_log::loss);
-        // What a killed process logged last need not be the reason.
+        // If the process was killed, its last log lines may be unrelated to its exit.
         let was_killed = self.is_of_memory() || self.exit_code == Some(KILLED);
         !was_killed && loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
     }
 
-    /// Whether the image is the problem.
+    /// Whether the image cannot be pulled.
     pub fn is_of_image(&self) -> bool {
         matches!(self.reason.as_str(), "ErrImagePull" | "ImagePullBackOff")
     }
@@ -51,7 +51,7 @@ impl Trouble {
             || self.message.contains("PersistentVolume's node affinity")
     }
 
-    /// Whether some node turns the pod away for a reason that may pass. The scheduler then does not say
+    /// Whether the scheduler ruled out a node for a reason that may be temporary. In that case it does not report
     /// whether that node could reach the volume.
     pub(crate) fn may_pass(&self) -> bool {
         ["were unschedulable", "taint", "Insufficient", "Too many pods"]
@@ -60,17 +60,18 @@ impl Trouble {
             || self.is_of_anti_affinity()
     }
 
-    /// Whether some node turns the pod away because of other pods that run there.
+    /// Whether the scheduler ruled out a node because of pod anti-affinity.
     pub(crate) fn is_of_anti_affinity(&self) -> bool {
         self.message.contains("anti-affinity")
     }
 
-    /// What the operating system has refused the process. One that ran out of memory could not log why it ended.
+    /// Returns the operating system error in the crash log, if any. The log of an OOM-killed process is ignored,
+    /// because the process could not log why it exited.
     pub(crate) fn hindrance(&self) -> Option<Hindrance> {
         crash_log::hindrance(self.last_words.as_deref()?).filter(|_| !self.is_of_memory())
     }
 
-    /// What it means, if that is known.
+    /// Returns an explanation of the failure, if the cause is recognized.
     pub fn meaning(&self) -> Option<&'static str> {
         if self.is_of_memory() {
             return Some("it needs more memory than `resources.limits` allows");
@@ -82,7 +83,7 @@ impl Trouble {
                  shows which",
             );
         }
-        // The process did not choose to end, so what it logged last need not be the reason.
+        // The process was killed, so its last log lines may be unrelated to its exit.
         if self.exit_code == Some(KILLED) {
             let killed = "it was killed (SIGKILL), by a failing probe or by something on its node";
             return self.last_words.as_deref().and_then(crash_log::fault).or(Some(killed));
@@ -90,7 +91,7 @@ impl Trouble {
         crash_log::meaning(self.last_words.as_deref()?)
     }
 
-    /// What the process logged last, if anything.
+    /// Returns the process's last log message. `None` if there is none, or if the process was OOM-killed.
     pub fn said(&self) -> Option<String> {
         let said = crash_log::said(self.last_words.as_deref()?);
         (!said.is_empty() && !self.is_of_memory()).then_some(said)
@@ -116,7 +117,7 @@ impl Trouble {
             // The error of a retry quotes the first one.
             return message.split_once("ErrImagePull: ").map_or(message, |(_, cause)| cause);
         }
-        // The rest is about preemption.
+        // The scheduler's first sentence gives the cause. The rest is about preemption.
         match message.split_once(". ") {
             Some((cause, _)) if self.reason == "Unschedulable" => cause,
             _ => message,
@@ -201,7 +202,7 @@ mod tests {
     fn a_crash_loop_with_exit_code_0_is_explained() {
         let ended = |reason: &str| Trouble { exit_code: Some(0), ..trouble(reason, "") };
         assert!(ended("CrashLoopBackOff").describe().contains("consider it removed"));
-        // Every pod that is deleted ends like this.
+        // Every deleted pod exits this way.
         assert_eq!(ended("Completed").meaning(), None);
     }
 }

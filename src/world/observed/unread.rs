@@ -10,35 +10,35 @@ use super::Lookup;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Stored")]
 pub struct Unread {
-    /// What, as a sentence begins: an object in backquotes, or `pods`.
+    /// The subject of the error message, such as `pods` or an object's name in backticks.
     pub what: String,
-    /// What was tried.
+    /// The operation that failed.
     pub tried: Tried,
-    /// Why it failed, in the words of whoever was asked.
+    /// The error message from the API server or the member.
     pub reason: String,
 }
 
-/// What was tried.
+/// The kind of operation that failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Tried {
-    /// To read it.
+    /// A read.
     Read,
-    /// To find out what the API server would make of it.
+    /// A server-side dry run.
     Check,
-    /// To ask members.
+    /// A query to the etcd members.
     Ask,
-    /// Not known: the plan was saved when reasons were plain text.
+    /// The plan was saved by an earlier release, which stored only the message.
     Unknown,
 }
 
 impl Unread {
-    /// Something that could not be read.
+    /// Describes a failed read.
     pub fn read(what: impl fmt::Display, reason: &str) -> Self {
         Unread { what: what.to_string(), tried: Tried::Read, reason: reason.to_owned() }
     }
 
-    /// What a lookup lacks, if it failed.
+    /// Describes a failed lookup. Returns `None` if the lookup succeeded.
     pub fn of<T>(what: impl fmt::Display, found: &Lookup<T>) -> Option<Self> {
         match found {
             Lookup::Failed(reason) => Some(Unread::read(what, reason)),
@@ -46,12 +46,12 @@ impl Unread {
         }
     }
 
-    /// An object of which the API server did not say what it would store.
+    /// Describes a dry run that returned no result.
     pub fn check(what: impl fmt::Display, reason: &str) -> Self {
         Unread { tried: Tried::Check, ..Unread::read(what, reason) }
     }
 
-    /// Members that were not reached.
+    /// Describes a failure to query the members.
     pub fn members(reason: &str) -> Self {
         Unread { tried: Tried::Ask, ..Unread::read("the members", reason) }
     }
@@ -69,7 +69,7 @@ impl fmt::Display for Unread {
 }
 
 impl Tried {
-    /// What stands between what it is about and the reason.
+    /// Returns the text that goes between the subject and the reason in the error message.
     pub fn describe(self) -> &'static str {
         match self {
             Tried::Read => " cannot be read: ",
@@ -80,7 +80,7 @@ impl Tried {
     }
 }
 
-/// How it is stored in a saved plan.
+/// The forms of [`Unread`] in saved plans. Earlier releases stored plain text.
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum Stored {
@@ -97,8 +97,8 @@ impl From<Stored> for Unread {
     }
 }
 
-/// The reasons of several members in one line, where one that differs only in
-/// names is not repeated: `a-0: refused; same for a-1; a-2: no answer`.
+/// Joins (member, error message) pairs into one line. Messages that differ only in names and IDs appear once:
+/// `a-0: refused; same for a-1; a-2: no answer`.
 pub fn each_once(reasons: Vec<(String, String)>) -> String {
     let mut parts: Vec<(String, Vec<String>)> = Vec::new();
     for (name, why) in reasons {
@@ -115,7 +115,7 @@ pub fn each_once(reasons: Vec<(String, String)>) -> String {
     told.collect::<Vec<_>>().join("; ")
 }
 
-/// A reason without the words that identify one object: quoted names and IDs.
+/// Strips quoted names and IDs from an error message, so that messages about different objects can be compared.
 pub fn without_names(reason: &str) -> String {
     let is_id = |word: &str| {
         let mut parts = word.split(|c: char| !c.is_ascii_alphanumeric());

@@ -1,4 +1,4 @@
-//! The body of an object, without the parts that change by themselves.
+//! Strips the fields that change on their own from a Kubernetes object.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use crate::value::{
     object::{Kind, Object},
 };
 
-/// The part of an object's body that is kept.
+/// Returns the part of an object's body that goes into a recording.
 pub fn kept(object: &Object) -> Value {
     let mut body = object.body.clone();
     let status = status(object.key.kind, &body["status"]);
@@ -18,8 +18,8 @@ pub fn kept(object: &Object) -> Value {
     for field in ["resourceVersion", "creationTimestamp", "selfLink"] {
         metadata.remove(field);
     }
-    // It changes with every write. A StatefulSet's shows whether its controller has
-    // seen the last one.
+    // The generation changes with every spec update. We only need a StatefulSet's, to tell whether its controller
+    // has seen the latest update.
     if object.key.kind != Kind::StatefulSet {
         metadata.remove("generation");
     }
@@ -30,7 +30,7 @@ pub fn kept(object: &Object) -> Value {
     body
 }
 
-/// The part of a status that a plan depends on.
+/// Returns the status fields that a plan depends on.
 fn status(kind: Kind, status: &Value) -> Option<Value> {
     let names: &[&str] = match kind {
         Kind::StatefulSet => &["observedGeneration", "updateRevision"],
@@ -43,7 +43,7 @@ fn status(kind: Kind, status: &Value) -> Option<Value> {
     (!kept.is_empty()).then(|| json!(kept))
 }
 
-/// Who set which fields, and when others did.
+/// Trims a `managedFields` entry. The timestamp is only kept for other managers.
 fn shorten(entry: &mut Value) {
     let is_ours = entry["manager"] == OURS;
     let Some(fields) = entry.as_object_mut() else { return };

@@ -1,14 +1,14 @@
-//! Recordings in the layout of the first release, translated into today's.
+//! Converts recordings from the first release's layout to the current one.
 //!
-//! That release identified an authority by its certificate, and knew only one for each Secret:
+//! That release identified a CA by its certificate, and supported only one CA per Secret:
 //!
 //! ```text
-//! authority_sha256: "174b"         ->  trusts: [the authority whose certificate is 174b]
-//! signed_by_authority: true        ->  signed_by: the key of that authority
+//! authority_sha256: "174b"         ->  trusts: [the CA whose certificate is 174b]
+//! signed_by_authority: true        ->  signed_by: the key of that CA
 //! ```
 //!
-//! It recorded no keys. Plans only compare them with each other, and no authority had two
-//! certificates yet, so the hash of a certificate stands in for that of its key.
+//! It did not record key hashes, so we substitute the certificate's hash. That is safe because plans only compare
+//! key hashes with each other, and each CA had only one certificate at the time.
 
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use crate::value::certificate::{Authority, Facts};
 
-/// Translates the `secrets` of a recording. Those in today's layout stay as they are.
+/// Converts the `secrets` of a recording. Entries already in the current layout are unchanged.
 pub fn translate(recording: &mut Value) {
     let Some(secrets) = recording.get_mut("secrets").and_then(Value::as_object_mut) else { return };
     let certificates: Vec<Facts> =
@@ -36,7 +36,7 @@ pub fn translate(recording: &mut Value) {
     }
 }
 
-/// The authority with this certificate. If no Secret has it, nothing says that it has expired.
+/// Builds the CA with this certificate hash. If no Secret holds the certificate, the CA is assumed not to expire.
 fn authority(sha256: &str, certificates: &[Facts]) -> Authority {
     let known = certificates.iter().find(|facts| facts.sha256 == sha256);
     Authority {

@@ -1,4 +1,4 @@
-//! What the members said, without the parts that change with every write.
+//! The etcd status as stored in a recording, without the values that change with every write.
 
 use std::collections::BTreeMap;
 
@@ -12,17 +12,17 @@ use crate::{
     world::observed::{EtcdReading, Lookup, Members},
 };
 
-/// The member list, and what each member said.
+/// The member list and each member's status.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Etcd {
     cluster_id: Id,
     members: Vec<Member>,
     linearizable: bool,
-    /// By pod name; or why it gave no answer.
+    /// Each member's status or error message, by pod name.
     answers: BTreeMap<String, Result<Answer, String>>,
     alarms: Vec<Alarm>,
-    /// Users and roles; absent if the stack has nothing to do with them.
+    /// etcd's users and roles. Omitted if the stack does not manage them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     auth: Option<Auth>,
 }
@@ -46,7 +46,7 @@ struct Answer {
 }
 
 impl Etcd {
-    /// What was read; `None` if no pod runs.
+    /// Extracts the values to record. Returns `None` if no member was read.
     pub fn of(members: &Members) -> Option<Etcd> {
         let Members::Read(reading) = members else { return None };
         let EtcdReading { membership, linearizable, statuses, alarms, due: _, auth, vitals: _ } = reading;
@@ -61,7 +61,7 @@ impl Etcd {
         })
     }
 
-    /// As it was read, with sizes and counts of zero.
+    /// Rebuilds the etcd status. Database sizes, revisions and Raft counters are not recorded, so they are zero.
     pub fn members(&self) -> Members {
         let Etcd { cluster_id, members, linearizable, answers, alarms, auth } = self.clone();
         let statuses = answers.into_iter().map(|(name, answer)| (name, answer.map(status)));

@@ -1,5 +1,4 @@
-//! What runs recorded, as far as the next plan depends on it. Who ran a finished one,
-//! and on which machine, is only in the cluster.
+//! The part of the journal that the next plan depends on. A recording omits the user and host of finished runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,9 +22,9 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Past {
-    /// The last run, if it left nothing to do.
+    /// The last run, if it finished its plan.
     finished: Option<Finished>,
-    /// The last run, if it left something to do.
+    /// The last run, if it did not finish its plan.
     unfinished: Option<Run>,
     founding: Option<BootstrapRecord>,
     cluster_id: Option<Id>,
@@ -52,21 +51,21 @@ pub struct Past {
     moving: Option<Moving>,
 }
 
-/// A run that left nothing to do.
+/// What a recording keeps of a finished run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Finished {
     at: Timestamp,
     end: Option<Ending>,
-    /// What a destroy saved: it counts until someone writes again.
+    /// The snapshot saved by `destroy`. It stays current until the next write to etcd.
     snapshot: Option<Snapshot>,
 }
 
 impl Past {
-    /// The part of a journal that is kept. A snapshot only counts if it is on the machine
-    /// that records.
+    /// Extracts the part of the journal to record. The last run's snapshot is only included if `has_snapshot`
+    /// says that it is on this machine.
     pub fn of(journal: &Journal, has_snapshot: bool) -> Past {
-        // Whoever adds a field decides here whether it is recorded.
+        // No `..` here, so that adding a journal field forces a decision on whether to record it.
         let Journal {
             run,
             history: _,
@@ -119,12 +118,12 @@ impl Past {
         }
     }
 
-    /// When the last run ended with nothing left to do.
+    /// Returns when the last run finished its plan, if it did.
     pub fn finished_at(&self) -> Option<Timestamp> {
         self.finished.as_ref().map(|run| run.at)
     }
 
-    /// The journal, as far as it was kept.
+    /// Rebuilds the journal from the recorded fields.
     pub fn journal(&self) -> Journal {
         let Past { finished, unfinished, founding, cluster_id, version, members, inventory, auth, .. } =
             self.clone();
@@ -150,7 +149,7 @@ impl Past {
     }
 }
 
-/// The folder only exists on the machine that saved the snapshot.
+/// Reduces the path to a file name, because the directory only exists on the machine that saved the snapshot.
 fn without_folder(snapshot: Snapshot) -> Snapshot {
     Snapshot { path: file_name(&snapshot.path), ..snapshot }
 }
