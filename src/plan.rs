@@ -1,31 +1,32 @@
-//! Decides what to do: pure, without clock or randomness.
+//! Computes the plan that brings a cluster in line with its stack file. Planning is pure: it does no I/O and uses
+//! no clock or randomness.
 //!
-//! [`plan()`] cannot fail. Whatever blocks it is a [`Blocked`] in the result, so that a
-//! user sees the whole plan and all the reasons at once.
+//! [`plan()`] cannot fail. Each problem becomes a [`Blocked`] in the result, so the user sees the whole plan and
+//! everything that blocks it at once.
 //!
-//! Start reading at `make`. Each part uses only those above it here.
+//! Start reading at `make`. Each module only uses the modules listed above it.
 //!
 //! ```text
-//! model         the parts of a plan, and what it is made from
-//! trust         certificates, their authorities, users and roles
-//! objects       what is sent for an object, and what the API server would make of it
-//! ownership     objects, fields and whole clusters of others
-//! data          where the data is, and which data a cluster continues with
-//! compare       each desired object with what is there
-//! new_defaults  when a running stack gets the defaults of a newer release
-//! actions       what steps are made from, and how one sends an object
-//! approval      what an approval is bound to, and how a run is recognized again
+//! model         the types that make up a plan and its inputs
+//! trust         certificates, CAs, and etcd users and roles
+//! objects       the body to apply for each object, and what the API server will store
+//! ownership     objects, fields and clusters that other tools manage
+//! data          data directories, restores and migrations
+//! compare       compares each desired object with the live object
+//! new_defaults  decides when a running stack gets a newer release's defaults
+//! actions       the inputs for building steps, and constructors for common actions
+//! approval      binds an approval to a plan, and recognizes a resumed run
 //! members       joining, leaving, restarting, upgrading, hibernating
-//! check         permissions, StorageClass, pods, claims, nodes, quotas
-//! order         changes and membership as steps
-//! empty         a plan that does nothing
-//! ending        the whole stack is deleted or released
-//! stops         whether members can come back, and the others carry on without them
-//! reads         what else has to be read for a plan
-//! make          from what was observed to a plan
-//! offline       the same without a cluster
-//! remedy        what to do next about a cluster that is not well
-//! guard         which of that a guard does by itself, and when
+//! check         checks permissions, the StorageClass, pods, PVCs, nodes and quotas
+//! order         arranges object and membership changes into steps
+//! empty         the empty plan that other plans start from
+//! ending        destroys or releases the whole stack
+//! stops         checks that members can be stopped safely
+//! reads         decides which additional data to fetch
+//! make          builds the plan from the observed state
+//! offline       builds the plan from a recording
+//! remedy        advises the next step for an unhealthy cluster
+//! guard         decides which repairs the guard makes automatically, and when
 //! ```
 
 use schemars::JsonSchema;
@@ -121,7 +122,7 @@ pub use trust::certificates::days_left;
 pub use trust::loaded_authorities::{Outlived, outlived};
 pub(crate) use trust::{after_restore, arriving_users, bindings};
 
-/// What would change, in what order, and why it is blocked.
+/// The changes to make, the steps that make them, and anything that blocks them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Plan {
     /// The stack's name.
@@ -130,99 +131,95 @@ pub struct Plan {
     pub namespace: String,
     /// Whether the namespace already exists.
     pub namespace_exists: bool,
-    /// Which cluster this is about.
+    /// The Kubernetes cluster that the plan was made for.
     pub target: Target,
-    /// The recording that it was made from; `None` if a live cluster was asked.
+    /// The recording that an offline plan was made from. `None` for a plan against a live cluster.
     #[serde(default)]
     pub against: Option<Against>,
-    /// What an approval is bound to; `None` if something could not be read or no cluster
-    /// was asked.
+    /// The hash that an approval is bound to. `None` for an offline plan, or if a read failed.
     pub digest: Option<Digest>,
-    /// What the digest is made of, part by part.
+    /// The inputs to the digest.
     pub basis: Basis,
     /// Objects to create or change, in the order of a first apply.
     pub changes: Vec<Change>,
-    /// Objects that are already as wanted.
+    /// Objects that already match the desired state.
     pub unchanged: Vec<ObjectKey>,
-    /// Fields that others set and that stay as they are.
+    /// Fields that other managers have set and that the plan leaves alone.
     pub foreign: Vec<Foreign>,
-    /// etcd's own users and roles that are not as wanted, or belong to others.
+    /// The etcd users and roles that differ from the stack file or that the stack does not manage.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub access: Vec<AccessChange>,
-    /// How the keys differ from those that are restored, if they were compared. Not part of the digest.
+    /// How the live keys differ from the keys to restore, if they were compared. Not part of the digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<KeyChanges>,
     /// The steps, in order.
     pub steps: Vec<Step>,
     /// Why the plan cannot be applied.
     pub blocked: Vec<Blocked>,
-    /// What a reviewer should know.
+    /// Problems that a reviewer should know about but that do not block the plan.
     pub warnings: Vec<String>,
     /// What was checked, and the results.
     pub checks: Vec<Check>,
-    /// etcd as it is, when it runs.
+    /// The current state of etcd, if it is running.
     pub etcd: Option<Etcd>,
-    /// The ID of the cluster that is recorded as bootstrapped here.
+    /// The etcd cluster ID recorded for this stack. `None` before the bootstrap.
     pub recorded: Option<Id>,
     /// The etcd version that members run after the last step.
     pub version: String,
-    /// The requested one-time operations, by identity.
+    /// The requested one-time operations, resolved to the exact members and objects that they affect.
     pub intended: Intended,
     /// The snapshot from an earlier run that this run keeps in the journal.
     #[serde(default)]
     pub saved: Option<Snapshot>,
     /// The stack's objects as the journal will list them.
     pub inventory: Inventory,
-    /// The guard's counters and size, as the journal will have them.
+    /// The guard's counters and cluster size, to be recorded in the journal.
     #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
     pub guard: GuardRecord,
-    /// Whether nothing is left to do after the last step. If not, the rest is planned
-    /// once these steps are done.
+    /// Whether the steps finish the job. If false, the remaining work is planned after they have run.
     pub complete: bool,
     /// Voters before the first step and after the last.
     pub voters: BeforeAfter,
     /// How many voters can be lost before the first step.
     pub can_lose: usize,
-    /// What could not be read. An incomplete plan is never applied.
+    /// The reads that failed. A plan with any of these is never applied.
     pub unread: Vec<Unread>,
 }
 
-/// A number before and after.
+/// A count before and after a plan is applied.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BeforeAfter {
-    /// Now.
+    /// Before the first step.
     pub before: usize,
     /// After the last step.
     pub after: usize,
 }
 
-/// One object that is not as wanted.
+/// A planned change to one Kubernetes object.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Change {
-    /// Which object.
+    /// The object to change.
     pub key: ObjectKey,
-    /// What happens to it.
+    /// What happens to the object.
     pub verb: Verb,
-    /// How certain the result is.
+    /// Whether a dry run has confirmed `after`.
     pub confidence: Confidence,
-    /// The object as it is; `None` before it is created. Secrets have no values here.
+    /// The live object, or `None` if it does not exist yet. Secret values are omitted.
     pub before: Option<Value>,
-    /// The object as it would be: the server's answer if there is one, otherwise what
-    /// would be sent. Null once it is deleted.
+    /// The object after the change: the dry-run result if there is one, otherwise the body to apply. Null if the
+    /// object is deleted.
     pub after: Value,
-    /// The object as it would be sent between membership steps: only the stack's own
-    /// fields. Secrets have no values here.
+    /// The body to apply between membership steps. It has only the stack's own fields, and no Secret values.
     pub wanted: Value,
-    /// What differs, field by field; for a new object, what admission adds.
+    /// The fields that change. For a new object, these are the fields that admission adds.
     pub fields: Vec<FieldChange>,
-    /// What a field cannot say, such as a certificate to issue.
+    /// Effects that `fields` does not show, such as issuing a certificate.
     pub notes: Vec<String>,
-    /// Who made it, if it is adopted, and what they set.
+    /// For an adopted object, its previous managers and the fields that they set.
     pub adopting: Vec<Predecessor>,
 }
 
 impl Change {
-    /// A change of which nothing else is known.
     fn new(key: &ObjectKey, verb: Verb) -> Self {
         Change {
             key: key.clone(),
@@ -242,17 +239,17 @@ impl Change {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verb {
-    /// It is created.
+    /// Create the object.
     Create,
-    /// It is changed in place.
+    /// Update the object in place.
     Update,
-    /// It is adopted from another tool, then changed in place.
+    /// Adopt the object from another tool, then update it in place.
     Adopt,
-    /// It is deleted.
+    /// Delete the object.
     Delete,
-    /// It is deleted and created again.
+    /// Delete the object and create it again.
     Recreate,
-    /// It stays as it is, but this tool no longer manages it.
+    /// Keep the object, but stop managing it.
     Release,
 }
 
@@ -266,16 +263,16 @@ pub enum Confidence {
     Predicted,
 }
 
-/// etcd as it is.
+/// A summary of the running etcd cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Etcd {
     /// The cluster ID.
     pub cluster_id: Id,
-    /// The members in etcd's list.
+    /// etcd's member list.
     pub members: Vec<Member>,
-    /// Names of members that answer, know a leader and report no error.
+    /// Names of members that respond, know a leader and report no error.
     pub healthy: Vec<String>,
-    /// Whether a quorum confirmed the member list. That quorum may include members that do not answer this tool.
+    /// Whether a quorum confirmed the member list. That quorum may include members that this tool cannot reach.
     #[serde(default)]
     pub has_quorum: bool,
     /// The leader's name, if there is one.
@@ -293,18 +290,17 @@ pub struct Etcd {
 }
 
 impl Plan {
-    /// Whether the plan depends on which volumes exist.
+    /// Returns true if the plan depends on which volumes exist.
     pub fn binds_volumes(&self) -> bool {
         self.checks.iter().any(|check| check.name == Check::VOLUMES)
     }
 
-    /// Whether it is blocked because the namespace has no service account, as a new one has for a
-    /// moment.
+    /// Returns true if the plan is blocked by a missing ServiceAccount. This happens briefly in a new namespace.
     pub(crate) fn lacks_service_account(&self) -> bool {
         self.blocked.iter().any(|blocked| model::admission_help::is_missing_service_account(&blocked.reason))
     }
 
-    /// Whether the digest, if there is one, matches the basis.
+    /// Returns true if the digest, if there is one, matches the basis.
     pub fn has_its_digest(&self) -> bool {
         self.digest.as_ref().is_none_or(|digest| *digest == Digest::of(&self.basis))
     }

@@ -1,5 +1,7 @@
-//! What steps are made from, and how one sends an object: its body at that moment, and
-//! what it expects to find.
+//! Constructors for the actions that many kinds of step share.
+//!
+//! An action that writes an object carries the body to apply at that point in the run, and the UID that the live
+//! object is expected to have.
 
 use std::collections::BTreeMap;
 
@@ -31,17 +33,17 @@ use crate::{
     },
 };
 
-/// What the steps are made from.
+/// The inputs for building a plan's steps.
 pub struct Inputs<'a> {
-    /// What is wanted.
+    /// The desired state.
     pub desired: &'a Desired,
-    /// What is there.
+    /// The live state in Kubernetes.
     pub live: &'a Live,
     /// Certificates to issue, by Secret.
     pub issues: BTreeMap<ObjectKey, IssueReason>,
     /// Objects to create or change.
     pub changed: Vec<ObjectKey>,
-    /// Those of them to adopt, and who made them.
+    /// The objects to adopt, with their previous managers.
     pub adopting: BTreeMap<ObjectKey, Vec<Predecessor>>,
     /// Foreign fields to remove.
     pub removals: &'a [Removal],
@@ -55,7 +57,7 @@ pub struct Inputs<'a> {
     pub roster: &'a Roster<'a>,
     /// The requested one-time operations.
     pub intended: &'a Intended,
-    /// The snapshot that comes before members or data are deleted.
+    /// The snapshot to take before members or data are deleted.
     pub snapshot: Snapshot,
     /// See [`Given::data_folder`].
     pub folder: Option<String>,
@@ -64,10 +66,10 @@ pub struct Inputs<'a> {
 }
 
 impl<'a> Inputs<'a> {
-    /// Takes them from the result of comparing objects.
+    /// Collects the inputs from the comparison of desired and live objects.
     pub fn of(given: Given<'a>, found: &Comparison, snapshot: Snapshot) -> Self {
         let Given { desired, observed, roster, intended, removals, recorded, .. } = given;
-        // Removing fields that others set needs no apply.
+        // Foreign fields are removed in a separate step, so an object with no other changes needs no apply.
         let only_removes = |change: &Change| {
             let goes = |path: &str| removals.iter().any(|one| one.key == change.key && one.field == path);
             !change.fields.is_empty() && change.fields.iter().all(|field| goes(&field.path))
@@ -113,21 +115,21 @@ pub fn expects(inputs: &Inputs<'_>, key: &ObjectKey) -> Expects {
     }
 }
 
-/// The object as it is between moves.
+/// Returns the body to apply outside membership steps. The fields that those steps control keep their live values.
 pub fn as_between_moves(inputs: &Inputs<'_>, object: &Object) -> Object {
     settled(inputs.desired, inputs.live, object)
 }
 
-/// Applies the StatefulSet with this many replicas, once the cluster is bootstrapped. It
-/// keeps its immutable fields until it is recreated.
+/// Applies the StatefulSet of a bootstrapped cluster with the given replica count. See `stateful_set` for how
+/// immutable fields are handled.
 pub fn sized(inputs: &Inputs<'_>, recreate: bool, replicas: usize) -> Action {
     let body = with_cluster_id(with_replicas(&stateful_set(inputs, recreate), replicas), inputs.cluster_id);
     let fill = if inputs.cluster_id.is_some() { Vec::new() } else { vec![Fill::ClusterId] };
     apply(inputs, &body, fill)
 }
 
-/// The StatefulSet, with its immutable fields as they are live unless an earlier step has deleted it.
-/// `recreate` says whether that is still to come.
+/// Returns the StatefulSet to apply. Its immutable fields keep their live values, unless an earlier step has
+/// deleted it. Pass `true` if a planned recreation is still pending.
 pub fn stateful_set(inputs: &Inputs<'_>, recreate: bool) -> Object {
     let wanted = &inputs.desired.stateful_set;
     let is_new = inputs.recreated.contains_key(&wanted.key) && !recreate;
@@ -135,9 +137,11 @@ pub fn stateful_set(inputs: &Inputs<'_>, recreate: bool) -> Object {
     live.map_or_else(|| wanted.clone(), |live| immutable::with_kept(wanted, live))
 }
 
-/// Applies a bootstrap ConfigMap with the live token, or the one that there will be. The
-/// founder needs a new one. Once the cluster is bootstrapped, pods still read a token, but
-/// any will do.
+/// Applies the bootstrap ConfigMap with the given `Window`, which says which members may start without data.
+///
+/// The live cluster token is kept. If there is none yet, the executor fills it in: the first member gets a new
+/// token, and the members that join it reuse that token. After the bootstrap, pods still read a token, but its
+/// value does not matter.
 pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let Desired { stack, names, .. } = inputs.desired;
     let follows_founder = inputs.starts_empty && *window != Window::Founding;
@@ -158,13 +162,13 @@ pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {
     }
 }
 
-/// Deletes a member's pod, so that it gets a new one.
+/// Restarts a member by deleting its pod.
 pub fn restart_pod(inputs: &Inputs<'_>, ordinal: usize, why: RestartReason, hand_over: Vec<usize>) -> Action {
     let (name, pod_uid) = (inputs.desired.names.member(ordinal), pod_uid(inputs, ordinal));
     Action::Restart { ordinal, name, pod_uid, why, hand_over }
 }
 
-/// A member's claim without any field, for annotations to be applied to it.
+/// Returns a member's PVC without a spec, for applying annotations.
 pub fn bare_claim(inputs: &Inputs<'_>, ordinal: usize) -> Object {
     let key = inputs.desired.names.claim(ordinal);
     let mut body = json!({
@@ -178,7 +182,8 @@ pub fn bare_claim(inputs: &Inputs<'_>, ordinal: usize) -> Object {
     Object { key, body }
 }
 
-/// What others set is lost with the object, but no more than the plan showed.
+/// Requires that the object has gained no field managers since planning. Deleting an object loses its foreign
+/// fields, and the user has only approved the losses that the plan showed.
 pub fn same_managers(inputs: &Inputs<'_>, key: &ObjectKey) -> Precondition {
     let live = inputs.live.object(key);
     let these = live.map(|live| takeover::others(&live.body)).unwrap_or_default();

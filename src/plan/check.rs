@@ -1,8 +1,7 @@
-//! What is checked before anything is written.
+//! Preflight checks, which run before anything is written.
 //!
-//! A StatefulSet's dry-run checks nothing about its pods and claims: a missing
-//! StorageClass, an exhausted quota and Pod Security violations all pass it and fail
-//! later. So each is checked on its own.
+//! A StatefulSet's dry run does not validate its pods or PVCs. A missing StorageClass, an exhausted quota and a Pod
+//! Security violation all pass it and fail later, so we check them separately.
 
 use std::collections::BTreeMap;
 
@@ -40,7 +39,7 @@ const NO_DEFAULT_CLASS: &str = "the cluster has no default StorageClass, and the
 const SHARE_NODES: &str = "unless nodes are added, `apply` stops at the first member without one. With `nodes = \
                            \"preferred\"` under `[placement]`, members can share a node";
 
-/// A check, and why it blocks the plan, if it does.
+/// A check's result and, if it blocks the plan, the reason.
 type Checked = (Check, Option<Blocked>);
 
 fn passed(name: &str, detail: impl Into<String>) -> Checked {
@@ -51,8 +50,8 @@ fn unchecked(name: &str, detail: impl Into<String>) -> Checked {
     (Check::new(name, Outcome::Unchecked, detail), None)
 }
 
-/// Every check with its result. A failed one comes with a [`Blocked`], except that too
-/// few nodes or volumes for a growing stack are only a warning: an autoscaler may help.
+/// Runs the checks, and returns their results and the reasons that block the plan. Too few nodes or volumes for a
+/// growing stack only cause a warning, because an autoscaler may add more.
 pub fn checks(
     given: Given<'_>,
     members: &Moves,
@@ -85,7 +84,7 @@ pub fn checks(
     (checks, blocked)
 }
 
-/// Whether there are nodes and volumes for members that are new, restart or are replaced.
+/// Checks that there are nodes and volumes for new, restarted and replaced members.
 fn room_for(
     given: Given<'_>,
     Moves { moves, to_return, .. }: &Moves,
@@ -116,20 +115,20 @@ fn room_for(
     all
 }
 
-/// The voter that a step removes so that another takes its place.
+/// Returns the ordinal of the voter that a step removes in order to replace it.
 fn replaced(Moved { before, after, .. }: &Moved) -> Option<usize> {
     let mut voters = before.members.iter().filter(|(_, listed)| **listed == Listed::Voter);
     let (ordinal, _) = voters.find(|(ordinal, _)| !after.members.contains_key(ordinal))?;
     Some(*ordinal).filter(|ordinal| *ordinal < before.wanted)
 }
 
-/// The replicas by the time that a replacement joins: members that left have freed their nodes.
+/// Returns the replica count at the time a replacement joins. Members removed by then have freed their nodes.
 fn replicas_at_join(moves: &[Moved], ordinal: usize) -> usize {
     let joins = |one: &&Moved| one.after.members.get(&ordinal) == Some(&Listed::Invited);
     moves.iter().find(joins).or(moves.last()).map_or(ORDINALS, |one| one.before.replicas)
 }
 
-/// The member that serves until a step restarts it.
+/// Returns the ordinal of the member that a step restarts, if that member was serving until then.
 fn restarted(Moved { before, step, .. }: &Moved) -> Option<usize> {
     let ordinals = step.actions.iter().filter_map(|action| match action {
         Action::Restart { ordinal, why, .. } if *why != RestartReason::Refusing => Some(*ordinal),
@@ -163,7 +162,7 @@ fn storage_class(given: Given<'_>) -> Checked {
     passed(NAME, format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode))
 }
 
-/// Says why nodes were not checked.
+/// Builds the result of the node check when the nodes could not be listed.
 fn without_nodes(given: Given<'_>) -> Check {
     let detail = match &given.observed.live.nodes {
         Lookup::Failed(reason) => reason,
@@ -172,7 +171,7 @@ fn without_nodes(given: Given<'_>) -> Check {
     Check::new(Check::NODES, Outcome::Unchecked, detail)
 }
 
-/// Counts nodes, if they may be listed.
+/// Checks that enough nodes accept the members' pods.
 fn nodes(given: Given<'_>) -> Check {
     let Given { desired, observed, .. } = given;
     let Lookup::Found(all) = &observed.live.nodes else {
@@ -200,7 +199,7 @@ fn nodes(given: Given<'_>) -> Check {
     Check::new(Check::NODES, Outcome::Pass, detail)
 }
 
-/// Counts volumes, if none are provisioned on demand.
+/// Checks that there are enough free volumes for the new members. Returns `None` with dynamic provisioning.
 fn volumes(given: Given<'_>) -> Option<Check> {
     const NAME: &str = Check::VOLUMES;
     let Given { desired, observed, .. } = given;
@@ -234,7 +233,7 @@ fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> Chec
         Some(Proposal::Accepted { warnings, .. }) if !warnings.is_empty() => {
             passed(name, format!("{kind} dry-run, with warnings: {}", warnings.join("; ")))
         }
-        // Pods that restart free their own share of the quota.
+        // An exceeded quota only matters when adding members, because a restarted pod frees its own share first.
         Some(Proposal::Rejected { message, .. }) if more || !admission_help::is_quota_exceeded(message) => {
             let blocked = admission_help::refused(key, message);
             (Check::new(name, Outcome::Fail, format!("{kind} refused")), Some(blocked))
@@ -242,7 +241,7 @@ fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> Chec
         Some(Proposal::Accepted { .. } | Proposal::Rejected { .. }) => {
             passed(name, format!("{kind} dry-run"))
         }
-        // Reported as something that could not be read.
+        // The failure itself is reported in `Plan::unread`.
         Some(Proposal::Failed(_)) => unchecked(name, format!("{kind} could not be checked")),
         Some(Proposal::Conflict { .. } | Proposal::Exists) => {
             unchecked(name, format!("{kind} already exists"))

@@ -1,4 +1,4 @@
-//! A plan that does nothing, as the base for others.
+//! The empty plan that all other plans start from.
 
 use jiff::Timestamp;
 
@@ -11,7 +11,7 @@ use crate::{
     },
 };
 
-/// A plan that says where the stack is, and nothing else.
+/// Returns a plan that describes the stack's current state and has no changes or steps.
 pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Plan {
     let live = &observed.live;
     let voters = roster.voters();
@@ -46,7 +46,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
     }
 }
 
-/// What is recorded about the guard ends with the guard.
+/// Returns the guard's journal record, which is cleared once the stack file no longer has a guard.
 fn guard(desired: &Desired, observed: &Observed) -> GuardRecord {
     let stack = &desired.stack;
     let journal = stack.guard.as_ref().and(observed.live.journal.found());

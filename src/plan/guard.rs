@@ -1,27 +1,30 @@
-//! What does the guard do next? It makes a repair only if the stack file names that repair, only on proof, and only
-//! by an ordinary plan.
+//! Decides what the guard does next. The guard only makes a repair that the stack file lists and whose fault is
+//! proven, and it always does so through an ordinary plan.
 //!
 //! ```text
-//! standing   whether the guard may act at all: people come first
-//! proofs     what is proven to be needed, and what is wrong without a proof
-//! waits      for how long each proof has held
-//! limits     how often a repair was made before, and the circuit breaker
-//! vetting    the fixed list of what the plan of each repair may contain
-//! notice     what the guard tells people
+//! standing   decides whether the guard may act at all; a user's run takes priority
+//! proofs     finds the proven faults, and those that can only be reported
+//! waits      tracks how long each fault has lasted
+//! limits     rate limits and circuit breakers
+//! vetting    the allowlist of actions for each repair
+//! notice     the guard's Events
 //! ```
 //!
-//! A *need* is a repair that is proven to be needed for one subject: a member, a Secret or the whole cluster. A
-//! need is *due* once its proof has held for long enough and nothing holds it up. A *concern* is a fault that no
-//! repair is for, and is only reported. The *scope* of a plan is the set of repairs that the plan is limited to.
-//! `begun` always holds the repairs of the unfinished run in the journal.
+//! These modules use the following terms:
 //!
-//! For example, a stack of three members names `lost-node`, and `guard.wait` is five minutes. At 10:00 the guard
-//! sees that the node with the volume of `orders-2` was deleted. That is a need, so the decision has a notice, no
-//! task, and asks for another look at 10:05. If the proof still holds then, the other two members are healthy and
-//! no limit is reached, the guard plans as for `apply --replace orders-2`. Once that plan has passed vetting, it is
-//! the task.
+//! - A *need* is a proven fault of a member, a Secret or the whole cluster, together with its repair. It is *due*
+//!   once it has lasted long enough and nothing blocks it.
+//! - A *concern* is a fault that the guard cannot repair and only reports.
+//! - A plan's *scope* is the set of repairs that it is limited to.
+//! - `begun` always holds the repairs of the journal's unfinished run.
 //!
-//! [`decide`] is called for every observation, and once more under the lock.
+//! For example, a stack of three members allows `lost-node`, and `guard.wait` is five minutes. At 10:00 the guard
+//! sees that the node with the volume of `orders-2` was deleted. The decision has a notice and no task, and
+//! schedules another check for 10:05. If the fault persists, the other two members are healthy and no limit is
+//! reached, the guard then plans as for `apply --replace orders-2`. That plan becomes the task if it passes
+//! vetting.
+//!
+//! [`decide`] is called for every observation, and again once the guard holds the lock.
 
 use std::collections::BTreeSet;
 
@@ -55,22 +58,22 @@ pub(crate) use proofs::scaled_during;
 pub use standing::Inactive;
 pub use waits::Waits;
 
-/// What a guard makes of one observation.
+/// The guard's decision after one observation.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Decision {
     /// What the guard does now, if anything.
     pub task: Option<Task>,
-    /// Why the guard does not act, whatever is wrong; `None` if it is active. `Unreachable` is the exception: it
-    /// does not rule out a task, because renewing certificates needs no answer from a member.
+    /// Why the guard is inactive, or `None` if it is active. An inactive guard has no task, except that it can
+    /// still renew certificates while the members are `Unreachable`.
     pub inactive: Option<Inactive>,
     /// The repairs that are proven to be needed or unfinished, whether or not they are allowed.
     pub needed: BTreeSet<Repair>,
-    /// What people should know.
+    /// The notices to publish as Events.
     pub notices: BTreeSet<Notice>,
-    /// When the next wait ends; `None` if nothing waits.
+    /// When the next wait expires, if any is pending.
     pub again_at: Option<Timestamp>,
-    /// Whether nothing calls for another look soon.
+    /// True if there is no reason to observe the stack again soon.
     pub is_calm: bool,
 }
 
@@ -78,13 +81,13 @@ pub struct Decision {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Task {
-    /// Carry out this plan, which makes these repairs.
+    /// Execute the plan, which makes the listed repairs.
     Repair(Proofs, Box<Plan>),
-    /// Stop a repair, for this reason.
+    /// Open a repair's circuit breaker, for the given reason.
     OpenBreaker(Repair, String),
 }
 
-/// Everything that one decision of the guard is made from. `journal` is empty if none was found.
+/// The inputs to one decision. `journal` is empty if none was found.
 #[derive(Clone, Copy)]
 struct GuardContext<'a> {
     desired: &'a Desired,
@@ -96,8 +99,9 @@ struct GuardContext<'a> {
 
 /// Decides what the guard does and reports after one observation.
 ///
-/// `desired` is the approved stack after [`settle`](super::settle()), and `observed` has a proposal for each of its
-/// objects. `waits` is the guard's memory, so pass the same value to every call.
+/// `desired` is the approved stack after [`settle`](super::settle()), and `observed` has a dry-run result or
+/// prediction for each of its objects. `waits` carries state between observations, so pass the same value to every
+/// call.
 pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Timestamp) -> Decision {
     let mut decision = Decision::default();
     let (roster, no_journal) = (&Roster::of(&desired.names, observed), Journal::default());
@@ -106,8 +110,8 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     if let Some((why, message)) = standing::stands_down(context) {
         decision.inactive = Some(why);
         decision.notices.extend(message.map(Notice::stood_down));
-        // What a person does looks like damage, and must not count towards any wait. Only a paused guard proceeds to
-        // collect proofs and report them.
+        // A user's run can look like a fault, so reset the waits. Only a paused guard continues to collect and
+        // report proofs.
         if why != Inactive::Paused {
             (*waits, decision.is_calm) = (Waits::default(), why != Inactive::Unreadable);
             return decision;
@@ -130,7 +134,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     if decision.inactive.is_none() && decision.task.is_none() {
         decision.choose_task(context, waits, &due, begun);
     }
-    // A guard that is paused, or that is allowed no repair, only reports.
+    // A guard that is paused or has no allowed repairs only reports.
     if decision.inactive.is_some()
         || desired.stack.guard.iter().flat_map(|guard| guard.allowed()).next().is_none()
     {
@@ -141,7 +145,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
 }
 
 impl Decision {
-    /// Whether `time` has come. If it has not, `again_at` is set so that the guard looks again by then.
+    /// Returns true if `time` has been reached. Otherwise, moves `again_at` to no later than `time`.
     fn is_due(&mut self, time: Timestamp, now: Timestamp) -> bool {
         if time > now {
             self.again_at = Some(self.again_at.map_or(time, |earliest| earliest.min(time)));
@@ -149,9 +153,10 @@ impl Decision {
         time <= now
     }
 
-    /// Whether the limits allow a repair now. If they do not, the consequence goes into the decision: the task of
-    /// opening the breaker, or a notice and the time of the next look. A breaker that is open already adds nothing,
-    /// because `decide` reports it.
+    /// Returns true if the limits allow a repair now.
+    ///
+    /// Otherwise, updates the decision with either a task to open the breaker, or a notice and a time to retry. An
+    /// open breaker needs no update, because `decide` already reports it.
     fn is_within_limits(&mut self, context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> bool {
         match limits::limited(context, repair, needs) {
             None => return true,
@@ -165,10 +170,10 @@ impl Decision {
         false
     }
 
-    /// The needs that are due: the stack file names their repair, they have no obstacle, their wait is over, and
-    /// the limits allow them. A repair is made for all of its subjects, or for none.
+    /// Returns the needs that are due: the stack file names their repair, they have no obstacle, their wait is
+    /// over, and the limits allow them. A repair is made for all of its subjects, or for none.
     ///
-    /// Unfinished repairs that may not resume are taken out of `begun`.
+    /// Unfinished repairs that may not resume are removed from `begun`.
     fn due_needs<'a>(
         &mut self,
         context: GuardContext<'_>,
@@ -200,7 +205,7 @@ impl Decision {
 
     /// Sets the task to the first of these plans that passes vetting:
     ///
-    /// - The renewal of certificates. It comes first and alone, because members may not answer until their
+    /// - The renewal of certificates. It comes first and alone, because members may not respond until their
     ///   certificates are renewed.
     /// - The unfinished repairs, together with the other needs that are due.
     /// - Those other needs alone.
@@ -248,9 +253,9 @@ impl Decision {
             self.notices.extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needs)));
             return None;
         }
-        // The proof of a lost volume may be too old to delete a claim on, so the pod is first recreated to get a
-        // fresh proof. That comes after vetting, or the pod would be recreated again and again while its member
-        // cannot be replaced anyway.
+        // The proof of a lost volume may be too old to justify deleting the PVC, so first recreate the pod to get a
+        // fresh proof. We do this after vetting, to avoid repeatedly recreating the pod of a member that cannot be
+        // replaced anyway.
         if let Some((need, (ordinal, id))) = needs.iter().find_map(|need| Some((*need, need.aged?))) {
             waits.retry(id, need.pod.as_deref()?, now);
             let need = need
@@ -264,8 +269,8 @@ impl Decision {
     }
 }
 
-/// Translates needs into a request to the planner: the scope that the plan is limited to, and the flags that a
-/// person would type. If a need only asks for a new pod, the scope is reduced to that, and no member is replaced.
+/// Translates needs into a request to the planner: the scope that the plan is limited to, and the flags that a user
+/// would type. If a need only asks for a new pod, the scope is reduced to that, and no member is replaced.
 fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) {
     let GuardContext { desired, roster, .. } = context;
     let mut scope = Scope { repairs: begun, recreate: needs.iter().find_map(|need| need.recreate) };
@@ -276,7 +281,8 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
     if scope.recreate.is_some() {
         scope.repairs.retain(|repair, _| *repair == Repair::LostVolume);
     }
-    // Members without volumes lose their data when they are scaled away, and no member joins while another is dead.
+    // Scaling down deletes the data of members without PVCs. They must be repaired in the same run, because no
+    // member can join while another is down.
     if scope.any(Repair::scales) && context.is_named(Repair::LostPod) && proofs::has_lost_pods(context) {
         scope
             .repairs
@@ -284,7 +290,7 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
             .or_insert_with(|| "members have lost their pods during a scale".to_owned());
     }
     let shrinks = roster.members().skip(desired.stack.members.into()).any(|known| known.listed.is_some());
-    // A guard keeps the claims of the members that leave in a shrink, so a shrink needs no snapshot.
+    // A guard keeps the PVCs of the members that leave in a shrink, so a shrink needs no snapshot.
     let needs_snapshot = |repair: Repair| {
         repair.needs_snapshot(desired.names.data_in_pods) && !(repair == Repair::Sizes && shrinks)
     };
@@ -299,7 +305,7 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
 }
 
 impl GuardContext<'_> {
-    /// Whether the stack file names a repair, in either mode.
+    /// Returns true if `guard.repairs` lists the repair, regardless of `guard.mode`.
     fn is_named(&self, repair: Repair) -> bool {
         self.desired.stack.guard.as_ref().is_some_and(|guard| guard.repairs.contains(&repair))
     }

@@ -1,7 +1,7 @@
-//! When a running stack gets the defaults of a newer release: only if all members restart anyway.
+//! Gives a running stack the defaults of a newer release, but only when all members restart anyway.
 //!
-//! That depends on the plan, so it is made twice: first with the defaults that members have, and
-//! then, if [`renewed`] says so, with the new ones. [`choose`] picks between the two.
+//! Only the plan shows whether they do, so we first plan with the members' current defaults. If [`renewed`] then
+//! returns a desired state, we plan again with the new defaults, and [`choose`] picks one of the two plans.
 
 use std::collections::BTreeSet;
 
@@ -15,8 +15,8 @@ use crate::{
     world::observed::Live,
 };
 
-/// The desired state with the new defaults, if `plan` restarts every member without them.
-/// `wanted` comes from the stack file, and `kept` is what `plan` was made from.
+/// Returns the desired state with the new defaults, if `plan` already restarts every member. `wanted` comes from
+/// the stack file, and `kept` is the state with the old defaults that `plan` was made from.
 pub fn renewed(
     wanted: &Desired,
     kept: &Desired,
@@ -32,9 +32,10 @@ pub fn renewed(
         .then(|| settle_with_new_defaults(wanted, live))
 }
 
-/// Whether to use the plan with the new defaults. They wait if a member would restart once more for
-/// them. They also wait if they alone would block the plan, for example because of a quota: then the
-/// other plan says why.
+/// Returns true if the plan with the new defaults should be used.
+///
+/// The new defaults are postponed if they would cost an extra restart, or if they alone would block the plan, for
+/// example by exceeding a quota. In the second case, a warning is added to `kept`.
 pub fn choose(kept: &mut Plan, renewed: &Plan) -> bool {
     if !kept.is_applicable() {
         return true;
@@ -49,7 +50,7 @@ pub fn choose(kept: &mut Plan, renewed: &Plan) -> bool {
     false
 }
 
-/// Says which defaults wait, in one line.
+/// Returns a one-line warning that lists the postponed defaults, if there are any.
 pub fn waiting(desired: &Desired) -> Option<String> {
     let subjects: Vec<&str> = desired.waiting.iter().map(|one| one.subject()).collect();
     (!subjects.is_empty()).then(|| {
@@ -61,10 +62,10 @@ pub fn waiting(desired: &Desired) -> Option<String> {
     })
 }
 
-/// What can cost all data as the members run now, and what to do about it.
+/// Returns warnings about the members' current settings that could lose all data, each with its fix.
 ///
-/// On volumes, members that run out of disk or memory keep their data, and get more. Data in pods is lost
-/// then, because giving them more takes new pods, and those need a quorum to get the data from.
+/// Members with PVCs keep their data when they run out of disk or memory. Members that store data in their pods do
+/// not: raising a limit requires new pods, and those need a quorum to copy the data from.
 pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
     let stack = &desired.stack;
     let (size, restart) =
@@ -97,13 +98,13 @@ pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
     of_defaults.into_iter().chain(of_file).collect()
 }
 
-/// Whether a warning follows from the pod template alone, so that no answer of the API server changes it.
+/// Returns true if the warning depends only on the pod template, so that further reads cannot change it.
 pub(crate) fn is_standing(desired: &Desired, warning: &str) -> bool {
     let mut all = waiting(desired).into_iter().chain(dangers(desired)).chain(open_peer_port(desired));
     all.any(|one| one == warning)
 }
 
-/// Members that always use the same folder would ignore the restored data.
+/// Blocks a restore if the pod template has a fixed data directory. Such members would ignore the restored data.
 pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
     desired.waiting.contains(&NewDefault::DataFolder).then(|| {
         Blocked::because(
@@ -114,12 +115,12 @@ pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
     })
 }
 
-/// Whether no pod with the current template is left after the plan.
+/// Returns true if the plan leaves no pod with the current template.
 fn ends_every_pod(desired: &Desired, plan: &Plan, live: &Live) -> bool {
     let mut ended = BTreeSet::new();
     for step in &plan.steps {
         ended.extend(step.costs.iter().filter_map(|cost| match cost {
-            // A defragmentation can cost downtime too.
+            // Defragmentation can cause downtime, but it keeps the pod.
             _ if step.actions.iter().any(|action| matches!(action, Action::Defragment { .. })) => None,
             Cost::Restart { member } | Cost::Downtime { member } => Some(member),
             _ => None,

@@ -1,8 +1,8 @@
-//! A plan without a cluster, made from a recording of one.
+//! Plans against a recording of a cluster, without contacting the cluster.
 //!
-//! It has the same changes, steps and reasons as a plan from the cluster itself, as long
-//! as that is still as recorded. Admission and permissions were not checked, so nothing
-//! in it is verified, and it has no digest by which it could be approved.
+//! If the recording is up to date, an offline plan has the same changes, steps and blockers as a live plan.
+//! Admission and permissions cannot be checked, so no change is verified. The plan has no digest and cannot be
+//! approved.
 
 use jiff::Timestamp;
 use schemars::JsonSchema;
@@ -21,7 +21,7 @@ pub struct Against {
     pub applied_at: Option<Timestamp>,
 }
 
-/// Makes the plan. `observed` is the recording, with predictions in place of answers.
+/// Makes an offline plan. `observed` is the recording, with predictions in place of dry-run results.
 pub fn offline(
     desired: &Desired,
     observed: &Observed,

@@ -1,7 +1,7 @@
-//! What has to be read besides a stack's objects and members, and when.
+//! Decides which data to fetch in addition to a stack's objects and members, and when.
 //!
-//! Every plan begins with the set [`PLAN`]. Then [`lacking`] says what only this plan depends on, until
-//! that is nothing. So a healthy stack without changes costs no dry-run and no list of nodes.
+//! Planning starts with the reads in [`PLAN`]. The caller then fetches whatever [`lacking`] returns and plans
+//! again, until nothing is missing. A healthy stack without changes therefore needs no dry runs or node list.
 
 use std::collections::BTreeSet;
 
@@ -20,82 +20,82 @@ use crate::{
     },
 };
 
-/// One question to the API server, the members or a bucket. Answers are noted in this order.
+/// A query to the API server, the members or a bucket. Results are stored in the order of the variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Read {
     /// The Secrets with passwords of etcd's users.
     Passwords,
     /// The Secrets that applications mount.
     Bindings,
-    /// Which of the stack's kinds this Kubernetes does not know.
+    /// Which of the stack's object kinds the API server does not support.
     Kinds,
-    /// The LimitRanges, which the pods beside the members have to satisfy.
+    /// The LimitRanges, which the guard's and the CronJobs' pods must satisfy.
     LimitRanges,
     /// Whether the guard may list nodes.
     GuardView,
-    /// The pod templates of a StatefulSet that is gone. Only they say which defaults its pods have.
+    /// The ControllerRevisions of a deleted StatefulSet. Only their templates show which defaults its pods have.
     Revisions,
-    /// What another tool has around a cluster that can be adopted.
+    /// The objects that another tool created for a cluster that can be adopted.
     Former,
     /// Whether the snapshot that the last run saved is still there.
     SavedSnapshot,
-    /// What else is in the namespace of a stack that is destroyed.
+    /// The other contents of the namespace, when destroying a stack.
     Neighbours,
-    /// Which other stacks in the namespace of a new stack were adopted.
+    /// The adopted stacks in the same namespace, when creating a stack.
     AdoptedStacks,
-    /// The Events of members that have no pod, or one that is not Ready.
+    /// The Events of members whose pod is missing or not Ready.
     Setbacks,
-    /// What a change depends on: permissions, classes, nodes, quotas, earlier templates.
+    /// The data for checking a change: permissions, StorageClasses, nodes, quotas and earlier pod templates.
     Surroundings,
     /// The permissions that only an adoption needs.
     PermissionsToAdopt,
     /// The permission to delete objects of this kind.
     PermissionToDelete(Kind),
-    /// What the API server would make of each object.
+    /// A server-side dry run of each object.
     DryRuns,
-    /// Which authorities the members have loaded for each other.
+    /// TLS handshakes on the peer ports, which show the CAs that the members have loaded.
     Peers,
-    /// The nodes, without the rest of the surroundings.
+    /// The nodes, without the rest of `Surroundings`.
     Nodes,
-    /// The volumes that claims could be bound to.
+    /// The volumes that PVCs could be bound to.
     Volumes,
-    /// Whether the guard may list nodes, volumes and classes.
+    /// Whether the guard may list nodes, volumes and StorageClasses.
     WholeGuardView,
-    /// What the guard says keeps it from its work.
+    /// The obstacles that the running guard reports.
     GuardObstacles,
-    /// The Prometheus objects, which choose the rules and monitors that are loaded.
+    /// The Prometheus objects, whose selectors determine which rules and monitors are loaded.
     Prometheuses,
     /// The EndpointSlices of both Services.
     Slices,
     /// The NetworkPolicies of the namespace.
     Policies,
-    /// The clients that members have rejected lately.
+    /// The clients that members have rejected recently.
     Rejections,
     /// The users and roles of etcd.
     Auth,
     /// What Kubernetes and the logs say about members that do not serve.
     Evidence,
-    /// The stack's snapshots, if its cluster may have to continue with other data.
+    /// The stack's snapshots, for when a restore may be needed.
     Snapshots,
-    /// The source of a move.
+    /// The source cluster of a migration.
     Source,
     /// The users and roles in the snapshot that is to be restored.
     SnapshotAuth,
-    /// Whether the claim for backups exists.
+    /// Whether the PVC for backups exists.
     BackupClaim,
-    /// The room on the members' volumes, before a snapshot is restored.
+    /// The free space on the members' volumes, before a snapshot is restored.
     FreeSpace,
-    /// How keys differ from those that are to be restored.
+    /// The differences between the live keys and the keys to restore.
     Keys,
-    /// A dry-run of the pod that recovers, with room for the largest database.
+    /// A dry run of the recovery pod, sized for the largest database.
     RecoveringPod,
-    /// A dry-run of the next pod of the member with this ordinal.
+    /// A dry run of the replacement pod for the member with this ordinal.
     Successor(usize),
-    /// The members' metrics, which say whom they reach.
+    /// The members' metrics, which show their peer connections.
     Vitals,
 }
 
-/// Reads that are made side by side.
+/// A set of reads that run concurrently.
 pub(crate) type Reads = BTreeSet<Read>;
 
 /// What has to be known before a read can begin.
@@ -105,11 +105,11 @@ pub(crate) enum Milestone {
     File,
     /// The stack's objects and pods.
     Objects,
-    /// The members' answers.
+    /// The members' responses.
     Members,
 }
 
-/// What every plan begins with.
+/// The initial reads for every plan.
 pub(crate) const PLAN: &[Read] = &[
     Passwords,
     Bindings,
@@ -132,12 +132,12 @@ pub(crate) const PLAN: &[Read] = &[
     Keys,
     RecoveringPod,
 ];
-/// Everything but dry-runs, as a recording has it.
+/// The reads for observing a stack without planning, as for a recording. There are no dry runs.
 pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surroundings, Peers, Auth];
-/// What a guard always reads: no dry-run, no peer port, and no nodes or volumes.
+/// The reads for every round of the guard. They leave out dry runs, peer ports, nodes and volumes.
 pub(crate) const GUARD: &[Read] = &[Passwords, Bindings, Kinds, Revisions, Former, SavedSnapshot, Vitals];
 
-/// Those reads of a set that can begin at this milestone, and that apply to this stack.
+/// Returns the reads in `set` that start at the milestone `reached` and apply to this stack.
 pub(crate) fn due(
     set: &[Read],
     reached: Milestone,
@@ -178,7 +178,7 @@ pub(crate) fn due(
     set.iter().copied().filter(|read| waits_for(*read) == reached && applies(*read)).collect()
 }
 
-/// What a plan needs if it may change something: it will be approved, so it must have every answer.
+/// Returns the reads for a plan that may change something. Such a plan must be fully checked before approval.
 pub(crate) fn for_changes(live: &Live) -> Reads {
     with([
         (Surroundings, true),
@@ -188,7 +188,7 @@ pub(crate) fn for_changes(live: &Live) -> Reads {
     ])
 }
 
-/// What a plan depends on that is not `done` yet.
+/// Returns the reads that `plan` depends on and that are not in `done`.
 pub(crate) fn lacking(
     plan: &Plan,
     intent: &Intent,
@@ -199,7 +199,7 @@ pub(crate) fn lacking(
     let is_quiet = plan.is_empty()
         && plan.unread.is_empty()
         && plan.warnings.iter().all(|warning| new_defaults::is_standing(desired, warning));
-    // The steps of such a plan are not final, so nothing is read for them yet.
+    // The dry runs may change the steps, so postpone the reads that depend on the steps.
     if !is_quiet && !done.contains(&DryRuns) {
         return &for_changes(&observed.live) - done;
     }
@@ -207,7 +207,7 @@ pub(crate) fn lacking(
         if reading.is_anybody_silent() || !reading.alarms.is_empty() || links::answering(reading).any(|(_, status)| status.leader.0 == 0));
     let mut troubles = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.trouble);
     let is_stranded = troubles.any(|trouble| trouble.is_of_stranded_volume());
-    // The advice may be a restore, which empties the nodes of local volumes.
+    // We may advise a restore, which stops all pods. An autoscaler could then remove nodes with local volumes.
     let may_empty_nodes = is_down(desired, observed) && desired.stack.placement.autoscaler;
     let mut reads =
         with([(Vitals, is_unwell), (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded)]);
@@ -222,7 +222,7 @@ pub(crate) fn lacking(
     &reads - done
 }
 
-/// What `status` shows, and a plan has not read.
+/// Returns the reads that `status` needs in addition to those of its plan.
 pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
     let streamer = desired.streamer.as_ref().and_then(|wanted| observed.live.object(&wanted.key));
     let is_behind = streamer.is_some_and(|found| found.body["status"]["unavailableReplicas"].is_number());
@@ -241,7 +241,8 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
     ])
 }
 
-/// Where a new member could run, if a guard may need one. There may be thousands of nodes.
+/// Returns the reads that show where a replacement member could run. They are skipped unless the guard may need to
+/// replace a member, because there can be thousands of nodes.
 pub(crate) fn for_repairs(desired: &Desired, live: &Live) -> Reads {
     let replaces =
         desired.stack.guard.iter().flat_map(|guard| &guard.repairs).any(|repair| repair.replaces());
@@ -250,12 +251,11 @@ pub(crate) fn for_repairs(desired: &Desired, live: &Live) -> Reads {
     with([(Nodes, may_replace), (Volumes, may_replace)])
 }
 
-/// Whether a cluster that should run has no quorum.
+/// Returns true if the cluster has no quorum and is not meant to be hibernating.
 fn is_down(desired: &Desired, observed: &Observed) -> bool {
     !desired.stack.hibernate && !matches!(&observed.members, Members::Read(reading) if reading.linearizable)
 }
 
-/// The reads whose conditions hold.
 fn with(table: impl IntoIterator<Item = (Read, bool)>) -> Reads {
     table.into_iter().filter_map(|(read, holds)| holds.then_some(read)).collect()
 }

@@ -1,16 +1,15 @@
-//! What is the one thing to do next about a cluster that is not well?
+//! Advises a single next step for an unhealthy cluster.
 //!
-//! A plan lists every reason that blocks it, and the way out of one reason may be blocked by another reason. So an
-//! `apply` is only advised here after it was planned, with all of its flags together, and found applicable. Data on
-//! members comes before data on volumes, and data on volumes before any snapshot.
+//! A plan lists everything that blocks it, but the fix for one problem may be blocked by another. So we only advise
+//! an `apply` after planning it with all of its flags and finding it applicable. We prefer the data of running
+//! members to data on volumes, and data on volumes to snapshots.
 //!
-//! `remedy` asks the list of rules in `order`, and the first rule that has advice decides. These modules use
-//! four terms beyond the glossary:
+//! `remedy` tries the rules in `order` and returns the first advice it gets. These modules use the following terms:
 //!
-//! - A *recovery* is `--recover`: a new cluster from the newest database that a member or a volume still has.
+//! - The *plain plan* is the plan of an `apply` without one-time operations.
+//! - A *recovery* is `--recover`, which starts a new cluster from the newest database on any member or volume.
 //! - A member is *stranded* if no node can reach its volume.
-//! - A node is *silent* if it is not Ready. etcd may still run there.
-//! - A *caveat* is a sentence about what a person should check before following the advice.
+//! - A *caveat* is a sentence that tells the user what to check before following the advice.
 //!
 //! For example, `orders-1` of three members has a damaged database, and someone has scaled the StatefulSet by hand.
 //! `repair` plans `--replace orders-1`, and finds that plan blocked because another manager owns the replicas.
@@ -72,19 +71,19 @@ pub enum Remedy {
     Apply {
         /// The operations and allowances of `apply`, each as it is typed in a shell.
         flags: Vec<String>,
-        /// What that achieves.
+        /// What the command achieves.
         purpose: String,
     },
-    /// Run `kubectl`, if something holds that only people can know.
+    /// Run `kubectl`.
     Kubectl {
         /// The arguments of `kubectl`.
         arguments: Vec<String>,
-        /// What must hold.
+        /// What the command achieves, and any condition that the user must check first.
         purpose: String,
     },
     /// Save a snapshot of one member with `connect`, which needs no quorum.
     Save {
-        /// The member's name, which the file gets too.
+        /// The member's name, which is also used for the snapshot file.
         member: String,
         /// Why the snapshot is saved, and what comes after that.
         purpose: String,
@@ -93,17 +92,17 @@ pub enum Remedy {
     Edit {
         /// The values, by key.
         set: BTreeMap<String, String>,
-        /// What the new values remedy.
+        /// The problem that the new values fix.
         purpose: String,
     },
-    /// Do something that no command of this tool can.
+    /// Follow written instructions.
     ByHand {
         /// What to do.
         what: String,
     },
-    /// Nothing: no copy of the data is left.
+    /// Nothing can be done, because no copy of the data is left.
     NoCopy {
-        /// Where a copy was looked for.
+        /// Where this tool looked for the data.
         what: String,
     },
     /// Choose which data to continue with: no copy is known to have every write.
@@ -115,17 +114,19 @@ pub enum Remedy {
     },
 }
 
-/// Chooses the one thing to do next. `plain_plan` is the plan without one-time operations.
+/// Chooses the next step. `plain_plan` is the plan without one-time operations.
 ///
-/// `None` if nothing is wrong, nothing is known to help, or a plain `apply` is what helps. There is also no advice
-/// while a run holds the lock, while a run that ends the stack is unfinished, for a stack that hibernates, or for a
-/// plan against a recording. Nor is there any if the PVCs, the pods or the journal could not be read: data that
-/// still exists would look lost.
+/// Returns `None` if:
+///
+/// - nothing is wrong, no fix is known, or a plain `apply` is the fix;
+/// - a run holds the lock, or a `destroy` or `release` is unfinished;
+/// - the stack is hibernating, or the plan is offline;
+/// - the PVCs, the pods or the journal could not be read, since existing data would then appear to be lost.
 pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Timestamp) -> Option<Remedy> {
     advice(desired, observed, plain_plan, now).map(|advice| advice.remedy)
 }
 
-/// Like [`remedy`], but keeps a last resort apart from the harmless step that comes first.
+/// Like [`remedy`], but also returns any last resort separately from the harmless step to try first.
 pub(crate) fn advice(
     desired: &Desired,
     observed: &Observed,
@@ -152,8 +153,8 @@ pub(crate) fn advice(
     order::first(given, plain_plan)
 }
 
-/// Advises `--adopt-restored` for a stack whose objects or claims a backup tool such as Velero has restored, if the
-/// cluster has a quorum. The claims are not the recorded ones, but the members have their data, so only the voters
+/// Advises `--adopt-restored` for a stack whose objects or PVCs a backup tool such as Velero has restored, if the
+/// cluster has a quorum. The PVCs are not the recorded ones, but the members have their data, so only the voters
 /// that cannot start again are replaced.
 fn from_a_backup(given: Given<'_>) -> Option<Advice> {
     let (desired, live) = (given.desired, &given.observed.live);
@@ -171,13 +172,13 @@ fn from_a_backup(given: Given<'_>) -> Option<Advice> {
     })
 }
 
-/// Advises how to continue if the members can never be a quorum again: with a recovery if a member or a volume may
-/// still have the data, and with a backup if the data is gone or a backup has more. If a claim or a pod is in the
-/// way, the advice is to delete that first.
+/// Advises how to continue after a permanent loss of quorum: recover if a member or a volume may still have the
+/// data, or restore a backup if the data is gone or the backup is newer. If a PVC or a pod blocks that, the advice
+/// is to delete it first.
 ///
-/// `None` if the cluster has a quorum or seems to serve, was never bootstrapped, or keeps its data in pods
-/// (`last_copy` handles that case). Also `None` if it is too early to give the cluster up, or if a plain `apply`
-/// can resume a restore or start the members again.
+/// Returns `None` if the cluster has a quorum, appears to be serving, was never bootstrapped, or keeps its data in
+/// pods (see `last_copy`). Also returns `None` if it is too early to give up on the cluster, or if a plain `apply`
+/// can resume a restore or restart the members.
 fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let is_restoring = restore::pending(desired, live, &plain_plan.intended).is_some();
@@ -230,12 +231,12 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     ))
 }
 
-/// Advises an `apply` with which the cluster keeps its data. That `apply` replaces the members that cannot continue,
+/// Advises an `apply` that repairs the existing cluster. That `apply` replaces the members that cannot continue,
 /// frees space in a full database, or has the flags that unblock the plain plan. If the `apply` is blocked, the
 /// advice is about what blocks it.
 ///
-/// `None` if there is nothing of the kind to repair, or if the cluster has no quorum and no added flag brings its
-/// members back.
+/// Returns `None` if none of these is needed, or if the cluster has no quorum and no added flag brings its members
+/// back.
 fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let (replace, maintain) = (causes::to_replace(given), causes::has_free_space(given));
     // A pending restore gives every member new data, and cannot be combined with either repair.
@@ -284,32 +285,32 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         .then(|| without_repair.into_advice("brings the members back"))
 }
 
-/// A reason and its help text, as one sentence.
+/// Joins a blocking reason and its help text.
 fn describe(Blocked { reason, help, .. }: &Blocked) -> String {
     format!("{reason}; {}", help.as_deref().unwrap_or_default())
 }
 
-/// Whether this reason is lifted by a flag that can be combined with any operation: `--allow-new-certificates`, or
-/// a `--take` of the replicas. `PlannedAdvice::with` adds these flags.
+/// Returns true if `PlannedAdvice::with` can resolve the reason by adding a flag that works with any operation:
+/// `--allow-new-certificates`, or a `--take` of the replicas.
 fn is_lifted(reason: &Blocked) -> bool {
     reason.is(Code::AuthorityLost) || causes::scaled_by(reason).is_some()
 }
 
-/// An `apply` that has been planned to see whether it can be advised: its intent, with every flag that it turns out
-/// to need, and the resulting plan. The plan may still be blocked.
+/// A candidate `apply`: its intent, including any flags that it turned out to need, and the resulting plan. The
+/// plan may still be blocked.
 struct PlannedAdvice {
     intent: Intent,
     plan: Plan,
-    /// The members whose data the plan gives up, although they are only down because their volumes are full.
+    /// The members whose data the plan discards, although they are only down because their volumes are full.
     only_full: Vec<String>,
-    /// The caveat about the writes that the plan gives up.
+    /// The caveat about the writes that the plan discards.
     rollback: String,
 }
 
 impl PlannedAdvice {
-    /// Plans the intent, adds the flags that lift what blocks the plan (see `is_lifted`), and plans again until no
-    /// flag is added. A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet,
-    /// and takes back an edited `data-folder`, which it has to change.
+    /// Plans the intent, adds the flags that unblock the plan (see `is_lifted`), and plans again until no flag is
+    /// added. A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet, and takes back
+    /// an edited `data-folder`, which it has to change.
     fn with(given: Given<'_>, mut intent: Intent) -> Self {
         intent.adopt_restored |=
             intent.restore.is_some() && restored::has_objects(given.desired, &given.observed.live);
@@ -336,13 +337,13 @@ impl PlannedAdvice {
         }
     }
 
-    /// Whether the plan starts members that are down.
+    /// Returns true if the plan starts members that are down.
     fn revives(&self) -> bool {
         let waits = |wait: &Wait| matches!(wait, Wait::Back { .. } | Wait::Restarted { .. });
         self.plan.is_applicable() && self.plan.steps.iter().flat_map(|step| &step.after).any(waits)
     }
 
-    /// Like `into_advice`, for a place that can only hold a single remedy, such as a choice.
+    /// Like `into_advice`, but returns a single `Remedy`, for example for use in `Remedy::Choose`.
     fn advise(self, purpose: &str) -> Remedy {
         self.into_advice(purpose).into_remedy()
     }
@@ -350,7 +351,7 @@ impl PlannedAdvice {
     /// Turns the plan into advice: an `apply` with all flags and allowances, and with `purpose` followed by the
     /// caveats.
     ///
-    /// If the plan is blocked, the remedy says why instead. If the plan gives up the data on a volume that is only
+    /// If the plan is blocked, the remedy says why instead. If the plan discards the data on a volume that is only
     /// full, the remedy is to free space first, because that data is intact.
     fn into_advice(self, purpose: &str) -> Advice {
         let PlannedAdvice { intent, plan, only_full, rollback } = self;

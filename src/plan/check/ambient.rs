@@ -9,11 +9,11 @@ use crate::{
     },
 };
 
-/// The label of a namespace or a pod. A pod's label takes precedence.
+/// The label that sets Istio's mode on a namespace or a pod. A pod's label takes precedence.
 const MODE: &str = "istio.io/dataplane-mode";
 const TUNNEL_PORT: u16 = 15008;
 
-/// Whether the members have our NetworkPolicy, and labels put them in ambient mode.
+/// Returns true if the members have our NetworkPolicy, and labels put them in ambient mode.
 pub fn meets_policy(desired: &Desired, live: &Live) -> bool {
     let namespace = live.object(&desired.namespace.key).unwrap_or(&desired.namespace);
     desired.network_policy.is_some() && desired.pod.label(MODE).or(namespace.label(MODE)) == Some("ambient")

@@ -1,5 +1,7 @@
-//! What may fail applications although the stack is as its file says. These are only notes: an application may not
-//! use what is affected, and not every network enforces policies.
+//! Finds problems that can break applications even though the stack matches its file.
+//!
+//! They are only reported as notes, because an application may not use the affected feature, and not every network
+//! plugin enforces NetworkPolicies.
 
 pub(crate) mod probes;
 
@@ -15,14 +17,16 @@ use crate::{
     },
 };
 
-/// Whether a plan looks for such things. A plan without changes makes no request for them, unless it verifies.
+/// Returns true if the plan should run these checks. A plan without changes skips them unless `verify` is set.
 pub fn are_due(plan: &Plan, intent: &Intent) -> bool {
     let has_changes = !plan.changes.is_empty() || !plan.steps.is_empty();
     (has_changes || intent.verify) && intent.end.is_none() && intent.scope.is_none()
 }
 
-/// The command that tries the way of a new client: of the first application whose Secret this plan creates, or of any
-/// if it creates the stack. `None` if the plan does neither, or if that probe might be refused.
+/// Returns the `probe` command to suggest after the plan is applied.
+///
+/// It probes as the first application whose Secret the plan creates or, for a new stack, as any client. Returns
+/// `None` if the plan creates neither, or if the probe might be refused.
 pub fn probe_after(plan: &Plan, desired: &Desired) -> Option<String> {
     let creates =
         |key: &ObjectKey| plan.changes.iter().any(|change| change.key == *key && change.verb == Verb::Create);
@@ -34,19 +38,20 @@ pub fn probe_after(plan: &Plan, desired: &Desired) -> Option<String> {
     }
 }
 
-/// Every note.
+/// Runs the checks, and returns a note for each problem.
 pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
     kept_out(desired, live).into_iter().chain(without_client_auth(desired, live)).collect()
 }
 
-/// The NetworkPolicies of others that restrict this direction for the members; none if policies were not read.
+/// Returns the NetworkPolicies, other than the stack's own, that restrict the members' traffic in `direction`. The
+/// list is empty if policies were not read.
 pub fn foreign_policies<'a>(desired: &Desired, live: &'a Live, direction: &str) -> Vec<&'a Value> {
     let policies = live.network.policies.found().into_iter().flatten();
     let labels = &desired.stateful_set.body["spec"]["template"]["metadata"]["labels"];
     policies.filter(|policy| !desired.is_own_policy(policy) && isolates(policy, direction, labels)).collect()
 }
 
-/// Names the policies of others that select the members, if no policy admits the namespace of an application.
+/// Returns a note if foreign policies select the members and no policy admits an application's namespace.
 fn kept_out(desired: &Desired, live: &Live) -> Option<String> {
     let foreign = foreign_policies(desired, live, "Ingress");
     let own = desired.network_policy.as_ref().map(|policy| &policy.body);
@@ -69,7 +74,8 @@ fn kept_out(desired: &Desired, live: &Live) -> Option<String> {
     })
 }
 
-/// etcd's HTTP gateway connects to its own member, and presents the server certificate there.
+/// Returns a note if the server certificate lacks the client auth usage. etcd's HTTP gateway uses it as a client
+/// certificate when connecting to its own member.
 fn without_client_auth(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.server_secret();
     let facts = live.secrets.get(&key)?.certificate.as_ref()?.as_ref().ok()?;

@@ -11,8 +11,8 @@ use crate::{
     world::observed::{Lookup, Proposal},
 };
 
-/// Blocks a plan that gives backups an amount of disk that is refused. Any other refusal is only a warning,
-/// because it must not hold up a repair of the members.
+/// Blocks the plan if it sets a disk amount for backup pods that the API server rejects. Any other rejection is
+/// only a warning, because it must not delay a repair of the members.
 pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<String>) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for job in changed_cron_jobs(desired, &observed.live) {

@@ -1,4 +1,6 @@
-//! What people should know about a guard that does not do its work. It never blocks their plans.
+//! Warns the user when the guard cannot make its repairs. These warnings never block a plan.
+//!
+//! The guard's *mandate* is the ConfigMap that holds the approved stack and the repairs that it may make.
 
 use jiff::{SignedDuration, Timestamp};
 
@@ -19,7 +21,7 @@ use crate::{
 /// How long a new guard may take to start.
 const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(2);
 
-/// A pause, open breakers, and a guard that does not run, has stood down or cannot see the nodes.
+/// Returns warnings if the guard is paused, has open circuit breakers, is not Ready or may not list nodes.
 pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     if desired.stack.guard.is_none() || desired.stack.hibernate {
         return Vec::new();
@@ -46,7 +48,7 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
         .collect()
 }
 
-/// Whether the plan writes a mandate with `lost-volume`, although `cluster.data_folder` limits that repair.
+/// Returns true if the plan writes a mandate with `lost-volume`, although `cluster.data_folder` limits that repair.
 pub fn approves_limited_repair(desired: &Desired, live: &Live) -> bool {
     let key = desired.names.guard(Kind::ConfigMap);
     let Some(mandate) = desired.guard.iter().find(|object| object.key == key) else { return false };
@@ -56,7 +58,7 @@ pub fn approves_limited_repair(desired: &Desired, live: &Live) -> bool {
         && live.object(&key).is_none_or(|found| found.body["data"] != mandate.body["data"])
 }
 
-/// Tells the user who approves such a mandate which empty volumes the guard will not repair.
+/// Explains which empty volumes the guard will not repair, if `approves_limited_repair` is true.
 pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
     if !approves_limited_repair(desired, live) {
         return None;
@@ -69,7 +71,7 @@ pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
     Some(format!("{EMPTY_VOLUME_RULE}. {consequence}; `status` then shows how to replace the member"))
 }
 
-/// Repairs that would be blocked on the night that they are needed.
+/// Warns if the guard lacks the cluster-wide list permissions that its repairs will need.
 fn without_view(desired: &Desired, live: &Live) -> Option<String> {
     let repairs: Vec<String> =
         repairs_with_a_view(&desired.stack).map(|repair| format!("`{repair}`")).collect();
@@ -79,7 +81,8 @@ fn without_view(desired: &Desired, live: &Live) -> Option<String> {
             "the guard cannot repair {repairs}, because it may not list {}. {grant}",
             lacks.join(", ")
         )),
-        // Whoever may not ask would otherwise be told in every plan.
+        // Only warn when the repair is first enabled. Otherwise, a user who may not check the guard's permissions
+        // would see this in every plan.
         ClusterView::Unknown(why) if is_newly_allowed(desired, live) => Some(format!(
             "the guard only repairs {repairs} if it may list nodes and volumes, which was not checked ({why}). {grant}"
         )),
@@ -87,7 +90,7 @@ fn without_view(desired: &Desired, live: &Live) -> Option<String> {
     }
 }
 
-/// Whether the live mandate lacks one of those repairs, which the stack file allows.
+/// Returns true if the stack file allows a repair that replaces members, and the live mandate does not yet.
 fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
     let mandate = live.object(&desired.names.guard(Kind::ConfigMap));
     let before = mandate.map(|one| mandated(&one.body)).unwrap_or_default();
@@ -99,7 +102,8 @@ fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
         .any(|repair| repair.replaces() && !before.contains(&repair))
 }
 
-/// A guard that cannot use its mandate fails its readiness probe.
+/// Warns if the guard's Deployment is unavailable. This covers an unusable mandate, which fails the readiness
+/// probe.
 fn not_ready(desired: &Desired, live: &Live, now: Timestamp) -> Option<String> {
     let key = desired.names.guard(Kind::Deployment);
     let conditions = &live.object(&key)?.body["status"]["conditions"];

@@ -1,4 +1,4 @@
-//! Which permissions are missing, and which files of `deploy/` grant them.
+//! Reports missing permissions and the files in `deploy/` that grant them.
 
 use super::{Checked, passed, unchecked};
 use crate::{
@@ -6,7 +6,7 @@ use crate::{
     world::observed::Permission,
 };
 
-/// Counts each permission once, however many objects need it.
+/// Checks the permissions, counting each once however many objects need it.
 pub fn permissions(rights: &[Permission]) -> Checked {
     if rights.is_empty() {
         return unchecked("rights", NOBODY_ASKED);
@@ -24,7 +24,7 @@ pub fn permissions(rights: &[Permission]) -> Checked {
     (Check::new("rights", Outcome::Fail, format!("{share} missing")), Some(blocked))
 }
 
-/// `get and patch secrets and statefulsets.apps in etcd-orders; create namespaces`.
+/// Formats permissions as in `get and patch secrets and statefulsets.apps in etcd-orders; create namespaces`.
 fn describe(missing: &[&Permission]) -> String {
     let kinds = grouped(missing.iter().map(|Permission { verb, group, resource, namespace, allowed: _ }| {
         let kind = if group.is_empty() { resource.clone() } else { format!("{resource}.{group}") };
@@ -41,9 +41,9 @@ fn describe(missing: &[&Permission]) -> String {
 /// The file of `deploy/` that grants a permission.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Grant {
-    /// `apply.yaml`, or this file for an identity that only plans.
+    /// Granted by `apply.yaml` or, for an identity that only plans, by the given file.
     Basic(&'static str),
-    /// An addition to either identity.
+    /// Granted by an additional file, whether the identity applies or only plans.
     Addition(&'static str),
     NoFile,
 }
@@ -89,12 +89,12 @@ fn help(missing: &[&Permission], has_guard: bool) -> String {
     help + rest
 }
 
-/// Each item once, in the order in which they first appear.
+/// Removes duplicates, preserving order.
 fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     grouped(items.into_iter().map(|item| (item, ()))).into_iter().map(|(item, _)| item).collect()
 }
 
-/// The values of each key, in the order in which the keys first appear.
+/// Groups values by key, in the order in which the keys first appear.
 fn grouped<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K, Vec<V>)> {
     let mut groups: Vec<(K, Vec<V>)> = Vec::new();
     for (key, value) in pairs {
@@ -106,7 +106,7 @@ fn grouped<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K, Vec<
     groups
 }
 
-/// `a, b and c`.
+/// Joins words as in `a, b and c`.
 fn in_a_row(words: &[&str]) -> String {
     match words {
         [rest @ .., last] if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),

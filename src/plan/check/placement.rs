@@ -1,11 +1,8 @@
-//! Which nodes could run a member's pod, so that nothing is removed that could not be
-//! replaced.
+//! Predicts which nodes could run a member's pod, so that we never remove a member that cannot be replaced.
 //!
-//! It considers what the scheduler considers and a plan can know: node selector and
-//! required node affinity, taints, what keeps the members apart, and volumes if none are
-//! provisioned on demand. It does not know how much CPU and memory is free, what pods of
-//! others ask for, or what scheduler plug-ins want.
-//! <https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/>
+//! We model the node selector, required node affinity, taints, anti-affinity and spread between members, and
+//! statically provisioned volumes. We do not model free CPU and memory, other pods' constraints or scheduler
+//! plugins. See <https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/>.
 
 use std::collections::BTreeMap;
 
@@ -20,11 +17,13 @@ use crate::{
     },
 };
 
-/// Why nodes cannot run a pod, and how many.
+/// The number of nodes ruled out for each reason.
 pub type Reasons = BTreeMap<&'static str, usize>;
 
-/// The first node that could run an ordinal's pod once its member and claim are gone.
-/// By then the StatefulSet has `replicas`. `own` counts the volume that it leaves behind as free.
+/// Returns the first node that could run the pod at `ordinal` once its old member and PVC are gone.
+///
+/// `replicas` is the StatefulSet's size at that point. The last argument counts the member's old volume as free,
+/// provided that the volume is wiped when it is released.
 pub fn room<'a>(
     desired: &Desired,
     live: &'a Live,
@@ -56,8 +55,8 @@ pub fn room<'a>(
     Err(reasons)
 }
 
-/// Why a node accepts no pod of the stack, whatever else runs there. Of a recorded node,
-/// only the basics are known.
+/// Returns the reason that a node accepts none of the stack's pods, regardless of what else runs on it. A node from
+/// a recording has no labels or taints, so we only check that it is Ready and schedulable.
 pub fn closed(desired: &Desired, node: &Node) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
     if !node.ready {
@@ -71,7 +70,7 @@ pub fn closed(desired: &Desired, node: &Node) -> Option<&'static str> {
     (!is_chosen(spec, node)).then_some("excluded by `placement`")
 }
 
-/// A member's volume, if it keeps the member from every node that accepts pods.
+/// Returns a member's volume if none of the nodes that can reach it accepts the stack's pods.
 pub fn holding<'a>(
     desired: &Desired,
     live: &Live,
@@ -84,30 +83,30 @@ pub fn holding<'a>(
     reached.all(|node| closed(desired, node).is_some()).then_some(volume)
 }
 
-/// Whether a new member would find a volume on a node that does not exist yet.
+/// Returns true if a new member would find a volume on a node that does not exist yet.
 pub fn new_node_has_a_volume(desired: &Desired, live: &Live) -> bool {
     let is_usable = |volume: &Volume| volume.free && fits(desired, volume) && volume.reaches_new_nodes();
     live.volumes.found().filter(|all| are_limited(all)).is_none_or(|all| all.iter().any(is_usable))
 }
 
-/// Whether these are all the volumes that there will be.
+/// Returns true if none of the volumes was provisioned dynamically, so that no more can be expected.
 pub fn are_limited(volumes: &[Volume]) -> bool {
     !volumes.iter().any(|volume| volume.on_demand)
 }
 
-/// How many volumes are free for a claim of the stack.
+/// Counts the free volumes that a member's PVC could bind to.
 pub fn free_volumes(desired: &Desired, volumes: &[Volume]) -> usize {
     volumes.iter().filter(|volume| volume.free && fits(desired, volume)).count()
 }
 
-/// Whether node selector and required affinity allow a node.
+/// Returns true if node selector and required affinity allow a node.
 fn is_chosen(spec: &Value, node: &Node) -> bool {
     let mut selector = spec["nodeSelector"].as_object().into_iter().flatten();
     let required = &spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
     selector.all(|(key, value)| label(node, key) == value.as_str()) && selects_node(required, node)
 }
 
-/// Required anti-affinity between members: one per node, or what the stack file says.
+/// Checks the required anti-affinity between members: one per node, or as set in the stack file.
 fn violates_anti_affinity(desired: &Desired, node: &Node, taken: &[&Node]) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
     let terms = &spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
@@ -121,7 +120,7 @@ fn violates_anti_affinity(desired: &Desired, node: &Node, taken: &[&Node]) -> Op
     items(terms).any(near).then_some("too close to another member")
 }
 
-/// Required spreading across zones.
+/// Checks the required topology spread constraints.
 fn too_many(desired: &Desired, node: &Node, all: &[Node], taken: &[&Node]) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
     let is_over = |rule: &Value| {
@@ -169,7 +168,7 @@ fn fits(desired: &Desired, volume: &Volume) -> bool {
         && volume.capacity >= size
 }
 
-/// Whether a label selector matches the members' own pods.
+/// Returns true if a label selector matches the members' own pods.
 fn selects_members(desired: &Desired, selector: &Value) -> bool {
     selects_labels(selector, &desired.pod.body["metadata"]["labels"])
 }

@@ -1,11 +1,9 @@
-//! Compares what the members need beyond what they use now with the quotas of the
-//! namespace.
+//! Checks the additional resources that the members need against the namespace's ResourceQuotas.
 //!
-//! Quotas are checked for each pod and claim as it is created: the dry-run of a single
-//! pod passes when three do not fit, and a StatefulSet that grows into a quota gets stuck
-//! in the middle of a join. So do volumes that grow one after another. What admission
-//! adds, such as the defaults of a LimitRange, is in the pod and claim that the server
-//! would store.
+//! Kubernetes enforces quotas on each pod and PVC separately. The dry run of one pod can pass even though three do
+//! not fit, and the run would then get stuck halfway through adding members or expanding volumes.
+//!
+//! We take the amounts from the dry-run results, so they include what admission adds, such as LimitRange defaults.
 
 use serde_json::Value;
 
@@ -27,7 +25,7 @@ use crate::{
     },
 };
 
-/// Checks the quotas, if the members need more than they have.
+/// Checks the quotas. Returns `None` if there are none, or if the members need no additional resources.
 pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
     let mut need = Need { growth: growth(given, moves), ..Need::of(given) };
     need.growth.extend(replaced(given));
@@ -47,7 +45,8 @@ pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)
     Some((Check::new("quota", outcome, format!("{what} {}", names.join(", "))), blocked))
 }
 
-/// What replacing members takes from each class, and gives back, if their new volumes differ.
+/// Returns the storage changes, by StorageClass, from replacing members whose new PVC has a different class or
+/// size. The old PVC counts as a negative amount.
 fn replaced(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
     if given.desired.claim.is_none() {
         return Vec::new();
@@ -63,22 +62,21 @@ fn replaced(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
     changes.flatten().collect()
 }
 
-/// What is needed beyond what is used.
+/// The inputs for computing how much more of each resource the members need.
 struct Need<'a> {
-    /// Members at the end, and how many of them already have a pod and a claim.
+    /// The desired number of members. `pods` and `claims` count those that already have a pod or a PVC.
     members: usize,
     pods: usize,
     claims: usize,
-    /// A pod as it would be, and as the existing ones are. Without a StatefulSet those
-    /// are unknown, and count as new ones.
+    /// A new pod after admission. Without a live pod template, existing pods are assumed to match it.
     pod: &'a Value,
     other: Option<&'a Value>,
-    /// A new pod before admission adds to it.
+    /// A new pod before admission.
     wanted: &'a Value,
     claim: &'a Value,
-    /// How much each volume grows, with its class.
+    /// The StorageClass and size change of each volume that is expanded or replaced.
     growth: Vec<(Option<String>, Quantity)>,
-    /// How to need less of `limits.memory`, if the stack file does not show it.
+    /// Advice on lowering `limits.memory`, for when the stack file does not set it explicitly.
     less_memory: Option<String>,
 }
 
@@ -87,7 +85,7 @@ impl<'a> Need<'a> {
         let Given { desired, observed, roster, .. } = given;
         let members = usize::from(desired.stack.members);
         let has_pod = |known: &&Known<'_>| known.pod.is_some_and(|pod| !pod.terminating);
-        // The server was asked about the next one, or else about the first.
+        // The dry run used the next pod or PVC to be created or, if there is none, the first member's.
         let stored = |next: Option<Object>, first: &'a Object| {
             &admitted(observed, &next.as_ref().unwrap_or(first).key).unwrap_or(first).body
         };
@@ -118,7 +116,7 @@ impl<'a> Need<'a> {
         grows || self.members > self.pods || self.members > self.claims || more("requests") || more("limits")
     }
 
-    /// Each resource that the quota has too little of.
+    /// Returns a reason to block the plan for each resource that would exceed the quota.
     fn exceeded_resources(&self, quota: &Quota) -> Vec<Blocked> {
         if !quota.scopes.iter().all(|scope| self.is_counted(scope)) {
             return Vec::new();
@@ -155,8 +153,7 @@ impl<'a> Need<'a> {
         )
     }
 
-    /// How much more is needed of a resource that a quota calls `name`; `None` if members
-    /// do not use it.
+    /// Returns the additional amount needed of the quota resource `name`, or `None` if members do not use it.
     fn needed_amount(&self, name: &str, with_claims: bool) -> Option<Quantity> {
         let count = |number: usize| Quantity::milli(1000) * number;
         let claims = self.members - self.claims.min(self.members);
@@ -187,24 +184,24 @@ impl<'a> Need<'a> {
         }
     }
 
-    /// What all pods need in the end, without what the existing ones already have.
+    /// Returns the total that all pods will need, minus what existing pods use. `kind` is `requests` or `limits`.
     fn compute(&self, kind: &str, name: &str) -> Quantity {
         let each = pod_request(self.pod, kind, name);
         let now = self.other.map_or(Quantity::ZERO, |template| pod_request(template, kind, name));
-        // What admission added to the new pod, it has also added to the existing ones.
+        // Assume that admission added the same amount to the existing pods as to the new pod.
         let now = if self.same(kind, name) { each } else { now };
         each * self.members - now * self.pods
     }
 
-    /// Whether the existing pods ask for the same as new ones. If neither template asks
-    /// for any, admission has added it to all of them.
+    /// Returns true if existing and new pods have the same amount of a resource. If neither template sets it, we
+    /// assume that admission gives all pods the same default.
     fn same(&self, kind: &str, name: &str) -> bool {
         let now = self.other.map(|template| pod_request(template, kind, name));
         let is_added = !pod_request(self.wanted, kind, name).is_positive();
         now.is_none_or(|now| now == pod_request(self.pod, kind, name) || is_added && !now.is_positive())
     }
 
-    /// Whether a quota with this scope counts the members' pods.
+    /// Returns true if a quota with this scope counts the members' pods.
     fn is_counted(&self, Scope { name, operator, values }: &Scope) -> bool {
         let best_effort = ["requests", "limits"].iter().all(|kind| {
             ["cpu", "memory"].iter().all(|name| !pod_request(self.pod, kind, name).is_positive())
@@ -224,7 +221,7 @@ impl<'a> Need<'a> {
     }
 }
 
-/// What growing claims do not request yet.
+/// Returns the StorageClass and additional size of each PVC that the plan expands.
 fn growth(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> {
     let size = given.desired.stack.storage.size;
     let actions = moves.iter().flat_map(|one| &one.step.actions);
@@ -241,7 +238,7 @@ fn amount(value: Option<&Value>) -> Quantity {
     value.and_then(|value| value.as_str()?.parse().ok()).unwrap_or(Quantity::ZERO)
 }
 
-/// What all containers of a pod request. A limit alone is a request as well.
+/// Sums a request or limit over a pod's containers. As in Kubernetes, a missing request defaults to the limit.
 fn pod_request(pod: &Value, kind: &str, name: &str) -> Quantity {
     let of = |container: &Value| {
         let resources = &container["resources"];
@@ -250,7 +247,7 @@ fn pod_request(pod: &Value, kind: &str, name: &str) -> Quantity {
     items(&pod["spec"]["containers"]).map(of).fold(Quantity::ZERO, |all, one| all + one)
 }
 
-/// `cpu` for `requests.cpu`, as people say it.
+/// Returns a quota resource's name for messages, such as `cpu` for `requests.cpu`.
 fn describe(name: &str) -> String {
     match name {
         "requests.cpu" => "cpu".to_owned(),

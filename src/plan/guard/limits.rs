@@ -1,8 +1,8 @@
-//! May the guard make this repair again? A fault that keeps coming back needs a person, not another repair.
+//! Limits how often the guard makes each repair, because a recurring fault needs the user's attention.
 //!
 //! The journal *counts* the repairs that were begun in the last day. A repair that would exceed its limit opens its
-//! *breaker*, which stops that repair until a person runs `guard resume`. A repair that merely comes too soon after
-//! the last attempt waits.
+//! circuit *breaker*, which disables that repair until a user runs `guard resume`. A repair that only comes too
+//! soon after the last attempt is delayed.
 //!
 //! For example, `space` has defragmented the databases at 08:00, and they are full again at 08:30. The guard waits
 //! until 09:00, because it defragments at most once an hour. After further repairs at 09:00 and 11:00, a fourth
@@ -24,7 +24,7 @@ const HOUR: SignedDuration = SignedDuration::from_hours(1);
 /// The time between attempts at a repair that keeps failing and has no breaker.
 const SLOWED: SignedDuration = SignedDuration::from_mins(5);
 
-/// How often databases are defragmented in a day, and replicas set back in an hour.
+/// The maximum number of defragmentations per day, and of replica count resets per hour.
 const OFTEN: usize = 3;
 
 /// Why a repair is not made.
@@ -37,11 +37,11 @@ pub enum Limited {
     Until(Timestamp, String),
 }
 
-/// The entry that repairing a need adds to the journal's counters. `None` if no limit counts the need, or if an
-/// earlier attempt has counted it, so that trying again uses up no limit.
+/// Returns the entry to add to the journal's counters for repairing `need`. Returns `None` if the need is exempt or
+/// an earlier attempt already counted it, so retries do not count against the limits.
 ///
-/// An earlier attempt is recognised by the need's identity. For a need without an identity, it is the unfinished
-/// run, if that run has the same repair.
+/// An earlier attempt is recognized by the need's identity. If the need has none, an unfinished run of the same
+/// repair counts as an earlier attempt.
 pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
     let Need { repair, subject, identity, .. } = need;
     let is_same_repair = |earlier: &Counted| earlier.repair == *repair && earlier.identity == *identity;
@@ -58,9 +58,10 @@ pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
     })
 }
 
-/// Which limit keeps the guard from making `repair` for these needs now; `None` if no limit does. Without needs,
-/// the question is whether an unfinished repair may resume, which only an open breaker or a recent failure
-/// prevents.
+/// Returns the limit that currently prevents `repair`, if any.
+///
+/// Pass no needs to check whether an unfinished repair may resume. Only an open breaker or a recent failure
+/// prevents that.
 pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Option<Limited> {
     let GuardContext { journal, now, .. } = context;
     if journal.guard.breakers.contains_key(&repair) {
@@ -77,7 +78,7 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
         wait_after(failures.at, time, "its last run has failed")
     };
     let too_soon = || {
-        // A repair without a subject is about the whole cluster, which is defragmented or grows.
+        // An entry without a subject applies to the whole cluster: here, a defragmentation or a scale-up.
         let is_alike = |entry: &&Counted| {
             entry.subject.is_empty()
                 && (entry.repair.defragments() && repair.defragments()
@@ -90,8 +91,8 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
     used_up(context, repair, &new).map(Limited::UsedUp).or_else(too_soon).or_else(after_failure)
 }
 
-/// Which limit would be exceeded if the entries in `new` were counted too, in words for the breaker; `None` if no
-/// limit would be. `space` and `history` share a limit, and so do all repairs that delete claims.
+/// Returns the reason to open the breaker if counting the entries in `new` would exceed a limit. `space` and
+/// `history` share a limit, and so do all repairs that delete PVCs.
 fn used_up(
     GuardContext { desired, journal, now, .. }: GuardContext<'_>,
     repair: Repair,

@@ -1,4 +1,4 @@
-//! What a guard tells people. Each notice names the proof, and what a person would run.
+//! Builds the guard's notices, which tell the user what it found and which command to run.
 
 use std::fmt;
 
@@ -16,7 +16,7 @@ use crate::{
     world::observed::guard::{Breaker, Obstacle},
 };
 
-/// Something that people should know. The guard publishes it as a Kubernetes Event.
+/// A message for the user, which the guard publishes as a Kubernetes Event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub struct Notice {
@@ -36,7 +36,7 @@ pub struct Notice {
 pub enum Reason {
     /// A fault is proven. The message says whether the guard will repair it.
     RepairNeeded,
-    /// The replicas are not a size that the cluster can have.
+    /// The StatefulSet was scaled to a size that the cluster cannot have.
     ScaleRefused,
     /// A run begins.
     RepairStarted,
@@ -46,9 +46,9 @@ pub enum Reason {
     RepairFailed,
     /// Something is wrong, and the guard cannot repair it now.
     RepairBlocked,
-    /// A repair is stopped until a person resumes it.
+    /// A repair is stopped until a user resumes it.
     BreakerOpened,
-    /// The guard does nothing.
+    /// The guard is inactive.
     GuardStoodDown,
 }
 
@@ -59,17 +59,17 @@ impl fmt::Display for Reason {
 }
 
 impl Notice {
-    /// A notice about a repair.
+    /// Creates a notice whose message is prefixed with the repair's name.
     pub fn about(reason: Reason, repair: Repair, message: &str) -> Self {
         Notice { reason, repair: Some(repair), message: format!("{repair}: {message}"), obstacle: None }
     }
 
-    /// A notice that the guard does nothing, for the reason in `message`.
+    /// Reports that the guard is inactive, for the reason in `message`.
     pub fn stood_down(message: String) -> Self {
         Notice { reason: Reason::GuardStoodDown, repair: None, message, obstacle: None }
     }
 
-    /// A notice that the guard could not make `repair`, because it may not list the resources in `lacks`.
+    /// Reports that the guard could not make `repair`, because it may not list the resources in `lacks`.
     pub(crate) fn without_view(repair: Repair, lacks: &[String], names: &Names) -> Self {
         let message = format!(
             "it cannot be made, because the guard may not list {}. {}",
@@ -79,13 +79,13 @@ impl Notice {
         Notice::about(Reason::RepairBlocked, repair, &message)
     }
 
-    /// Whether all is well as far as this notice goes.
+    /// Returns true if the notice reports progress rather than a problem.
     pub fn is_good_news(&self) -> bool {
         matches!(self.reason, Reason::RepairStarted | Reason::RepairCompleted)
     }
 
-    /// A notice of a proven need: the proof, whether and when the guard repairs the fault, and the command that
-    /// repairs it by hand.
+    /// Reports a proven need: the proof, whether and when the guard repairs the fault, and the command that repairs
+    /// it by hand.
     pub(super) fn needed(context: GuardContext<'_>, need: &Need) -> Self {
         let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
         let who = match (may_repair, need.wait.as_secs()) {
@@ -104,8 +104,7 @@ impl Notice {
         Notice::about(reason, need.repair, &format!("{}. {who}. By hand: {}", need.proof, need.command))
     }
 
-    /// A notice that the guard could not make `repair`, because its test of the bucket has failed for the reason
-    /// `why`.
+    /// Reports that `repair` is not possible, because the guard's test of the backup bucket failed.
     pub(crate) fn without_bucket(repair: Repair, why: &str, names: &Names) -> Self {
         let text = format!(
             "the guard cannot store the snapshot that comes before it deletes data: {}. {}",
@@ -117,8 +116,8 @@ impl Notice {
         Notice { obstacle: Some(Obstacle { text, is_of_access: true, unreached: Vec::new() }), ..notice }
     }
 
-    /// A notice that `why` holds up `repair`. It quotes the proof of the first need for that repair. If `needs` has
-    /// none, the repair is the rest of an unfinished run.
+    /// Reports that `repair` is blocked, quoting the proof of its first need. If `needs` has no entry for the
+    /// repair, it is left over from an unfinished run.
     pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {
         let message = match needs.iter().find(|need| need.repair == repair) {
             Some(need) => format!("{repair}: {}, but {why}", need.proof),
@@ -127,7 +126,7 @@ impl Notice {
         Notice::of(Some(repair), Obstacle { text: message, is_of_access: false, unreached: Vec::new() })
     }
 
-    /// A notice of a fault that no repair is for.
+    /// Reports a fault that the guard cannot repair.
     pub(super) fn unproven(concern: &Concern) -> Self {
         let Concern { message, is_of_access, unreached, .. } = concern;
         Notice::of(
@@ -136,8 +135,8 @@ impl Notice {
         )
     }
 
-    /// A notice with an obstacle. Only such notices send a person to `status`, which asks the guard for its
-    /// obstacles. A lack of access does not point there, because its text already says how to grant the access.
+    /// Creates a notice that refers the user to `status`, which fetches the guard's obstacles. A notice about
+    /// missing access omits the referral, because it already explains how to grant the access.
     fn of(repair: Option<Repair>, obstacle: Obstacle) -> Self {
         let message = if obstacle.is_of_access {
             obstacle.text.clone()
@@ -147,7 +146,7 @@ impl Notice {
         Notice { reason: Reason::RepairBlocked, repair, message, obstacle: Some(obstacle) }
     }
 
-    /// A notice that the breaker of `repair` is open, and how to close it.
+    /// Reports that the breaker of `repair` is open, and how to close it.
     pub(super) fn breaker(repair: Repair, breaker: &Breaker) -> Self {
         let message =
             format!("stopped, because {}. `etcdctl-stack guard resume FILE` allows it again", breaker.reason);
@@ -166,10 +165,10 @@ fn bucket_help(names: &Names) -> String {
     )
 }
 
-/// Returns the text of an obstacle as `status` may show it.
+/// Sanitizes an obstacle's text for display in `status`.
 ///
-/// The text comes from a pod, which may run any image. So it only keeps the commands at its end, and only if this
-/// tool derives the very same commands from the stack file.
+/// The text is untrusted, because the guard's pod could run any image. Commands are only left intact at the end of
+/// the text, and only if we derive exactly the same commands from the stack file.
 pub(crate) fn describe_obstacle(desired: &Desired, obstacle: &Obstacle) -> String {
     let grants = desired
         .bindings()
@@ -181,6 +180,6 @@ pub(crate) fn describe_obstacle(desired: &Desired, obstacle: &Obstacle) -> Strin
     with_advice.unwrap_or_else(|| inert(&obstacle.text))
 }
 
-/// Notices point to `status` instead of naming a command, because `status` only advises what it has planned, with
-/// everything that is wrong taken together.
+/// Notices refer to `status` instead of suggesting a fix, because `status` considers all faults together and
+/// validates its advice by planning it.
 const STATUS: &str = "`etcdctl-stack status FILE` says what to do";

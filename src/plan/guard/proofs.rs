@@ -1,8 +1,8 @@
-//! Which repairs are proven to be needed? A member that merely does not answer proves nothing, and a condition that
-//! cannot be checked does not hold.
+//! Finds the faults that the guard can prove. An unresponsive member is not proof by itself, and a condition that
+//! cannot be checked counts as false.
 //!
 //! A proven fault becomes a `Need`. A need may have an *obstacle*: a reason why repairing the fault now would be
-//! unsafe. A fault that no repair is for becomes a `Concern`, which is only reported.
+//! unsafe. A fault that the guard cannot repair becomes a `Concern`, which is only reported.
 //!
 //! For example, etcd has raised NOSPACE with a quota of 2 GiB, and no database has more than 1 GiB in use. That
 //! proves the need for `space`. With 1.8 GiB in use, it would prove the need for `history`. If `orders-1` is also
@@ -47,42 +47,42 @@ pub struct Need {
     /// The member or the Secret; empty for the whole cluster.
     pub subject: String,
     /// Identifies this occurrence of the fault, so that its repair is counted once: a member's ID, a certificate's
-    /// hash, a claim's UID or the StatefulSet's generation. Empty if there is no such value.
+    /// hash, a PVC's UID or the StatefulSet's generation. Empty if there is no such value.
     pub identity: String,
     /// The UID of the pod that has shown a lost volume; `None` for other needs.
     pub pod: Option<String>,
-    /// The evidence, in words for Events and the journal.
+    /// A description of the evidence, for Events and the journal.
     pub proof: String,
-    /// What a person would run.
+    /// The command that makes the repair manually.
     pub command: Command,
     /// How long the proof must hold.
     pub wait: SignedDuration,
-    /// Why the repair cannot be made now, whatever its plan says; `None` if nothing is in the way.
+    /// A reason that the repair is currently unsafe, regardless of its plan.
     pub obstacle: Option<String>,
-    /// The ordinal of the member whose pod is recreated first, which is all that happens for now.
+    /// If set, the guard only recreates the pod at this ordinal, and does not replace the member yet.
     pub recreate: Option<usize>,
-    /// The ordinal and ID of the member, if its proof may be too old to delete its claim on. Once such a need is
-    /// due, the guard recreates the pod to get a fresh proof.
+    /// The ordinal and ID of the member, if its proof may be too old to justify deleting its PVC. Once such a need
+    /// is due, the guard recreates the pod to get a fresh proof.
     pub aged: Option<(usize, Id)>,
     /// Whether the repair is exempt from being counted against the limits.
     pub is_free: bool,
 }
 
-/// A fault that no repair is for. The guard only reports it.
+/// A fault that the guard cannot repair and only reports.
 pub struct Concern {
-    /// What identifies the concern for as long as it lasts.
+    /// Identifies the concern across observations.
     pub key: String,
     pub message: String,
-    /// How long the concern must last to be reported; zero if it does not pass by itself.
+    /// How long the concern must last before it is reported. Zero for faults that cannot be transient.
     pub wait: SignedDuration,
     /// Whether the guard lacks a permission, and the message says how to grant it.
     pub is_of_access: bool,
-    /// The running members from which the guard gets no answer, if the concern is about that.
+    /// The running members that the guard cannot connect to, if that is the concern.
     pub unreached: Vec<Unreached>,
 }
 
 impl Need {
-    /// A need of the whole cluster, which a plain `apply` would repair.
+    /// Creates a cluster-wide need that a plain `apply` would repair.
     fn new(context: GuardContext<'_>, repair: Repair, proof: String) -> Self {
         Need {
             repair,
@@ -99,13 +99,13 @@ impl Need {
         }
     }
 
-    /// This need, reduced for now to recreating a member's pod. `why` is appended to the proof.
+    /// Reduces the need to recreating a member's pod. `why` is appended to the proof.
     pub fn recreating(self, ordinal: usize, why: &str) -> Self {
         let (proof, wait) = (format!("{}; {why}", self.proof), SignedDuration::ZERO);
         Need { proof, wait, recreate: Some(ordinal), aged: None, is_free: true, ..self }
     }
 
-    /// The key under which `Waits` times the need. The key stays the same for as long as the need lasts.
+    /// Returns the key that identifies the need in `Waits`. It is stable across observations.
     pub fn key(&self) -> String {
         match &self.pod {
             Some(uid) => Need::key_of_lost_volume(uid),
@@ -113,13 +113,14 @@ impl Need {
         }
     }
 
-    /// The key of a volume that looks lost in this pod. Each new pod begins a new wait.
+    /// Returns the key for a lost volume. It includes the pod's UID, so each new pod starts a new wait.
     pub fn key_of_lost_volume(pod_uid: &str) -> String {
         format!("volume in {pod_uid}")
     }
 }
 
-/// How long a proof must hold, and how long a repair rests after it has failed once.
+/// Returns how long a fault must last before it is repaired. This is also the delay before retrying a failed
+/// repair.
 pub fn wait_of(context: GuardContext<'_>, repair: Repair) -> SignedDuration {
     let most = match repair {
         Repair::LostPod | Repair::Certificates | Repair::Sizes => 0,
@@ -130,13 +131,13 @@ pub fn wait_of(context: GuardContext<'_>, repair: Repair) -> SignedDuration {
     wait_capped_at(context, most)
 }
 
-/// `guard.wait`, but at most this many seconds.
+/// Returns `guard.wait`, capped at `seconds`.
 fn wait_capped_at(context: GuardContext<'_>, seconds: u32) -> SignedDuration {
     let wait = context.desired.stack.guard.as_ref().map_or(seconds, |guard| guard.wait.min(seconds));
     SignedDuration::from_secs(wait.into())
 }
 
-/// Everything that is proven, whether or not the stack file names its repair.
+/// Returns all proven needs, including those whose repair the stack file does not allow.
 pub fn needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
     let mut needs = certificates(context);
     needs.extend(members::lost(context, waits));
@@ -145,12 +146,13 @@ pub fn needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
     needs
 }
 
-/// Whether any member kept its data in its pod and has lost it, whether or not the member has a new pod yet.
+/// Returns true if any member kept its data in its pod and has lost it, whether or not the member has a new pod
+/// yet.
 pub fn has_lost_pods(GuardContext { desired, roster, .. }: GuardContext<'_>) -> bool {
     desired.names.data_in_pods && lost_in_pods::lost(roster, desired.stack.members.into()).next().is_some()
 }
 
-/// A need for each certificate that is due for renewal. Authorities are never among them.
+/// Returns a need for each leaf certificate that is due for renewal. The guard never renews a CA.
 fn certificates(context: GuardContext<'_>) -> Vec<Need> {
     let due = due_leaves(context.desired, &context.observed.live, context.now).into_iter();
     due.map(|(key, leaf)| {
@@ -161,8 +163,8 @@ fn certificates(context: GuardContext<'_>) -> Vec<Need> {
     .collect()
 }
 
-/// The need to make room in the databases; `None` without a NOSPACE alarm, or if no member reports its size.
-/// Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
+/// Returns the need to free space in the databases. Returns `None` without a NOSPACE alarm, or if no member reports
+/// its size. Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
 ///
 /// The repair is `space` if defragmenting frees enough, and otherwise `history`, which also deletes old values.
 fn full_database(context: GuardContext<'_>) -> Option<Need> {
@@ -183,9 +185,10 @@ fn full_database(context: GuardContext<'_>) -> Option<Need> {
     })
 }
 
-/// Why the cluster could not bear a stalled member or a deleted claim; `None` if it could. That takes a quorum,
-/// three or more voters, and all voters healthy. `except` is the member to be replaced, which counts as a voter but
-/// need not be healthy.
+/// Returns an obstacle unless the cluster can tolerate stalling a member or deleting its PVC.
+///
+/// That requires a quorum and at least three voters, all healthy. `except` is the member to be replaced, which
+/// counts as a voter but need not be healthy.
 fn too_frail(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<String> {
     let is_other = |known: &&Known<'_>| except.is_none_or(|except| except.ordinal != known.ordinal);
     let others = || context.roster.members().filter(is_other).filter(|known| known.is_voter());
@@ -198,14 +201,13 @@ fn too_frail(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<St
     )
 }
 
-/// The obstacle that there is no quorum; `None` if there is a quorum.
 fn no_quorum(context: GuardContext<'_>) -> Option<String> {
     (!context.roster.has_quorum()).then(|| "there is no quorum".to_owned())
 }
 
-/// The faults that the guard reports but has no repair for: a missing quorum, unhealthy members without a proof of
-/// loss, alarms other than NOSPACE, Secrets of applications that are out of date or cannot be written, and expiring
-/// certificates that the guard cannot renew.
+/// Returns the faults that the guard reports but cannot repair: a missing quorum, unhealthy members without a proof
+/// of loss, alarms other than NOSPACE, Secrets of applications that are out of date or cannot be written, and
+/// expiring certificates that the guard cannot renew.
 pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     let GuardContext { desired, observed, roster, now, .. } = context;
     let concern = |key: String, message: String| Concern {
@@ -251,8 +253,8 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     }
     let renewed = due_leaves(desired, live, now);
     for (key, facts) in expiring(desired, live, now).filter(|(key, _)| !renewed.contains_key(key)) {
-        // Other programs renew after two thirds of a lifetime, which may be a matter of hours. So a certificate is
-        // only reported in the last quarter of its lifetime.
+        // Other controllers renew a certificate after two thirds of its lifetime, which may be only hours before it
+        // expires. So we only report it in the last quarter.
         let is_late =
             facts.not_after.duration_since(now) < facts.not_after.duration_since(facts.not_before) / 4;
         if is_late && !was_renewed(live, key, facts, now) {

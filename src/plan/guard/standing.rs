@@ -1,9 +1,9 @@
-//! May the guard act at all? It *stands down* if it cannot read the stack, if there is no cluster to repair, or if
-//! a person is at work on the stack.
+//! Decides whether the guard may act at all. It *stands down* if it cannot read the stack, if there is no cluster
+//! to repair, or if a user is changing the stack.
 //!
-//! For example, a person's `apply` is killed after 2 of 5 steps. While that run still holds the lock, the guard is
-//! silent. Once the lock has expired, the guard reports the unfinished run, but still repairs nothing, because a
-//! run of its own would erase the person's approval.
+//! For example, a user's `apply` is killed after 2 of 5 steps. While that run still holds the lock, the guard
+//! reports nothing. Once the lock has expired, the guard reports the unfinished run, but still repairs nothing,
+//! because a run of its own would erase the user's approval.
 
 use super::GuardContext;
 use crate::{
@@ -17,24 +17,24 @@ use crate::{
 pub enum Inactive {
     /// The guard cannot read the stack.
     Unreadable,
-    /// The journal does not match the mandate, or either of them is of another version.
+    /// The journal does not match the guard's mandate (its ConfigMap), or either was written by another version.
     Mandate,
     /// The guard lacks a permission for a repair that is due.
     Forbidden,
-    /// The guard reaches no member, although some are Ready.
+    /// The guard cannot reach any member, although some are Ready.
     Unreachable,
     /// Someone has paused the guard.
     Paused,
-    /// A person's run is in progress.
+    /// A user's run is in progress.
     RunInProgress,
-    /// A person's run has stopped part way. A new run would erase its approval.
+    /// A user's run has stopped part way. A new run would erase its approval.
     RunUnfinished,
-    /// The cluster hibernates, or does not exist.
+    /// The cluster is hibernating or does not exist.
     NoCluster,
 }
 
 impl Inactive {
-    /// The reason as the value of a metric's label.
+    /// Returns the reason as a metric label value.
     pub fn label(self) -> &'static str {
         match self {
             Inactive::Unreadable => "unreadable",
@@ -49,10 +49,9 @@ impl Inactive {
     }
 }
 
-/// Why the guard does nothing, with a message if people should know; `None` if the guard may act.
+/// Returns the reason that the guard must not act and an optional message for the user, or `None` if it may act.
 ///
-/// A pause is checked last, because a paused guard still collects proofs, which it must not do if one of the other
-/// reasons applies too.
+/// A pause is checked last. A paused guard still collects proofs, which would be wrong in any of the other cases.
 pub fn stands_down(
     GuardContext { desired, observed, journal, now, .. }: GuardContext<'_>,
 ) -> Option<(Inactive, Option<String>)> {

@@ -1,11 +1,11 @@
-//! May the guard carry out this plan without a person's approval?
+//! Checks that the guard may execute a plan without a user's approval.
 //!
 //! The planner is not trusted to stay within a repair. This module lists the actions that each repair may contain,
 //! and an action that is not listed keeps the whole plan from running.
 //!
-//! For example, the plan of `lost-node` for `orders-2` may save a snapshot, remove `orders-2` while it does not
-//! answer, delete its claim, and let it join again. If the plan also restarted `orders-0`, none of its steps would
-//! run.
+//! For example, the plan of `lost-node` for `orders-2` may save a snapshot, remove `orders-2` while it is
+//! unresponsive, delete its PVC, and let it join again. If the plan also restarted `orders-0`, none of its steps
+//! would run.
 
 use super::GuardContext;
 use crate::{
@@ -14,10 +14,10 @@ use crate::{
     world::roster::Known,
 };
 
-/// Why the guard must not carry out a plan; `None` if it may. The first of these reasons is returned:
+/// Returns the first of these reasons to reject the plan, or `None` if the guard may execute it:
 ///
 /// - The plan is blocked, or something that it depends on could not be read.
-/// - A step has an action that no repair in `scope` allows, or costs more than a restart or a deleted claim.
+/// - A step has an action that no repair in `scope` allows, or costs more than a restart or a deleted PVC.
 /// - It is unknown whether the replacement of a member would find a node.
 /// - The plan has no steps, although the repair is not finished.
 pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
@@ -37,7 +37,7 @@ pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Optio
         .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| why_no_steps(context).to_owned()))
 }
 
-/// Why a plan has no steps, although something is left.
+/// Explains why an incomplete plan has no steps.
 fn why_no_steps(context: GuardContext<'_>) -> &'static str {
     if context.roster.has_quorum() {
         "a member that was removed cannot join yet"
@@ -46,8 +46,8 @@ fn why_no_steps(context: GuardContext<'_>) -> &'static str {
     }
 }
 
-/// Objects to a plan that removes a member in order to replace it, if the nodes or volumes could not be checked. A
-/// removed member cannot come back, so it must be known that its replacement has somewhere to run.
+/// Rejects a plan that replaces a member if the nodes or volumes could not be checked. Removing a member cannot be
+/// undone, so we must know that its replacement can be scheduled.
 fn room_is_unknown(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
     if !scope.any(Repair::replaces) || crate::plan::removed(&plan.steps).next().is_none() {
         return None;
@@ -63,8 +63,8 @@ fn room_is_unknown(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Opt
     ))
 }
 
-/// Whether the plan of `repair` may contain `action`. Any action that is not listed here is refused, so a new kind
-/// of action is not open to guards until someone adds it.
+/// Returns true if the plan of `repair` may contain `action`. Any action that is not listed here is refused, so a
+/// new kind of action is forbidden to the guard until someone adds it.
 fn repair_allows(
     context: GuardContext<'_>,
     scope: &Scope,
@@ -84,7 +84,7 @@ fn repair_allows(
             let mut leaves = desired.secrets.iter().filter(|secret| secret.authority.is_some());
             repair == Repair::Certificates && leaves.any(|leaf| leaf.object.key == object.key)
         }
-        // Without an ID, etcd no longer listed the member when the plan was made.
+        // A missing ID means that the member had already left etcd's member list at planning time.
         Action::RemoveMember { id: None, .. } | Action::ForgetMember { .. } => repair.scales(),
         Action::RemoveMember { name, .. } => names.ordinal_named(name).is_some_and(|ordinal| {
             let leaves = repair == Repair::Sizes && ordinal >= desired.stack.members.into();
@@ -114,7 +114,7 @@ fn repair_allows(
     }
 }
 
-/// Whether the claim at this ordinal has the data of a member that was removed from this cluster.
+/// Returns true if the PVC at this ordinal has the data of a member that was removed from this cluster.
 fn has_old_claim_at(context: GuardContext<'_>, ordinal: usize) -> bool {
     context.roster.at(ordinal).is_some_and(|known| super::proofs::has_old_claim(context, known))
 }

@@ -1,12 +1,13 @@
-//! For how long has each proof held? The answer is only kept in memory, so a guard that restarts waits again.
+//! Tracks how long each fault has lasted. This state is only kept in memory, so the waits start over when the guard
+//! restarts.
 //!
-//! This module also remembers in which pods a volume has looked lost. A failed mount looks like an empty volume, so
-//! one pod is not enough to delete a claim on. Pods are identified by their UIDs.
+//! This module also remembers the pods in which a volume appeared to be lost. A failed mount looks like an empty
+//! volume, so a failure in one pod does not justify deleting the PVC. Pods are identified by their UIDs.
 //!
 //! For example, etcd exits on an empty volume in pod A at 10:00, and the guard recreates the pod. etcd exits in pod
 //! B too at 10:01, and a wait of five minutes begins. At 10:06 that exit may be minutes old, so the guard recreates
 //! the pod once more: the *retry*. When etcd is seen to exit in pod C, the proof is *fresh* for one minute, and
-//! only a fresh proof lets the guard delete the claim.
+//! only a fresh proof lets the guard delete the PVC.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +19,7 @@ use super::{
 };
 use crate::{value::member::Id, world::roster::Known};
 
-/// For how long the exit of etcd in a new pod justifies deleting its claim.
+/// How long etcd's exit in a new pod remains recent enough to justify deleting the PVC.
 const FRESH: SignedDuration = SignedDuration::from_mins(1);
 
 /// How long a new pod may take to start etcd. Attaching a volume to another node takes minutes.
@@ -31,7 +32,7 @@ pub struct Waits {
     since: BTreeMap<String, Timestamp>,
     /// For each member that is down, the pod in which its volume first looked lost.
     first_pods: BTreeMap<Id, String>,
-    /// For each member that is down and whose wait is over, the last try of its volume in a new pod.
+    /// For each member that is down and whose wait is over, the latest retry in a new pod.
     retries: BTreeMap<Id, Retry>,
 }
 
@@ -47,14 +48,14 @@ struct Retry {
 }
 
 impl Waits {
-    /// When the wait for this key ends. The wait begins with the first call.
+    /// Returns the time at which the wait for `key` expires. The first call for a key starts the wait.
     pub(super) fn until(&mut self, key: &str, wait: SignedDuration, now: Timestamp) -> Timestamp {
         let since = *self.since.entry(key.to_owned()).or_insert(now);
         since.saturating_add(wait).unwrap_or(Timestamp::MAX)
     }
 
-    /// Whether a member's volume has also looked lost in an earlier pod than the pod `uid`. The first call for a
-    /// member remembers its pod, and returns `false`.
+    /// Returns true if the member's volume also appeared to be lost in a pod before `uid`. The first call for a
+    /// member stores `uid` and returns false.
     pub(super) fn is_second_pod(&mut self, member: Id, uid: &str) -> bool {
         self.first_pods.entry(member).or_insert_with(|| uid.to_owned()) != uid
     }
@@ -64,8 +65,8 @@ impl Waits {
         self.retries.insert(member, Retry { old_pod: uid.to_owned(), asked_at: now, failed_at: None });
     }
 
-    /// Whether the pod `uid`, in which the volume looks lost, was created after the wait and has only just shown
-    /// the loss. Any other exit may be minutes old, because the kubelet waits longer and longer between starts.
+    /// Returns true if the pod `uid` was created after the wait and has only just failed. Any other exit may be
+    /// minutes old, because of the kubelet's restart backoff.
     pub(super) fn is_fresh(&mut self, member: Id, uid: &str, now: Timestamp) -> bool {
         let Some(retry) = self.retries.get_mut(&member).filter(|retry| retry.old_pod != uid) else {
             return false;
@@ -74,11 +75,11 @@ impl Waits {
         now.duration_since(failed_at) < FRESH && now.duration_since(retry.asked_at) < STARTS_WITHIN
     }
 
-    /// Forgets every wait whose need or concern is gone, so that a fault which returns waits from the beginning,
-    /// and forgets the pods of members that are no longer down.
+    /// Drops the waits of faults that have cleared, so that a recurring fault starts a new wait. Also forgets the
+    /// pods of members that are no longer down.
     ///
-    /// The wait for a lost volume is kept for as long as the member is down in the same pod. A pod that keeps
-    /// crashing shows no exit of etcd while it tries again, and that gap must not restart the wait.
+    /// The wait for a lost volume is kept while the member is down in the same pod. A crash-looping pod briefly
+    /// shows no exit during each restart, which must not reset the wait.
     pub(super) fn keep_only(&mut self, context: GuardContext<'_>, needs: &[Need], concerns: &[Concern]) {
         let is_down = |known: &&Known<'_>| known.listed.is_some() && known.answer().is_none();
         let down: Vec<&Known<'_>> = context.roster.members().filter(is_down).collect();

@@ -23,7 +23,8 @@ pub(crate) struct Advice {
     /// All of the advice as one remedy, with any condition in its text. Programs written against earlier releases read
     /// only this.
     pub remedy: Remedy,
-    /// The harmless step, the condition and the risky step, separately. `None` if the advice has no condition.
+    /// The harmless step, the condition and the risky step as separate fields. `None` if the advice has no
+    /// condition.
     pub last_resort: Option<LastResort>,
 }
 
@@ -40,7 +41,7 @@ pub struct LastResort {
 }
 
 impl From<Remedy> for Advice {
-    /// A remedy that quotes the help of a blocked plan gets the last resort of that help.
+    /// Extracts the last resort if the remedy quotes a `Blocked` help text that contains one.
     fn from(remedy: Remedy) -> Self {
         if let Remedy::ByHand { what } = &remedy
             && let Some([help, condition, step]) = Blocked::split_last_resort(what)
@@ -52,7 +53,7 @@ impl From<Remedy> for Advice {
 }
 
 impl Advice {
-    /// Advice with a last resort, whose `remedy` is the conditional `step`.
+    /// Creates advice with a last resort, whose `remedy` is the conditional `step`.
     pub(super) fn conditional(try_first: String, condition: &str, step: Remedy) -> Self {
         let mut remedy = step.clone();
         if let Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } = &mut remedy {
@@ -61,7 +62,7 @@ impl Advice {
         Advice { remedy, ..Advice::by_hand_or(try_first, condition, step) }
     }
 
-    /// Advice with a last resort, whose `remedy` is a [`Remedy::ByHand`] that describes both steps.
+    /// Creates advice with a last resort, whose `remedy` is a [`Remedy::ByHand`] that describes both steps.
     pub(super) fn by_hand_or(try_first: String, condition: &str, step: Remedy) -> Self {
         let what = format!("{try_first}. Only if {condition}, {}", as_sentence(&step));
         let last_resort = LastResort {
@@ -72,7 +73,7 @@ impl Advice {
         Advice { remedy: Remedy::ByHand { what }, last_resort: Some(last_resort) }
     }
 
-    /// This advice as a single remedy, from which `Advice::from` gets the last resort back.
+    /// Flattens the advice into a single remedy. `Advice::from` can extract the last resort again.
     pub(super) fn into_remedy(self) -> Remedy {
         let Some(LastResort { try_first, condition, step }) = self.last_resort else { return self.remedy };
         Remedy::ByHand {

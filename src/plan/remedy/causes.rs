@@ -1,7 +1,7 @@
-//! What is wrong with the members, and what does each cause call for?
+//! Advice for member faults with a known cause.
 //!
-//! This module has the rules for claims that are in the way, for alarms, and for limits that the stack file sets.
-//! It also decides which members to replace, and whether maintenance frees enough space.
+//! This module has the rules for PVCs that block a repair, for alarms, and for limits that the stack file sets. It
+//! also decides which members to replace, and whether maintenance frees enough space.
 //!
 //! For example, a database has reached its quota of 2 GiB. If 1 GiB of the file is in use, `has_free_space` is
 //! true, and `--maintain` is advised. If 1.9 GiB is in use, maintenance is not sure to help, and `in_stack_file`
@@ -29,8 +29,8 @@ use crate::{
     },
 };
 
-/// Advises deleting the claims of stranded members, on the condition that no node will ever reach their data again.
-/// `None` if no member is stranded.
+/// Advises deleting the PVCs of stranded members, on the condition that no node will ever reach their data again.
+/// Returns `None` if no member is stranded.
 pub fn stranded_volumes(given: Given<'_>) -> Option<Advice> {
     let stranded: Vec<&Known<'_>> = given.roster.members().filter(|known| known.is_stranded()).collect();
     let step = delete(
@@ -42,8 +42,8 @@ pub fn stranded_volumes(given: Given<'_>) -> Option<Advice> {
     Some(unless_reachable(&stranded, step.into()))
 }
 
-/// Makes advice that gives up the volumes of these stranded members a last resort, because a pool of nodes that is
-/// scaled to zero looks like a pool that is gone. Returns the advice unchanged if the list is empty.
+/// Turns advice that discards the stranded members' volumes into a last resort, because a node pool that is scaled
+/// to zero looks the same as a deleted pool. Returns the advice unchanged if `stranded` is empty.
 pub fn unless_reachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
     if stranded.is_empty() {
         return advice;
@@ -55,9 +55,10 @@ pub fn unless_reachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
     )
 }
 
-/// Advises deleting the claims that keep members from being started, because nothing says whose data they hold.
-/// `None` if there is no such claim, and also unless another claim may hold the data: a doubtful claim could then
-/// be the last copy.
+/// Advises deleting the PVCs whose unknown contents prevent the members from being started.
+///
+/// Returns `None` if there are no such PVCs. Also returns `None` if no other PVC may hold the data, because an
+/// unidentified PVC could then be the last copy.
 pub fn doubtful_claims(given: Given<'_>) -> Option<Advice> {
     given.roster.members().find(|known| known.may_hold_data())?;
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
@@ -68,26 +69,26 @@ pub fn doubtful_claims(given: Given<'_>) -> Option<Advice> {
     Some(Advice::conditional(look, "that PVC is empty, as one is that was recreated", step))
 }
 
-/// Advises `kubectl delete` for these objects in the stack's namespace. `None` if `names` is empty.
+/// Advises `kubectl delete` for these objects in the stack's namespace. Returns `None` if `names` is empty.
 pub fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: &str) -> Option<Remedy> {
     let command = ["-n", &given.desired.names.namespace, "delete", kind];
     kubectl(&command, names, purpose.to_owned())
 }
 
-/// Advises a `kubectl` command with these names as its last arguments. `None` if `names` is empty.
+/// Advises a `kubectl` command with these names as its last arguments. Returns `None` if `names` is empty.
 pub fn kubectl(command: &[&str], names: &[&str], purpose: String) -> Option<Remedy> {
     let arguments = command.iter().chain(names).map(|word| (*word).to_owned()).collect();
     (!names.is_empty()).then_some(Remedy::Kubectl { arguments, purpose })
 }
 
-/// The members whose claims are being deleted, and only exist for as long as the members' pods do.
+/// Returns the members whose PVC is terminating and will disappear with their pod.
 fn keeping_their_claims(given: Given<'_>) -> Vec<&str> {
     let keeping = given.roster.members().filter(|known| known.pod.is_some() && known.claim_is_terminating());
     keeping.map(|known| known.name.as_str()).collect()
 }
 
-/// Advises a backup, and then deleting the pods, if every voter's claim is being deleted. Such a cluster serves,
-/// but its members can neither restart nor be replaced. `None` if fewer claims are being deleted than there are
+/// Advises a backup, and then deleting the pods, if every voter's PVC is being deleted. Such a cluster serves, but
+/// its members can neither restart nor be replaced. Returns `None` if fewer PVCs are being deleted than there are
 /// voters.
 pub fn only_kept_by_pods(given: Given<'_>) -> Option<Advice> {
     let pods = keeping_their_claims(given);
@@ -100,18 +101,17 @@ pub fn only_kept_by_pods(given: Given<'_>) -> Option<Advice> {
     Some(Advice::by_hand_or(save.to_owned(), "that backup has succeeded", step))
 }
 
-/// Advises deleting the pods that keep a terminating claim, because an interrupted restore does not stop these pods
-/// by itself. The data goes with the pods, so this is `None` until the restore has saved what it could. Also `None`
-/// if there is no such pod.
+/// Advises deleting the pods that hold a terminating PVC, because an interrupted restore does not stop them itself.
+/// That deletes their data, so this returns `None` while the restore still has a snapshot to save.
 pub fn holding_up_a_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_saved = given.observed.live.has_snapshot || !plain_plan.steps.iter().any(Step::saves_snapshot);
     let purpose = "lets the restore go on, and deletes the data on a PVC that someone has deleted";
     if is_saved { delete(given, "pod", &keeping_their_claims(given), purpose) } else { None }
 }
 
-/// Advises ending a snapshot that a member is sending while the NOSPACE alarm is raised. The open transaction of a
-/// snapshot keeps its sender from freeing space, so the database fills although the quota is large enough. `None`
-/// without the alarm or without a sender.
+/// Advises aborting a snapshot that a member is sending while the NOSPACE alarm is raised. The open transaction of
+/// a snapshot keeps its sender from freeing space, so the database fills although the quota is large enough.
+/// Returns `None` without the alarm or without a sender.
 ///
 /// A restart of the sender is only advised if its database has outgrown the others, the cluster is healthy and
 /// keeps its quorum meanwhile, and the sender comes back with its data.
@@ -141,9 +141,10 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
     })
 }
 
-/// Advises on a CORRUPT alarm about a member that etcd does not list; `None` without such an alarm. The cluster may
-/// have been restored from that member's data. The fence of a move looks the same, and disarming a fence would let
-/// two copies take writes, so a person has to decide.
+/// Advises on a CORRUPT alarm for a member that is not in etcd's member list.
+///
+/// The cluster may have been restored from that member's data. But a migration raises the same kind of alarm to
+/// block writes to its source, and disarming that would let both clusters accept writes. So the user must decide.
 pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
     let look = "find out whether this stack has been moved into another one, because the CORRUPT alarm is about no member, \
@@ -158,8 +159,8 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
 }
 
 /// Advises raising the values in the stack file that members have run out of: the memory limit, the volume size, or
-/// the quota. A member that may not write to its volume gets advice for that instead. `None` if nothing of the kind
-/// is wrong.
+/// the quota. A member that may not write to its volume gets advice for that instead. Returns `None` if none of
+/// these applies.
 ///
 /// A value is not raised again if the stack file already gives more than the member has. So a pod only counts if it
 /// has the current template and the plan keeps that template, and a volume only if it has the wanted size.
@@ -208,8 +209,8 @@ pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     (!why.is_empty()).then(|| Remedy::Edit { set, purpose: why.join(", and ") })
 }
 
-/// For a database that refuses writes even with the wanted quota: the size of the largest file, and how much of it
-/// the keys need, both in bytes. `None` without a NOSPACE alarm, or if the database fits the wanted quota.
+/// Returns the size of the largest database file and the space that its keys need, in bytes. Returns `None` without
+/// a NOSPACE alarm, or if the database fits the wanted quota.
 fn full_database(given: Given<'_>) -> Option<(u64, u64)> {
     if !given.roster.has_space_alarm() || cluster_health::space(given) != Space::Full {
         return None;
@@ -220,13 +221,12 @@ fn full_database(given: Given<'_>) -> Option<(u64, u64)> {
     Some((largest.db_size.unsigned_abs(), elsewhere.fold(largest.db_size_in_use.unsigned_abs(), u64::min)))
 }
 
-/// Whether the database is full, and maintenance is sure to free a quarter of the quota.
+/// Returns true if the database is full, and maintenance is sure to free a quarter of the quota.
 pub fn has_free_space(given: Given<'_>) -> bool {
     full_database(given).is_some_and(|(_, used)| used < given.desired.stack.etcd.quota / 4 * 3)
 }
 
-/// The members to name in `--replace`: those that the stack file keeps, and that cannot continue as they are. These
-/// are
+/// Returns the members to pass to `--replace`. Among the members within the desired size, these are:
 ///
 /// - a member that etcd no longer lists, although it lists a higher ordinal,
 /// - a learner while the NOSPACE alarm is raised, or a stranded learner that has never started,
@@ -259,8 +259,8 @@ pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
         .collect()
 }
 
-/// The field of the replicas, if this reason blocks the plan because someone else has set them. It is the only
-/// field that `PlannedAdvice` takes back by itself: other foreign fields may have been set for a reason.
+/// Returns the replicas field if the plan is blocked because another manager owns it. `PlannedAdvice` takes this
+/// field automatically, whereas other foreign fields may have been set for a good reason.
 pub fn scaled_by(reason: &Blocked) -> Option<Owned> {
     edits::contested(reason).filter(|field| field.field == REPLICAS)
 }

@@ -1,10 +1,10 @@
-//! What can only a person check before following a remedy?
+//! Tells the user what to check before following a remedy.
 //!
 //! Each function returns a caveat: a sentence that begins with ". " so that it can follow another, or an empty
 //! string if there is nothing to check.
 //!
 //! For example, the PVC of `orders-0` was deleted, the cluster has no quorum, and a restore is advised. This tool
-//! does not read volumes that have no claim, so the advice adds that a Released volume may still have the data.
+//! does not read volumes that have no PVC, so the advice adds that a Released volume may still have the data.
 
 use crate::{
     desired::Desired,
@@ -15,14 +15,14 @@ use crate::{
     },
 };
 
-/// Warns of volumes that may have the data, although no claim that is known to be this cluster's leads to them: a
-/// bound claim on which no member has started, or else the Released volume of a deleted claim. Empty if the cluster
-/// has a quorum or keeps its data in pods.
+/// Warns about volumes that we have not read but that may still hold the data: a bound PVC that no member has
+/// started on, or else the Released volume of a deleted PVC. Empty if the cluster has a quorum or keeps its data in
+/// pods.
 pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     if desired.names.data_in_pods || roster.has_quorum() {
         return String::new();
     }
-    // A member that has started on a claim has shown what is there.
+    // If a member has started on a PVC, its exit message tells us what the PVC contains.
     let is_unread = |known: &&Known<'_>| {
         known.claim.is_some_and(|claim| claim.phase == "Bound")
             && !known.may_hold_data()
@@ -40,8 +40,8 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     if is_any_gone { released.to_owned() } else { String::new() }
 }
 
-/// Warns if the snapshot is not of the recorded cluster. Snapshots are found by the names of stack and namespace,
-/// which stacks in other Kubernetes clusters may have too.
+/// Warns if the snapshot is not from the recorded cluster. Snapshots are looked up by stack name and namespace,
+/// which a stack in another Kubernetes cluster may share.
 pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
     if given.recorded == Some(snapshot.cluster_id) {
         return String::new();
@@ -52,7 +52,7 @@ pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
     )
 }
 
-/// Names the claims and objects that the advised `apply` also deletes, because of other changes in the stack file.
+/// Names the PVCs and objects that the advised `apply` also deletes, because of other changes in the stack file.
 /// The advised command has the allowances for them, so they would otherwise be easy to overlook.
 pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
     let needed = needed(plan);
@@ -67,12 +67,12 @@ pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
     format!(". Other changes in the stack file also make it delete {}", losses.join(", "))
 }
 
-/// Says which writes the plan gives up, if it needs `--allow-rollback`.
+/// Says which writes the plan discards, if it needs `--allow-rollback`.
 pub fn rollback(plan: &Plan, desired: &Desired, live: &Live) -> String {
     served::given_up(plan, desired, live).map(|writes| format!(". It {writes}")).unwrap_or_default()
 }
 
-/// If the intent allows a new CA, names the cheaper ways out, with which clients keep their certificates.
+/// If the intent allows a new CA, lists the alternatives that let clients keep their certificates.
 pub fn authority(intent: &Intent) -> &'static str {
     if !intent.allow_new_certificates {
         return "";

@@ -1,11 +1,11 @@
-//! Which data should the cluster continue with: that of the members, or that of a backup?
+//! Advises whether to continue with the members' data or with a backup.
 //!
-//! The advice is a single command only if that command loses no write which any copy has. Otherwise the advice is a
-//! `Remedy::Choose`, in which each choice says what it leaves out.
+//! The advice is a single command only if that command keeps every write that exists on any member or in any
+//! backup. Otherwise the advice is a `Remedy::Choose`, in which each choice says what it leaves out.
 //!
 //! For example, all PVCs are gone, and the bucket has snapshots of one cluster at revisions 100 and 250. The second
 //! contains the first, so the advice is to restore the snapshot at 250. If the bucket also has a snapshot of an
-//! unrelated cluster with the same names, no backup has every write, and a person has to choose.
+//! unrelated cluster with the same names, no backup has every write, and a user has to choose.
 
 use super::{Advice, PlannedAdvice, Remedy, caveats, describe, edits};
 use crate::{
@@ -18,8 +18,8 @@ use crate::{
     world::{observed::KnownSnapshot, rules::way_back::only_in},
 };
 
-/// Advises restoring a backup, for a cluster whose members have nothing that the backups lack. The advice is one
-/// restore if the judge has no doubt, and otherwise a choice among its candidates. `None` without a backup.
+/// Advises restoring a backup when the members have no data that the backups lack. Offers a choice if
+/// `way_back::judge` finds no clear best backup. Returns `None` if there is no backup.
 pub fn going_back(given: Given<'_>) -> Option<Remedy> {
     let judge = way_back::judge(given.desired, &given.observed.live);
     let (first, volumes) = (judge.choices.first()?, caveats::unread_volumes(given));
@@ -28,10 +28,10 @@ pub fn going_back(given: Given<'_>) -> Option<Remedy> {
     Some(Remedy::Choose { what: why + &volumes, choices })
 }
 
-/// Offers the choice between the data that the members point at and the data that clients were last served. A plain
+/// Offers the choice between the configured data directory and the directory that last served clients. A plain
 /// `apply` would start the former. Both commands take back the foreign fields that would block them.
 ///
-/// `None` if the members serve or would start with every write, or if neither command could be applied.
+/// Returns `None` if the members serve or would start with every write, or if neither command could be applied.
 pub fn between_folders(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let gap = served::gap(given.desired, given.observed)?;
     let back = gap.way_back.and_then(|intent| if_applicable(given, plain_plan, intent, RETURNS));
@@ -47,8 +47,8 @@ pub fn between_folders(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
 
 const RETURNS: &str = "returns to the data that the members had before";
 
-/// Advises this intent together with a `--take` for each foreign field that blocks the plain plan. `None` if its plan
-/// is blocked anyway.
+/// Advises this intent together with a `--take` for each foreign field that blocks the plain plan. Returns `None`
+/// if its plan is blocked anyway.
 fn if_applicable(given: Given<'_>, plain_plan: &Plan, mut intent: Intent, purpose: &str) -> Option<Remedy> {
     intent.take.extend(edits::blocking_fields(plain_plan));
     let undoes = if intent.take.is_empty() { "" } else { ", and undoes the edits that `--take` names" };
@@ -66,8 +66,7 @@ pub fn without_restored_data(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
 }
 
 /// Advises `planned`, which continues with the members' data. If a backup may have writes that the members lack, or
-/// the backups could not be read, `planned` is only the last of several choices, after a restore of each such
-/// backup.
+/// the backups could not be read, the advice is a choice that lists each such backup first and `planned` last.
 pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Advice {
     let (beyond, unread) = (way_back::beyond_members(given), given.observed.live.snapshots.unread.as_ref());
     if beyond.is_empty() && unread.is_none() {
@@ -87,7 +86,7 @@ pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str
     .into()
 }
 
-/// A caveat that names the writes which backups may have and the members lack. Empty if the backups were read and
+/// Returns a caveat about the writes that backups may have and the members lack. Empty if the backups were read and
 /// have no such writes.
 pub fn left_out(given: Given<'_>) -> String {
     let unread = given
@@ -101,7 +100,7 @@ pub fn left_out(given: Given<'_>) -> String {
     writes.map(|writes| format!(". It may leave out {writes}")).unwrap_or_default()
 }
 
-/// Advises restoring this backup. `caveat` ends the description of what the restore does.
+/// Advises restoring `backup`. `caveat` is appended to the description.
 fn restore(given: Given<'_>, backup: &KnownSnapshot, caveat: &str) -> Remedy {
     let KnownSnapshot { path, bytes, .. } = backup.clone();
     let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };

@@ -1,6 +1,6 @@
-//! Has someone else changed something that has to be undone?
+//! Advises undoing changes that were made outside this tool.
 //!
-//! A change by hand or by another program can look like a different fault: an edited Service like broken DNS, and a
+//! A change by hand or by a controller can look like a different fault: an edited Service like broken DNS, and a
 //! changed peer URL like a removed member. These rules name the change instead of the symptom.
 //!
 //! For example, `kubectl edit` has changed the selector of the client Service. All members are healthy, but no
@@ -18,21 +18,20 @@ use crate::{
     world::observed::Trouble,
 };
 
-/// Advises putting back the peer URL of a member that etcd lists under its recorded ID, but at another address than
-/// its pod's. The text is that of the reason that blocks the plain plan. `None` without such a member or reason, or
-/// without a quorum.
+/// Advises restoring the peer URL of a member whose address in etcd's member list does not match its pod. The text
+/// comes from the reason that blocks the plain plan. Returns `None` without a quorum.
 pub fn moved_member(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     roster.members().find_map(|known| roster.moved(known)).filter(|_| roster.has_quorum())?;
     let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::ForeignMember))?;
     Some(Remedy::ByHand { what: describe(reason) })
 }
 
-/// The fields by which a Service finds the members.
+/// The fields that control how a Service routes to the members.
 const ROUTING: [&str; 3] = ["spec.selector", "spec.ports", "spec.publishNotReadyAddresses"];
 
 const CUTS_OFF: &str = "keep clients from the members";
 
-/// Advises taking back what others have changed, if that includes how a Service finds the members.
+/// Advises taking back foreign fields if any of them affects a Service's routing.
 pub fn service_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let routes = |owned: &Owned| {
         owned.kind == Kind::Service && ROUTING.iter().any(|field| owned.field.starts_with(field))
@@ -44,10 +43,10 @@ pub fn service_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy>
 const SERVING: [&str; 8] =
     [".args", ".command", ".env", ".image", ".ports", ".volume", ".hostNetwork", ".metadata.labels"];
 
-/// Advises taking back what others have changed, if that could explain something that fails.
+/// Advises taking back foreign fields if any of them could explain a failure.
 ///
-/// Any field may keep a member down. If all members serve, the field must fit the symptom. The spec of a Service needs
-/// no symptom, because nothing else may show that it leads no client to the members.
+/// If a member is down, every field is a suspect. If all members are serving, the field must match the symptom. A
+/// Service's spec is always a suspect, because broken routing may have no symptom that we can see.
 pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     if !given.roster.has_quorum() || given.roster.members().any(|known| known.evidence().is_some()) {
         return take_all(given, plain_plan, |_| true, "be the cause");
@@ -76,7 +75,7 @@ pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remed
     {
         return None;
     }
-    // Someone may have raised the limit because of that very kill.
+    // The edit may have raised the limit in response to the OOM kill, in which case it should stay.
     let live_limit = memory_limit(given.observed.live.object(&given.desired.names.stateful_set())?)?;
     if memory_limit(&given.desired.stateful_set).is_some_and(|wanted| wanted <= live_limit) {
         return None;
@@ -93,7 +92,7 @@ pub fn template_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy
     take_all(given, plain_plan, is_in_pod_template, "keep the pod from starting")
 }
 
-/// Whether the field is a request or a limit of the members' pods.
+/// Returns true if the field is a request or a limit of the members' pods.
 pub fn is_of_resources(owned: &Owned) -> bool {
     is_in_pod_template(owned) && owned.field.contains(".resources")
 }
@@ -102,8 +101,8 @@ fn is_in_pod_template(owned: &Owned) -> bool {
     owned.kind == Kind::StatefulSet && owned.field.starts_with("spec.template.")
 }
 
-/// The fields that others have added to the pods' spec or to the NetworkPolicy since the last apply. Most of them block
-/// no plan, so a plain `apply` would keep them.
+/// Returns the fields that others have added to the pods' spec or to the NetworkPolicy since the last apply. Most
+/// of them do not block a plan, so a plain `apply` would keep them.
 fn added_lately(given: Given<'_>, plain_plan: &Plan) -> Vec<Owned> {
     let last_run = given.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
     let Some(applied_at) = last_run.and_then(|run| run.finished_at) else { return Vec::new() };
@@ -116,9 +115,11 @@ fn added_lately(given: Given<'_>, plain_plan: &Plan) -> Vec<Owned> {
     added.map(Foreign::owned).filter(takes_effect).collect()
 }
 
-/// Advises taking back all fields that block the plain plan because another manager owns them, or has added them and
-/// they are dangerous, and the suspects that were added lately. `effect` says what the first suspect may do. `None` if
-/// no field is a suspect, or if the plan would still be blocked by more than the API server.
+/// Advises an `apply` that takes all foreign fields that block the plain plan, plus any recently added fields that
+/// match `is_suspect`. `effect` describes the harm that the first suspect may cause.
+///
+/// Returns `None` if no field is a suspect, or if anything other than an API server rejection still blocks the
+/// plan.
 fn take_all(
     given: Given<'_>,
     plain_plan: &Plan,
@@ -135,13 +136,13 @@ fn take_all(
     );
     let planned =
         PlannedAdvice::with(given, Intent { take: take.iter().cloned().collect(), ..Intent::default() });
-    // The API server may refuse a field of the stack beside one that was added, as with two handlers of one probe. A
-    // person has to undo that edit, and no later advice would work before.
+    // The API server may reject our field in combination with an added field, such as a second handler on a probe.
+    // We still report that, because no other advice can work until the user undoes the edit.
     let is_refused = matches!(planned.plan.blocked.as_slice(), [only] if only.is(Code::Refused));
     (planned.plan.is_applicable() || is_refused).then(|| planned.advise(&purpose))
 }
 
-/// The foreign fields that a plan has to take before it can be applied.
+/// Returns the foreign fields that a plan has to take before it can be applied.
 pub(super) fn blocking_fields(plain_plan: &Plan) -> Vec<Owned> {
     let blocking = plain_plan.foreign.iter().filter(|field| field.blocks() && field.removable);
     let blocking = blocking.filter(|field| field.key.kind != Kind::Service).map(Foreign::owned);
@@ -150,8 +151,8 @@ pub(super) fn blocking_fields(plain_plan: &Plan) -> Vec<Owned> {
     take
 }
 
-/// What the managers of these fields have added to the same pod template. The `apply` restarts every member with the
-/// template that is left, so a part of the edit that stayed would reach the healthy members too.
+/// Returns the other fields that the managers of `taken` added to the pod template. The `apply` restarts every
+/// member, so any part of the edit that we left in place would spread to the healthy members.
 fn added_alongside(plain_plan: &Plan, taken: &[Owned]) -> Vec<Owned> {
     let is_alongside = |added: &Owned| {
         let mut in_template = taken.iter().filter(|owned| is_in_pod_template(owned));
@@ -164,7 +165,7 @@ fn added_alongside(plain_plan: &Plan, taken: &[Owned]) -> Vec<Owned> {
     added.filter(|added| is_in_pod_template(added) && is_alongside(added)).collect()
 }
 
-/// The field that a reason is about, in the form that `--take` needs. `None` unless someone else owns that field.
+/// Returns the foreign field that `reason` refers to, if any, in the form that `--take` needs.
 pub fn contested(reason: &Blocked) -> Option<Owned> {
     let contested = reason.contested.as_ref()?;
     let (kind, name) = (contested.object.kind, contested.object.name.clone());

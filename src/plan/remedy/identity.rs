@@ -1,4 +1,4 @@
-//! What helps if a pod has the data of another member or another cluster?
+//! Advice for a *mixup*: a pod that has the data of another member or another cluster.
 //!
 //! Such a pod is stopped first, because clients may be reading and writing the wrong data. The data stays on its
 //! volume.
@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// Advises stopping the pods that run on the wrong data, first those with another cluster's data. If there is no
-/// pod to stop, advises giving the members their own volumes back. `None` if no member has a mixup.
+/// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup.
 pub fn mixups(given: Given<'_>) -> Option<Advice> {
     let mut mixed_up: Vec<&Known<'_>> =
         given.roster.members().filter(|known| known.mixup().is_some()).collect();
@@ -38,11 +38,11 @@ fn names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
     mixed_up.iter().map(|known| known.name.as_str()).collect()
 }
 
-/// Advises stopping the first mixed-up pod that still runs, and every other pod with the same mixup. `None` if all
-/// are stopped, or the first has no pod or image.
+/// Advises stopping the first mixed-up pod that still runs, and every other pod with the same mixup. Returns `None`
+/// if all are stopped, or the first has no pod or image.
 ///
-/// The pods get an image that does not exist. Unlike a removed label, that also ends the connections that clients
-/// have open, and unlike a deleted pod, it keeps the StatefulSet from starting another.
+/// The pods get an image that does not exist. Unlike a removed label, that also closes existing client connections,
+/// and unlike a deleted pod, it keeps the StatefulSet from starting another.
 fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Option<Remedy> {
     let running = mixed_up.iter().copied().filter(|known| known.stopped_for().is_none());
     let first = running.clone().next()?;
@@ -63,8 +63,8 @@ fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Op
 }
 
 /// Says what to do if the members cannot get their own volumes back: replace them if the cluster has a quorum, and
-/// recover otherwise. A replacement deletes the claims, so the text first says how to retain their volumes. If the
-/// plan is blocked, the text names another way out.
+/// recover otherwise. A replacement deletes the PVCs, so the text first says how to retain their volumes. If the
+/// plan is blocked, the text suggests an alternative.
 fn do_without(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
     let (intent, what) = if given.roster.has_quorum() {
         let replace =

@@ -1,6 +1,6 @@
-//! Is the data of a cluster without a quorum one mistake from being lost, and what keeps it?
+//! Advice that protects the last copy of the data in a cluster without a quorum.
 //!
-//! These rules are about clusters that will not serve again as they are: their claims are being deleted, their data
+//! These rules are about clusters that will not serve again as they are: their PVCs are being deleted, their data
 //! is only in the pods that are left, or their volumes are full and cannot grow.
 //!
 //! For example, a namespace is being deleted, its pods are gone, and only a finalizer keeps the three PVCs. The
@@ -18,8 +18,8 @@ use crate::{
     world::{observed::Claim, roster::Known},
 };
 
-/// Advises the step that keeps the data of a cluster without a quorum. `None` if the cluster has a quorum, or none
-/// of the three dangers applies.
+/// Advises how to preserve the data. Returns `None` if the cluster has a quorum, or if none of the three cases in
+/// the module comment applies.
 pub fn to_keep(given: Given<'_>) -> Option<Advice> {
     if given.roster.has_quorum() {
         return None;
@@ -30,8 +30,8 @@ pub fn to_keep(given: Given<'_>) -> Option<Advice> {
         .or_else(|| on_full_volumes(given).map(Advice::from))
 }
 
-/// Advises retaining the volumes of claims that may hold the data, are being deleted, and are kept only by a
-/// finalizer because their pods are gone or terminating. `None` if there is no such claim.
+/// Advises retaining the volumes of PVCs that may hold the data, are being deleted, and are kept only by a
+/// finalizer because their pods are gone or terminating. Returns `None` if there is no such PVC.
 fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let going = roster.members().filter(|known| known.may_hold_data() && known.claim_is_terminating());
     let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
@@ -52,12 +52,12 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     })
 }
 
-/// Advises on a stack without volumes in which too many members have lost their data with their pods for a quorum
-/// to return. `None` for any other stack.
+/// Advises on a stack without PVCs that has lost too many pods to regain a quorum. Returns `None` for any other
+/// stack.
 ///
-/// A pod whose member does not answer may have the newest data, so bringing that member back comes first. After
-/// that, the advice is a backup if no voter answers or a backup has more, and otherwise a recovery from the newest
-/// voter. If that recovery is blocked, the advice is to save the voter's data.
+/// An unresponsive member may have the newest data, so bringing that member back comes first. After that, the
+/// advice is a backup if no voter responds or a backup is newer, and otherwise a recovery from the newest voter. If
+/// that recovery is blocked, the advice is to save the voter's data.
 fn in_pods(given: Given<'_>) -> Option<Advice> {
     let reason = lost_in_pods::beyond_repair(given)?;
     let recover =
@@ -85,10 +85,10 @@ fn in_pods(given: Given<'_>) -> Option<Advice> {
     remedy.map(Advice::from)
 }
 
-/// Advises a larger `storage.size` if so many members cannot start on full volumes that the rest is no quorum, and
-/// those volumes cannot grow. A recovery can then move the data to larger volumes.
+/// Advises a larger `storage.size` if the quorum was lost to full volumes that cannot be expanded. A recovery can
+/// then move the data to larger volumes.
 ///
-/// `None` if enough members are left, or if the stack file already asks for more than each full volume has.
+/// Returns `None` if enough members are left, or if the stack file already asks for more than each full volume has.
 fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let voters = roster.members().filter(|known| known.record.is_some()).count();
     let full: Vec<&Known<'_>> = roster.members().filter(|known| known.is_full_for_good()).collect();
@@ -109,7 +109,6 @@ fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<R
     })
 }
 
-/// Twice the size that the largest claim of these members requests.
 fn twice_the_largest_claim<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
     let largest = members.filter_map(|known| known.claim?.requested).map(|size| size.bytes()).max();
     Quantity::in_mebibytes(2 * largest.unwrap_or(0))

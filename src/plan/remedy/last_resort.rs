@@ -1,4 +1,4 @@
-//! What is left to say about an unhealthy cluster that no remedy fits? `status` always names a next step.
+//! Fallback advice for an unhealthy cluster that matches no rule, so that `status` always has a next step.
 //!
 //! For example, the members have only just restarted, and the plain plan is empty. The advice is to run `status`
 //! again in 45 seconds.
@@ -8,11 +8,11 @@ use jiff::{SignedDuration, Timestamp};
 use super::{Remedy, describe};
 use crate::plan::{Command, Intent, Plan, data::restore::stalled, needed};
 
-/// Advises the first of these that applies. `holder` is whoever has the lock, and `None` if nobody has.
+/// Advises the first of these that applies. `holder` is the holder of the lock, if any.
 ///
 /// 1. Let the run that has the lock finish.
 /// 2. Follow the help of a reason that blocks the plain plan.
-/// 3. Look again later, if the plain plan is empty or cannot be applied.
+/// 3. Check again later, if the plain plan is empty or cannot be applied.
 /// 4. Run a plain `apply`. If its plan deletes data or objects, the advice is to read that plan first.
 pub fn last_resort(plain_plan: &Plan, rollback_caveat: &str, holder: Option<&str>, now: Timestamp) -> Remedy {
     let again = format!(

@@ -1,10 +1,10 @@
-//! For which members is a new pod worth trying, once their fault is fixed?
+//! Suggests recreating the pods of unresponsive members once their fault is fixed.
 
 use crate::{plan::model::given::Given, world::roster::Known};
 
-/// A sentence that offers to delete the pods of members that do not answer; empty if there is none whose data a new
-/// pod would keep. A fix does not reach a pod that hangs or has no node, and reaches a crashing pod only minutes
-/// later.
+/// Returns a sentence that suggests deleting the pods of unresponsive members whose data would survive, or an empty
+/// string if there are none. A hung or unscheduled pod does not pick up a fix, and a crash-looping pod takes
+/// minutes to do so.
 pub fn new_pods_offer(Given { desired, roster, .. }: Given<'_>) -> String {
     let is_silent = |known: &&Known<'_>| {
         let is_there =

@@ -1,11 +1,11 @@
-//! What helps a member whose node does not answer, or does not take its pod?
+//! Advice for members whose node is NotReady or does not accept their pod.
 //!
 //! Kubernetes cannot tell a dead machine from a dead kubelet, and deleting a Node object stops no process. So the
 //! advice depends on whether etcd may still run there.
 //!
-//! For example, `node-b` is not Ready, and `orders-1` on it does not answer. If the other two members still hear
-//! from `orders-1`, the advice is to restart the kubelet and to delete nothing. If they answer and do not hear from
-//! it, the advice is to start the node again, with `kubectl delete node node-b` as the last resort.
+//! For example, `node-b` is not Ready, and `orders-1` on it is unresponsive. If the other two members still hear
+//! from `orders-1`, the advice is to restart the kubelet and to delete nothing. If they respond but do not hear
+//! from it, the advice is to start the node again, with `kubectl delete node node-b` as the last resort.
 
 use std::collections::BTreeSet;
 
@@ -24,11 +24,11 @@ use crate::{
     },
 };
 
-/// Advises on members that do not answer and whose nodes are silent or gone. `None` if there is no such member.
+/// Advises on unresponsive members whose nodes are NotReady or deleted.
 ///
-/// Deleting a node stops no process. So `kubectl delete node` is only the remedy if some member answers, and the
-/// silent voters are neither a majority nor needed for the present quorum. In every other case etcd may still be
-/// serving there, and the advice is to bring the kubelet or the node back.
+/// Deleting a Node object does not stop etcd. So `Advice::remedy` is only `kubectl delete node` if some member
+/// responds, and the unresponsive voters are neither a majority nor needed for the current quorum. Otherwise, etcd
+/// may still be serving on those nodes, and the advice is to bring the kubelet or the node back.
 pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
     let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
@@ -61,9 +61,11 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     Some(Remedy::ByHand { what }.into())
 }
 
-/// Advises how to get a stranded member's pod back onto the node with its volume, if that node is Ready, or may only
-/// be cordoned, tainted or full. The scheduler says of all other nodes that they cannot reach a local volume, so such a
-/// node looks like a lost one, but the data is still there. `None` if there is no such member.
+/// Advises how to get a stranded member's pod back onto the node that has its volume, if that node is Ready or may
+/// only be cordoned, tainted or full.
+///
+/// The scheduler reports that no other node can reach the local volume. That looks like a lost node, but the data
+/// still exists.
 pub fn closed(given: Given<'_>) -> Option<Advice> {
     given
         .roster
@@ -97,7 +99,8 @@ fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>
         inert(trouble.essence())
     );
     let step = match node {
-        // A Ready node is not gone. A cordoned one may be about to go, but only a quorum can spare its data.
+        // A Ready node still exists. A cordoned node may be about to be removed, but we only offer to discard its
+        // data if the cluster has a quorum.
         Some(Node { ready: true, schedulable, .. }) if *schedulable || !roster.has_quorum() => {
             // After the obstacle is gone, the scheduler can take five minutes to try the same pod again.
             return Some(Remedy::ByHand { what: what + &new_pods_offer(given) }.into());
@@ -125,8 +128,8 @@ fn how_to_open(node: Option<&Node>, trouble: &Trouble) -> String {
     }
 }
 
-/// Among the nodes that can reach the member's volume, the node that is closest to taking the pod: a Ready node
-/// first, then a schedulable one. `None` if there is no such node, or the volume or the nodes are not known.
+/// Returns a node that can reach the member's volume, preferring Ready and then schedulable nodes. Returns `None`
+/// if there is none, or if the volume or the nodes are unknown.
 fn node_of_volume<'a>(Given { desired, observed, .. }: Given<'a>, known: &Known<'_>) -> Option<&'a Node> {
     let volume = placement::bound(observed.live.volumes.found()?, &desired.names.claim(known.ordinal))?;
     let nodes =

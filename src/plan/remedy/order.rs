@@ -1,10 +1,10 @@
-//! Which rule gives the advice, if several have some?
+//! Lists the advice rules by priority. The first rule in `RULES` that has advice wins.
 //!
-//! The first in `RULES` does. The order has four parts: what keeps data from being lost, faults around the members
-//! that can be mended without giving up any data, repairs that give up data, and faults whose cause is less certain.
+//! The rules that prevent data loss come first. They are followed by fixes that keep all data, then repairs that
+//! discard data, and finally faults whose cause is less certain.
 //!
 //! For example, the node of `orders-1` is cordoned, so its pod is Pending and its volume is out of reach. Both
-//! `nodes::closed` and `repair` have advice. The first says to uncordon the node. The second would delete the claim.
+//! `nodes::closed` and `repair` have advice. The first says to uncordon the node. The second would delete the PVC.
 
 use self::Rule::{Conditional, Plain};
 use super::{
@@ -17,21 +17,21 @@ use crate::plan::{
     model::given::Given,
 };
 
-/// A rule gets the plain plan too. `None` means that it has no advice.
+/// A function that takes the plain plan and returns advice, or `None` if the rule does not apply.
 enum Rule {
-    /// Its advice is safe whatever this tool does not know.
+    /// A rule whose advice is unconditionally safe.
     Plain(fn(Given<'_>, &Plan) -> Option<Remedy>),
-    /// Its advice may have a last resort.
+    /// A rule whose advice may include a last resort.
     Conditional(fn(Given<'_>, &Plan) -> Option<Advice>),
 }
 
-/// Each comment says why a rule cannot stand later.
+/// Each comment explains why the rule must come before those below it.
 const RULES: &[Rule] = &[
-    // A source is fenced or stopped, and every other plan is blocked until the move ends.
+    // The migration's source is read-only or stopped, and all other plans are blocked until the migration finishes.
     Plain(unfinished_move),
-    // The members would be taken for those of another cluster, and any restart would serve other data.
+    // The members would appear to belong to another cluster, and would serve different data after a restart.
     Plain(misdirected_members),
-    // A member that finds its directory empty would be taken for one that has lost its data.
+    // A member that finds its data directory empty would appear to have lost its data.
     Plain(choices::without_restored_data),
     // Any later `apply` would let clients into a cluster without its keys.
     Plain(cluster_without_keys),
@@ -39,45 +39,47 @@ const RULES: &[Rule] = &[
     Conditional(mixed_up_volume),
     // Any later advice that starts the members would serve the older data.
     Plain(|given, plan| unless_restoring(given, || choices::between_folders(given, plan))),
-    // The advice about finalizers would delete what keeps the last copy.
+    // The advice to remove a finalizer would delete the last copy of the data.
     Conditional(|given, _| unless_restoring(given, || last_copy::to_keep(given))),
     // The later rules need a cluster, and the plain plan would create an empty one.
     Plain(vanished_stack),
-    // A stray endpoint takes clients' writes, and a member outside the Services would be taken for a broken one.
+    // A stray endpoint receives clients' writes, and a member that is missing from the Services would appear
+    // broken.
     Conditional(path::to_the_members),
-    // With certificates that do not fit, this tool sees nothing else as it is.
+    // A certificate trust mismatch prevents this tool from diagnosing anything else.
     Plain(surroundings::misfit),
-    // etcd may still run on a silent node, so its member is neither replaced nor given up.
+    // etcd may still be running on a NotReady node, so its member must not be replaced or treated as lost.
     Conditional(|given, _| nodes::silent(given)),
-    // Claims that Velero has restored are not the recorded ones, and `repair` would replace members that have data.
+    // PVCs that Velero has restored are not the recorded ones, and `repair` would replace members that have data.
     Conditional(|given, _| from_a_backup(given)),
     // A finalizer, or an API server that refuses the pod, would stop a new member just as it stops the old one.
     Conditional(|given, _| surroundings::hold(given)),
     Plain(surroundings::refused_pod),
-    // The repairs would take a cordoned node for a lost one, and delete its claim.
+    // The repairs would mistake a cordoned node for a lost one, and delete its PVC.
     Conditional(|given, _| nodes::closed(given)),
-    // An alarm about no member forbids the removal that `repair` would advise.
+    // An alarm for an unlisted member prevents the member removal that `repair` would advise.
     Conditional(|given, _| causes::inherited_alarm(given)),
-    // A suspended backup fills the database, for which the stack file would be blamed.
+    // A suspended backup fills the database, which would be blamed on the stack file's quota.
     Plain(|given, _| causes::stalled_snapshot(given)),
-    // `repair` would take a changed peer URL for a member that was removed.
+    // `repair` would mistake a changed peer URL for a member that was removed.
     Plain(edits::moved_member),
     // A limit that someone has lowered would be blamed on the stack file.
     Plain(edits::resources_taken_back),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
     Plain(causes::in_stack_file),
-    // This gives up the cluster, so every cause that can be mended comes first. A replacement needs a quorum.
+    // This abandons the current cluster, so all fixable causes come first. It precedes `repair` because replacing a
+    // member needs a quorum.
     Conditional(without_quorum),
-    // A member that is known to be lost is replaced before anything is concluded from its silence.
+    // Replace a member that is known to be lost before the later rules guess why it is unresponsive.
     Conditional(repair),
-    // An edited NetworkPolicy or pod template looks like a network that is cut.
+    // An edited NetworkPolicy or pod template looks like a network partition.
     Plain(edits::taken_back),
     // `between_members` matches the same fault, but cannot name the fields of the template that have caused it.
     Plain(template::of_mute_members),
-    // A proven cut comes before the advice for faults that no rule knows.
+    // A confirmed peer connection failure is more specific than the advice for unexplained faults.
     Conditional(|given, _| Some(unexplained::or_recover(given, path::between_members(given)?))),
     Conditional(unexplained::way_out),
-    // This is for healthy members, so the rules for the others come first.
+    // This rule assumes healthy members, so it comes last.
     Plain(path::outside_the_stack),
 ];
 
@@ -88,7 +90,7 @@ pub(super) fn first(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     })
 }
 
-/// An unfinished restore has chosen its data already, so no advice offers other data.
+/// Skips a rule during an unfinished restore, which has already chosen the data to continue with.
 fn unless_restoring<T>(given: Given<'_>, advice: impl FnOnce() -> Option<T>) -> Option<T> {
     given.intended.restore.is_none().then(advice)?
 }
@@ -109,8 +111,8 @@ fn cluster_without_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     plain_plan.is_applicable().then_some(Remedy::ByHand { what })
 }
 
-/// Without a quorum, or while data is being replaced, a volume that only looks empty must not hold up the others.
-/// So a mixup then only counts if it blocks the plan.
+/// Advises on mixed-up volumes. Without a quorum, or during a replacement or restore, a mixup only counts if it
+/// blocks the plan. A volume that merely looks empty must not delay the repair of the other members.
 fn mixed_up_volume(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { roster, intended, .. } = given;
     let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();

@@ -1,10 +1,10 @@
-//! What mends a link that has failed on the way to the members, or between them?
+//! Advice for network failures between clients and members, or among the members.
 //!
-//! The members' data is not at fault, so none of this advice replaces a member. A change that lies on the failed link
-//! is undone. For a link outside the stack, the advice says between what it fails.
+//! The members' data is intact, so this advice never replaces a member. It undoes the change that broke the network
+//! path or, if the failure is outside the stack, says which connection is failing.
 //!
-//! For example, the pod of `orders-2` has lost a label, so no Service has it. Its peers cannot look it up, which
-//! resembles broken DNS. The advice is the `kubectl label` that puts the label back.
+//! For example, the pod of `orders-2` has lost a label, so no Service selects it. Its peers cannot resolve its
+//! name, which resembles broken DNS. The advice is the `kubectl label` that restores the label.
 
 use super::{Advice, Remedy, causes::kubectl, edits, services};
 use crate::{
@@ -16,8 +16,8 @@ use crate::{
     },
 };
 
-/// Advises undoing what keeps the Services from leading to the members, and only to them. An edit of a Service comes
-/// first, because any other difference may follow from it.
+/// Advises a fix if the Services miss a member or route to a non-member. Edits to a Service are undone first,
+/// because they may be the cause of the other mismatches.
 pub fn to_the_members(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { desired, observed, roster, now, .. } = given;
     let undo = |mismatch: Mismatch<'_>| match mismatch {
@@ -42,8 +42,8 @@ pub fn to_the_members(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         .or_else(|| mismatches.into_iter().find_map(undo))
 }
 
-/// Advises deleting an EndpointSlice that someone has added, or taking a stray pod out of the selector. `None` for
-/// an address that Kubernetes itself should have dropped.
+/// Advises deleting an EndpointSlice that someone has added, or taking a stray pod out of the selector. Returns
+/// `None` for an address that Kubernetes itself should have dropped.
 fn without_stranger(Given { desired, observed, .. }: Given<'_>, endpoint: Endpoint<'_>) -> Option<Advice> {
     let names = &desired.names;
     if !endpoint.is_selected() {
@@ -65,7 +65,7 @@ fn without_stranger(Given { desired, observed, .. }: Given<'_>, endpoint: Endpoi
         .map(Advice::from)
 }
 
-/// Advises reconnecting the first two voters that are proven not to reach each other. `None` if no cut is known.
+/// Advises reconnecting the first pair of voters with a confirmed connection failure, if there is one.
 pub fn between_members(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let cut = links::cuts(roster.reading?).into_iter().next()?;
     let mut ends = cut.ends.clone();
@@ -73,8 +73,8 @@ pub fn between_members(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     Some(Remedy::ByHand { what: format!("reconnect {}: {}", ends.join(" and "), Obstacle::Cut(cut).help()) })
 }
 
-/// Advises on a link to healthy members that fails outside the stack: in the pod network, or in the controller that
-/// keeps EndpointSlices. `None` if the plain plan has something to try.
+/// Advises on healthy members that are unreachable because of the pod network or the EndpointSlice controller.
+/// Returns `None` unless the plain plan is empty, because applying it might help.
 pub fn outside_the_stack(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed, roster, now, .. } = given;
     let is_outdated =

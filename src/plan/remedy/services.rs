@@ -1,10 +1,10 @@
-//! Does a Service select other pods than the last apply left it with, and what puts that right without an `apply`?
+//! Advises a `kubectl patch` for a Service whose pod selection has changed since the last apply.
 //!
-//! An `apply` cannot always do it. It is blocked while no member answers, and it leaves alone a field that someone has
-//! only added.
+//! An `apply` cannot always fix this. It is blocked while no member responds, and it leaves alone a field that
+//! someone has only added.
 //!
-//! For example, the peer Service no longer publishes pods that are not Ready, so members that restart have no names,
-//! and never become Ready. The advice is a `kubectl patch` that sets `publishNotReadyAddresses` again.
+//! For example, the peer Service no longer publishes pods that are not Ready, so members that restart have no DNS
+//! records, and never become Ready. The advice is a `kubectl patch` that sets `publishNotReadyAddresses` again.
 
 use serde_json::{Map, Value, json};
 
@@ -14,7 +14,7 @@ use crate::{
     plan::{model::given::Given, objects::settle::settle},
 };
 
-/// Advises patching the first of the stack's Services whose choice of pods differs from the last run's. A change of
+/// Advises patching the first of the stack's Services whose pod selection differs from the last run's. A change of
 /// the stack file is left to `apply`, which makes it together with the pods' labels.
 pub fn patched(Given { desired, observed, .. }: Given<'_>) -> Option<Remedy> {
     let run = observed.live.journal.found()?.run.as_ref()?;
@@ -29,7 +29,7 @@ pub fn patched(Given { desired, observed, .. }: Given<'_>) -> Option<Remedy> {
     })
 }
 
-/// The merge patch that gives a Service's spec the wanted choice of pods; `None` if it has that already.
+/// Returns a merge patch that restores a Service's pod selection, or `None` if it is already correct.
 fn patch(live: &Value, wanted: &Value) -> Option<Map<String, Value>> {
     const UNREADY: &str = "publishNotReadyAddresses";
     let mut patch = Map::new();

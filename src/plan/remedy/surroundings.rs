@@ -1,7 +1,7 @@
-//! Does something around the stack keep a member out, although nothing is wrong with the member?
+//! Advice for intact members that are blocked by their environment.
 //!
-//! Certificates that do not fit, finalizers and admission checks are such causes. No `apply` changes
-//! them, so the advice is for a person.
+//! The causes are certificate trust mismatches, finalizers and admission checks. `apply` cannot fix these, so the
+//! user has to.
 //!
 //! For example, the pod of `orders-2` was deleted while an admission webhook is down, and the API server refuses
 //! the new pod. The advice is to fix what refuses the pod, and not to replace the member, whose data is intact.
@@ -12,9 +12,9 @@ use crate::{
     world::rules::certificates::Misfit,
 };
 
-/// Advises fixing certificates with which this tool cannot connect, and so cannot see any other fault: provided ones
-/// that do not fit, or a CA of the stack that has not issued the members' certificates. `None` if the members could
-/// be asked, or nothing shows either.
+/// Advises fixing a trust mismatch that prevents this tool from connecting and so hides all other faults. Either
+/// the user-provided certificates do not match, or the stack's CA did not issue the members' certificates. Returns
+/// `None` if etcd could be queried, or if neither case applies.
 pub fn misfit(Given { desired, observed, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     if roster.reading.is_some() {
         return None;
@@ -25,8 +25,7 @@ pub fn misfit(Given { desired, observed, roster, .. }: Given<'_>, plain_plan: &P
     Some(Remedy::ByHand { what: provided.or_else(own)? })
 }
 
-/// Advises removing a finalizer that holds the pod of a member that does not answer, or the claim of a member that
-/// was removed. `None` if there is no such finalizer.
+/// Advises removing a finalizer that holds an unresponsive member's pod or a removed member's PVC.
 pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
     let hold = roster.members().find_map(|known| known.hold_to_lift(roster.has_quorum()))?;
     let step = Remedy::Kubectl {
@@ -37,8 +36,9 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
     Some(Advice::conditional(check, "its program will not let go", step))
 }
 
-/// Advises fixing whatever makes the API server refuse a member's pod. `None` if no pod is refused, or if the plain
-/// plan changes the StatefulSet, which may be the fix. Someone else's edit of the pod template is undone first.
+/// Advises fixing whatever makes the API server refuse a member's pod. Returns `None` if no pod is refused, or if
+/// the plain plan changes the StatefulSet, which may be the fix. Someone else's edit of the pod template is undone
+/// first.
 pub fn refused_pod(given @ Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
     let name = &roster.members().find(|known| known.is_refused())?.name;

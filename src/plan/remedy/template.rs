@@ -1,10 +1,9 @@
-//! Is the pod template what sets the failing members apart from the healthy ones?
+//! Detects when the failing members have a different pod template from the healthy members.
 //!
-//! A member is *mute* if it cannot dial its peers. It can look healthy all the same, because its peers dial it.
-//!
-//! For example, a proxy variable is added to the stack file. `orders-2` restarts with the new template and is mute,
-//! while `orders-0` and `orders-1` have the old template and work. The advice names the field that differs, and
-//! says to revert it. Once the stack file is reverted, the advice is the `apply` that restarts `orders-2`.
+//! For example, a proxy variable is added to the stack file. `orders-2` restarts with the new template and cannot
+//! dial its peers, although it may look healthy because they still dial it. `orders-0` and `orders-1` have the old
+//! template and work. The advice names the field that differs, and says to revert it. Once the stack file is
+//! reverted, the advice is the `apply` that restarts `orders-2`.
 
 use super::{PlannedAdvice, Remedy};
 use crate::{
@@ -21,9 +20,10 @@ use crate::{
     },
 };
 
-/// Advises taking back a pod template with which members cannot dial their peers. If the plain plan restarts all
-/// mute members, the advice is that `apply`; otherwise it is to revert the stack file. `None` unless the mute
-/// voters share one template and all other voters share another.
+/// Advises reverting a pod template that prevents members from dialing their peers.
+///
+/// If the plain plan restarts all affected members, the advice is to apply it. Otherwise, it is to revert the stack
+/// file. Returns `None` unless the affected voters share one template and all other voters share another.
 pub fn of_mute_members(
     given @ Given { desired, roster, .. }: Given<'_>,
     plain_plan: &Plan,
@@ -45,17 +45,17 @@ pub fn of_mute_members(
     })
 }
 
-/// Says in which fields the pods of the unhealthy voters differ from the others.
+/// Describes how the unhealthy voters' pod template differs from that of the healthy voters.
 ///
-/// That is a change, and no cause: a member that is down restarts first, so it alone has the new template whatever
-/// its fault is.
+/// The difference need not be the cause. A member that is down restarts first, so it may be alone on the new
+/// template even if its fault is unrelated.
 pub fn of_the_unwell(observed: &Observed, roster: &Roster<'_>) -> Option<String> {
     let (names, fields) = set_apart(observed, roster, |known| roster.ailment(known).is_some())?;
     Some(format!("the pod of {names} differs from the others in {fields}"))
 }
 
-/// The names of the unwell voters, and up to five fields in which their pod template differs, each as text. `None`
-/// unless all unwell voters have one template, and all other voters have one that differs from it.
+/// Returns the names of the voters that match the predicate, and up to five fields in which their pod template
+/// differs. Returns `None` unless those voters share one template and all other voters share another.
 fn set_apart(
     observed: &Observed,
     roster: &Roster<'_>,

@@ -1,7 +1,7 @@
-//! What is the way out of a fault that no other remedy knows?
+//! Advice for faults that no more specific rule recognizes.
 //!
-//! The advice is to fix what the evidence shows, or else to do what needs no diagnosis. With a quorum, that is a
-//! new pod or a new member. Without a quorum, it is a recovery.
+//! The advice is to fix what the evidence shows, or else to try a generic fix. With a quorum, that is a new pod or
+//! a new member. Without a quorum, it is a recovery.
 //!
 //! *Evidence* is what is reported about a member that does not serve, such as its log and its events. A member is
 //! *stuck* if its evidence shows a cause, or if it has evidence and has no pod or has been unready for 30 seconds.
@@ -30,7 +30,7 @@ const TAKES_EFFECT: SignedDuration = SignedDuration::from_mins(3);
 
 /// Advises on stuck members, or on a cluster without a quorum, if no more specific rule does.
 ///
-/// `None` while members may only be starting, and before the bootstrap. Also `None` if a plain `apply` has
+/// Returns `None` while members may only be starting, and before the bootstrap. Also `None` if a plain `apply` has
 /// something to try, unless that `apply` would only resume a run and wait in vain for a member that is down for a
 /// known cause.
 pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
@@ -38,7 +38,7 @@ pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let is_stuck =
         |known: &&Known<'_>| known.shown_cause().is_some() || known.evidence().is_some() && has_waited(known);
     let stuck: Vec<&Known<'_>> = given.roster.members().filter(is_stuck).collect();
-    // Prefer the cause of a member that does not answer: one that answers may only be missing a faulty peer.
+    // Prefer an unresponsive member's cause. A responsive member may only be complaining about a faulty peer.
     let explained = stuck
         .iter()
         .filter(|known| known.shown_cause().is_some() && !known.is_only_ready())
@@ -49,7 +49,7 @@ pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     if !given.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
         return None;
     }
-    // A new pod or a new member would meet the same broken link, and a guess justifies deleting neither.
+    // A new pod or member would have the same network problem, and a guess does not justify deleting either.
     if let Some(known) = explained.filter(|known| known.shown_cause().is_some_and(Cause::is_of_network)) {
         let what =
             format!("{}. Then run `etcdctl-stack status FILE` again", known.shown_cause()?.cure(&known.name));
@@ -62,8 +62,8 @@ pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     }
 }
 
-/// Whether the plain plan resumes a run, changes nothing that members need to reach each other, and has no action
-/// that stops the members.
+/// Returns true if the plain plan resumes a run, changes nothing that members need to reach each other, and has no
+/// action that stops the members.
 fn only_resumes(given: Given<'_>, plain_plan: &Plan) -> bool {
     let may_help = |kind: Kind| matches!(kind, Kind::Service | Kind::NetworkPolicy | Kind::Secret);
     Intent::default().unfinished_run(&given.observed.live).is_some()
@@ -76,7 +76,7 @@ fn only_resumes(given: Given<'_>, plain_plan: &Plan) -> bool {
 }
 
 /// Advises on the stuck members of a cluster that has a quorum. `explained` is the member whose evidence shows a
-/// cause, and `cure` says how to fix that cause. `None` if no member is stuck.
+/// cause, and `cure` says how to fix that cause. Returns `None` if no member is stuck.
 ///
 /// If no cause is known, running pods that were Ready before are restarted, provided that their data is on volumes
 /// and no member has to be replaced. Otherwise the advice is to fix the fault. A replacement deletes data, so it is
@@ -88,7 +88,7 @@ fn advice_with_quorum(
     cure: Option<String>,
 ) -> Option<Advice> {
     let lost = causes::to_replace(given);
-    // Prefer a member that need not be replaced anyway: it is the one that holds the replacement up.
+    // Prefer a member that is not due to be replaced, because its fault is what blocks the replacement.
     let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
     let names = &given.desired.names;
     let is_down = |known: &Known<'_>| {
@@ -119,7 +119,7 @@ fn advice_with_quorum(
             .into(),
         );
     }
-    // A member that runs has its data, and a new one would meet the same cause.
+    // A running member still has its data, and a replacement would hit the same problem.
     let is_elsewhere =
         known.pod.is_some_and(Pod::runs) && cure.is_some() || down().any(|member| member.is_hindered());
     let may_help = is_down(known) && !is_elsewhere;
@@ -140,8 +140,9 @@ fn advice_with_quorum(
     Some(Advice::by_hand_or(what, "the volume or the data is at fault", planned.advise(&purpose)))
 }
 
-/// Whether an unready pod was Ready at some time. If it never was, a new pod would fail in the same way. The
-/// kubelet reports a new pod as unready within seconds, so a later date means that the pod was Ready in between.
+/// Returns true if an unready pod was Ready at some time. If it never was, a new pod would fail in the same way.
+/// The kubelet reports a new pod as unready within seconds, so a later date means that the pod was Ready in
+/// between.
 fn was_ready(pod: &Pod) -> bool {
     pod.created
         .zip(pod.unready_since)
@@ -151,7 +152,7 @@ fn was_ready(pod: &Pod) -> bool {
 /// Advises on a cluster that has no quorum, although its members are not known to have lost their data: fix the fault,
 /// or wait for a recent repair to work. A recovery is at most the last resort.
 ///
-/// `None` if a member may be serving, or no pod tells since when none has.
+/// Returns `None` if a member may be serving, or if the pods do not show when the outage began.
 fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advice> {
     let from = stalled::recoverable_from(given.roster)?;
     let fix = match (&cure, recent_repair(given)) {
@@ -160,13 +161,13 @@ fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advic
         }
         _ => format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(SHOWN)),
     };
-    // Without a known cure, programs find the recovery itself in `remedy`.
+    // Without a known cure, `Advice::remedy` is the recovery command itself, for programs that read that field.
     let combine = if cure.is_none() { Advice::conditional } else { Advice::by_hand_or };
     Some(with_recovery(given, from, fix + &new_pods_offer(given), combine))
 }
 
-/// When the stack was last applied, or one of its Secrets written, if that was after a member went down and less than
-/// `TAKES_EFFECT` ago.
+/// Returns when the stack was last applied, or one of its Secrets written, if that was after a member went down and
+/// less than `TAKES_EFFECT` ago.
 fn recent_repair(Given { observed, roster, now, .. }: Given<'_>) -> Option<Timestamp> {
     let live = &observed.live;
     let down_since = roster.members().filter_map(|known| known.pod?.unready_since).min()?;
@@ -179,11 +180,11 @@ fn recent_repair(Given { observed, roster, now, .. }: Given<'_>) -> Option<Times
     written.chain(applied).max().filter(|at| *at > down_since && now < *at + TAKES_EFFECT)
 }
 
-/// Adds a recovery as the last resort to a `fix` that may not work. `from` is the time from which the cluster may be
-/// given up, and `combine` makes the advice if the recovery is due.
+/// Adds a recovery as the last resort to a `fix` that may not work. `from` is the earliest time at which a recovery
+/// is allowed, and `combine` builds the advice if the recovery is due.
 ///
-/// Before `from`, or while a recent repair may still work, the advice only says when a recovery will be offered. If it
-/// would be blocked even then, none is promised.
+/// Before `from`, or while a recent repair may still work, the advice only says when a recovery will be offered. If
+/// the recovery would still be blocked at that time, it is not mentioned.
 fn with_recovery(
     given: Given<'_>,
     from: Timestamp,

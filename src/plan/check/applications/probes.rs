@@ -1,6 +1,6 @@
-//! From where can `probe --from` run, given `network.allow_clients`?
+//! Works out where `network.allow_clients` lets `probe --from` run.
 //!
-//! The probe and the advice ask the same rule, so that no message advises a probe which would then be refused.
+//! The `probe` command uses the same rule as the messages that suggest it, so it never refuses a suggested probe.
 //!
 //! For example, `allow_clients` admits only pods in `shop` that have the label `app=web`. If an application has its
 //! Secret there, the advised command has `--from shop --label app=web`. If not, no probe is advised.
@@ -15,24 +15,25 @@ use crate::{
     world::rules::policies::{Client, NAMESPACE_NAME, keep_out},
 };
 
-/// Whether the stack's own NetworkPolicy certainly does not admit this client.
+/// Returns true if the stack's own NetworkPolicy is certain to block this client.
 pub fn is_left_out(desired: &Desired, client: Client<'_>) -> bool {
     let own = Vec::from_iter(desired.network_policy.as_ref().map(|policy| &policy.body));
     keep_out(&own, desired.names.ports.client, client)
 }
 
-/// Whether the sender's pod would fail only because it is not admitted, which would say nothing about applications.
-/// `namespace_labels` is `None` if the namespace was not read.
+/// Returns true if the stack's NetworkPolicy would block the probe's pod, so that its failure would say nothing
+/// about applications. `namespace_labels` is `None` if the namespace was not read.
 pub fn is_refused(desired: &Desired, sender: &Sender<'_>, namespace_labels: Option<&Value>) -> bool {
     let any_pod = Client { namespace: sender.namespace, namespace_labels, labels: None };
-    // If every pod of an application's namespace is kept out, the application is too, and the probe shows that.
+    // If the policy blocks the application's whole namespace, the probe's failure is a real finding.
     let fails_like_the_application = sender.user.is_some() && is_left_out(desired, any_pod);
     is_left_out(desired, Client { labels: Some(&json!(sender.labels)), ..any_pod })
         && !fails_like_the_application
 }
 
-/// The command that probes as the first application, or else from the stack's namespace. A stack without TLS needs no
-/// Secret, so any namespace that `allow_clients` names will do too. `None` if all of these might be refused.
+/// Returns the command that probes as the first application, or else from the stack's namespace. A stack without
+/// TLS needs no Secret, so any namespace that `allow_clients` names will do too. Returns `None` if all of these
+/// might be refused.
 pub fn command(desired: &Desired) -> Option<String> {
     let mut namespaces = vec![desired.names.namespace.as_str()];
     if !desired.uses_tls() {
@@ -49,14 +50,15 @@ pub fn command(desired: &Desired) -> Option<String> {
     })
 }
 
-/// The command that probes as this user. `None` if the user has no application Secret, or the probe might be refused.
+/// Returns the command that probes as this user. Returns `None` if the user has no application Secret, or the probe
+/// might be refused.
 pub fn command_for(desired: &Desired, name: &str) -> Option<String> {
     let user = desired.stack.tls.users.iter().find(|user| user.name == name)?;
     let namespace = user.mounted.as_ref()?.namespace.as_deref()?;
     with_admitted_labels(desired, &Sender { namespace, user: Some(user), labels: BTreeMap::new() })
 }
 
-/// The command for this sender, with the labels that its pod needs to be admitted.
+/// Returns the command for this sender, with the labels that its pod needs to be admitted.
 fn with_admitted_labels(desired: &Desired, &Sender { namespace, user, .. }: &Sender<'_>) -> Option<String> {
     let admitted_labels = allowed_clients(desired)
         .filter_map(|peer| serde_json::from_value(peer["podSelector"]["matchLabels"].clone()).ok());

@@ -1,14 +1,14 @@
-//! Is a member proven to have lost its data, and which repair does it need?
+//! Finds the members that are proven to have lost their data, and chooses a repair for each.
 //!
 //! ```text
-//! lost-pod      the member kept its data in its pod, and a new pod lacks the data, or etcd exits over it
+//! lost-pod      the member kept its data in its pod, and a new pod lacks the data, or etcd reports it lost
 //! lost-volume   etcd exits, and says that the data on its volume is missing or damaged
 //! lost-node     the volume is tied to a node that was deleted
 //! ```
 //!
 //! For example, etcd in the pod of `orders-1` exits on an empty volume. A failed mount looks the same, so at first
 //! the need is only to recreate the pod. If etcd exits in the second pod too, the need is to replace the member;
-//! `waits` describes the last check before its claim is deleted. If `orders-1` merely does not answer, there is no
+//! `waits` describes the last check before its PVC is deleted. If `orders-1` is only unresponsive, there is no
 //! need, and `unproven` reports the member.
 
 use super::{GuardContext, Need, Waits, no_quorum, too_frail};
@@ -24,15 +24,15 @@ use crate::{
     },
 };
 
-/// A need for every member that is proven to have lost its data.
+/// Returns a need for every member that is proven to have lost its data.
 pub fn lost(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
     context.roster.members().filter_map(|known| need(context, waits, known)).collect()
 }
 
-/// The need of one member; `None` if nothing proves that its data is lost.
+/// Returns a member's need, or `None` if nothing proves that its data is lost.
 ///
-/// `lost-pod` deletes no data, so it only requires a quorum, and is not counted. The other two repairs delete a
-/// claim, so they require the other voters to be healthy. A lost volume must also show in more than one pod,
+/// `lost-pod` deletes no data, so it only requires a quorum, and is exempt from the limits. The other two repairs
+/// delete a PVC, so they require the other voters to be healthy. A lost volume must also show in more than one pod,
 /// because a failed mount looks empty too.
 fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
     let ((repair, proof), subject) = (proof(context, known)?, known.name.clone());
@@ -51,7 +51,7 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     }
     let pod = &known.pod?.uid;
     let (need, is_second_pod) = (Need { pod: Some(pod.clone()), ..need }, waits.is_second_pod(id, pod));
-    // The recorded claim is gone already, so no data is deleted, and the proof needs no second pod.
+    // The recorded PVC is gone already, so no data is deleted, and the proof needs no second pod.
     if known.has_another_claim() {
         return Some(need);
     }
@@ -65,9 +65,9 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     Some(Need { aged: Some((known.ordinal, id)), ..need })
 }
 
-/// The members that are unhealthy without a proof that their data is lost, each with a message for people. If a
-/// member's volume is out of reach and nodes or volumes could not be read, the message says so, because the proof
-/// of `lost-node` depends on them.
+/// Returns the members that are unhealthy without a proof that their data is lost, each with a message for the
+/// user. If a member's volume is out of reach and nodes or volumes could not be read, the message says so, because
+/// the proof of `lost-node` depends on them.
 pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Known<'a>, String)> {
     context.roster.members().filter(move |known| proof(context, known).is_none()).filter_map(move |known| {
         let live = &context.observed.live;
@@ -94,8 +94,8 @@ pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Know
     })
 }
 
-/// Where and how the guard has failed to connect to a member whose pod runs. `None` if it has not, or if the error
-/// says nothing about the network, such as a refused certificate.
+/// Describes the guard's failure to connect to a member whose pod is running. Returns `None` if there was no
+/// failure, or if the error is unrelated to the network, such as a rejected certificate.
 pub fn unreached(context: GuardContext<'_>, known: &Known<'_>) -> Option<Unreached> {
     let pod = known.pod.filter(|pod| pod.runs() && known.mixup().is_none())?;
     let error = match &context.observed.members {
@@ -110,8 +110,8 @@ pub fn unreached(context: GuardContext<'_>, known: &Known<'_>) -> Option<Unreach
     })
 }
 
-/// The repair that a member needs, and its proof in words. `None` if there is no proof of loss, or if the member is
-/// not to be replaced: it leaves in a shrink anyway, or has never started.
+/// Returns the repair that a member needs and a description of the proof. Returns `None` if data loss is not
+/// proven, if the member is leaving in a scale-down anyway, or if it has never started.
 fn proof(
     GuardContext { desired, roster, .. }: GuardContext<'_>,
     known: &Known<'_>,

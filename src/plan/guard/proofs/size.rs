@@ -1,13 +1,13 @@
-//! Someone has scaled the StatefulSet: does the cluster follow, or are the replicas set back?
+//! Reacts to someone scaling the StatefulSet, by either resizing the cluster or resetting the replica count.
 //!
 //! If the cluster can have the new size, `settle` has already put that size into `desired.stack.members`, and the
 //! need is `sizes`. If the replicas differ from the desired size, the need is `replicas`, which sets them back. An
-//! *old claim* has the data of a member that was removed from this cluster, and must be deleted before a new member
+//! *old PVC* has the data of a member that was removed from this cluster, and must be deleted before a new member
 //! joins at its ordinal.
 //!
 //! For example, a cluster has 3 members and `guard.sizes = [3, 5]`. After a scale to 4, the replicas are set back
 //! to 3. After a scale to 5, the cluster grows, once the two new pods run and all voters are healthy. If `orders-3`
-//! has an old claim from an earlier shrink, deleting that claim is a need of its own, and counts against
+//! has an old PVC from an earlier shrink, deleting that PVC is a separate need, and counts against
 //! `guard.max_replacements`.
 
 use super::{GuardContext, Need, no_quorum, too_frail};
@@ -21,9 +21,8 @@ use crate::{
     world::roster::Known,
 };
 
-/// The needs that follow from a scale by someone else: to set the replicas back, to shrink or to grow, and to
-/// delete the old claims that are in the way. Empty if nobody else has scaled, or if the journal has the new size
-/// already.
+/// Returns the needs caused by an external scale: reset the replica count or resize the cluster, and delete the old
+/// PVCs that block new members. Empty if nobody else has scaled, or if the journal already has the new size.
 pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
     let GuardContext { desired, observed, journal, .. } = context;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
@@ -64,13 +63,13 @@ pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
     [growth].into_iter().chain(old_claims(context, &need)).collect()
 }
 
-/// The members that the wanted size has, and etcd does not list.
+/// Returns the members within the desired size that are not in etcd's member list.
 fn joining<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a Known<'a>> {
     context.roster.members().take(context.desired.stack.members.into()).filter(|known| known.listed.is_none())
 }
 
-/// A `sizes` need for each claim that a growth would delete, so that each claim is counted against the limit. The
-/// wait and the command are copied from `like`.
+/// Returns a `sizes` need for each PVC that a scale-up would delete, so that each PVC is counted against the limit.
+/// The wait and the command are copied from `like`.
 fn old_claims(context: GuardContext<'_>, like: &Need) -> Vec<Need> {
     let need_for_claim = |known: &Known<'_>| {
         let (subject, claim) = (known.name.clone(), known.claim?);
@@ -80,18 +79,18 @@ fn old_claims(context: GuardContext<'_>, like: &Need) -> Vec<Need> {
     joining(context).filter(|known| has_old_claim(context, known)).filter_map(need_for_claim).collect()
 }
 
-/// Who has set the replicas, and to what, in words; `None` if only this tool has set them.
+/// Describes who set the replica count, and to what. Returns `None` if only this tool has set it.
 fn who_has_scaled(set: &Object) -> Option<String> {
     let manager = scalers(set).into_iter().next().map(|scaler| inert(&scaler.manager));
     let who = manager.or_else(|| was_scaled_to_zero(set).then(|| "someone".to_owned()))?;
     Some(format!("{who} has set the replicas to {}", replicas(set)))
 }
 
-/// Who has set the replicas after a repair was planned, in words; `None` if nobody has. A run that such a scale has
-/// stopped counts as disturbed, not as failed.
+/// Describes who scaled the StatefulSet after a repair was planned, if anyone did. A run stopped by such a scale
+/// does not count as a failure.
 ///
-/// `before` is the StatefulSet when the run began, and `now` when it stopped. A scale between the plan and the run
-/// shows in the first step, which then expects other replicas than `before` has.
+/// `before` and `now` are the StatefulSet at the start and end of the run. If it was scaled between planning and
+/// the start of the run, `before` does not match the replica count that the first step expects.
 pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<String> {
     let is_unexpected = |precondition: &Precondition| matches!(precondition, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
     let has_changed =
@@ -99,19 +98,18 @@ pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<Strin
     if has_changed { who_has_scaled(now) } else { None }
 }
 
-/// The generation of the StatefulSet, which rises with every change of its spec.
 fn generation(set: &Object) -> u64 {
     set.body["metadata"]["generation"].as_u64().unwrap_or_default()
 }
 
-/// Whether the pod of a new member is running, and it is known what is on the member's volume.
+/// Returns true if a new member's pod is running and we know what its volume contains.
 fn can_join(context: GuardContext<'_>, known: &Known<'_>) -> bool {
     let is_known = context.desired.names.data_in_pods || is_unused(known) || has_old_claim(context, known);
     is_known && known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating)
 }
 
-/// Whether the claim of `known` has the data of a member that was removed from this cluster: the claim names the
-/// cluster, but etcd lists no member at that ordinal.
+/// Returns true if the PVC of `known` has the data of a member that was removed from this cluster: the PVC is
+/// annotated with the cluster's ID, but etcd lists no member at that ordinal.
 pub fn has_old_claim(context: GuardContext<'_>, known: &Known<'_>) -> bool {
     let is_ours = known
         .claim
