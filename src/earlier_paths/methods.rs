@@ -111,8 +111,8 @@ impl Snapshots {
     /// comparable.
     #[deprecated(note = "a revision does not identify data; use `plan::remedy`")]
     pub fn newest_of(&self, cluster: Id) -> Option<&KnownSnapshot> {
-        let of_it = self.found.iter().filter(|one| one.cluster_id == cluster);
-        of_it.max_by_key(|one| (one.revision, one.saved_at))
+        let of_cluster = self.found.iter().filter(|snapshot| snapshot.cluster_id == cluster);
+        of_cluster.max_by_key(|snapshot| (snapshot.revision, snapshot.saved_at))
     }
 
     /// Picks the snapshot to restore: the newest of `cluster` if it has data, otherwise the newest of the last
@@ -120,9 +120,9 @@ impl Snapshots {
     #[deprecated(note = "a revision does not identify data; use `plan::remedy`")]
     #[expect(deprecated, reason = "they go together")]
     pub fn to_restore(&self, cluster: Option<Id>) -> Option<&KnownSnapshot> {
-        let has_data = |one: &&KnownSnapshot| one.revision > EMPTY_REVISION;
-        let last = || self.found.iter().filter(has_data).max_by_key(|one| one.saved_at);
+        let has_data = |snapshot: &&KnownSnapshot| snapshot.revision > EMPTY_REVISION;
+        let latest_with_data = || self.found.iter().filter(has_data).max_by_key(|snapshot| snapshot.saved_at);
         let own = cluster.and_then(|cluster| self.newest_of(cluster));
-        own.filter(has_data).or_else(|| self.newest_of(last()?.cluster_id)).or(own)
+        own.filter(has_data).or_else(|| self.newest_of(latest_with_data()?.cluster_id)).or(own)
     }
 }

@@ -91,9 +91,9 @@ impl<T> Lookup<T> {
     }
 
     /// Transforms a found value, leaving `Absent` and `Failed` unchanged.
-    pub fn map<U>(self, make: impl FnOnce(T) -> U) -> Lookup<U> {
+    pub fn map<U>(self, transform: impl FnOnce(T) -> U) -> Lookup<U> {
         match self {
-            Lookup::Found(value) => Lookup::Found(make(value)),
+            Lookup::Found(value) => Lookup::Found(transform(value)),
             Lookup::Absent => Lookup::Absent,
             Lookup::Failed(reason) => Lookup::Failed(reason),
         }
@@ -433,7 +433,7 @@ impl Observed {
     /// Returns the CAs whose client certificates a running member accepts, or `None` if no member requests a
     /// client certificate.
     pub fn client_authorities(&self) -> Option<&[String]> {
-        self.handshakes.values().find_map(|said| said.get(&Side::Client)?.accepts.as_deref())
+        self.handshakes.values().find_map(|by_side| by_side.get(&Side::Client)?.accepts.as_deref())
     }
 }
 

@@ -126,17 +126,18 @@ impl Recording {
     /// Returns one message for each required read that failed. A recording must be complete.
     pub fn of(stack: &str, namespace: &str, observed: &Observed) -> Result<Recording, Vec<String>> {
         let Observed { live, members, handshakes, proposals: _ } = observed;
-        let unread = unread(live, members);
+        let unread = describe_failed_reads(live, members);
         if !unread.is_empty() {
             return Err(unread);
         }
-        let object =
-            |(key, found): (&ObjectKey, &Lookup<Object>)| (key.clone(), found.found().map(body::kept));
-        let of_pods = |revision: &&Revision| {
+        let object = |(key, found): (&ObjectKey, &Lookup<Object>)| {
+            (key.clone(), found.found().map(body::without_volatile_fields))
+        };
+        let is_used_by_pod = |revision: &&Revision| {
             let pods = live.pods.found().into_iter().flatten();
             pods.map(|pod| pod.revision.as_deref()).any(|name| name == Some(&revision.name))
         };
-        let template = |revision: &Revision| template(revision, own_template(live));
+        let template = |revision: &Revision| revision_to_stored(revision, current_template(live));
         let password = |(name, found): (&String, &Lookup<Password>)| (name.clone(), found.found().cloned());
         Ok(Recording {
             stack: stack.to_owned(),
@@ -146,17 +147,20 @@ impl Recording {
             objects: live.objects.iter().map(object).collect(),
             secrets: live.secrets.clone(),
             passwords: live.passwords.iter().map(password).collect(),
-            pods: sorted(live.pods.found(), |pod| pod.name.clone()).unwrap_or_default(),
-            revisions: live.revisions.found().map(|all| all.iter().filter(of_pods).map(template).collect()),
-            claims: sorted(live.claims.found(), |claim| claim.name.clone())
+            pods: sorted_by_name(live.pods.found(), |pod| pod.name.clone()).unwrap_or_default(),
+            revisions: live
+                .revisions
+                .found()
+                .map(|all| all.iter().filter(is_used_by_pod).map(template).collect()),
+            claims: sorted_by_name(live.claims.found(), |claim| claim.name.clone())
                 .unwrap_or_default()
                 .iter()
-                .map(claim)
+                .map(pvc_to_json)
                 .collect(),
-            storage_classes: sorted(live.storage_classes.found(), |class| class.name.clone()),
-            nodes: sorted(live.nodes.found(), |node| node.name.clone())
+            storage_classes: sorted_by_name(live.storage_classes.found(), |class| class.name.clone()),
+            nodes: sorted_by_name(live.nodes.found(), |node| node.name.clone())
                 .map(|nodes| nodes.into_iter().map(|node| Node { traits: None, ..node }).collect()),
-            quotas: sorted(live.quotas.found(), |quota| quota.name.clone()),
+            quotas: sorted_by_name(live.quotas.found(), |quota| quota.name.clone()),
             journal: live.journal.found().map(|journal| Past::of(journal, live.has_snapshot)),
             etcd: Etcd::of(members),
             handshakes: handshakes.clone(),
@@ -178,30 +182,30 @@ impl Recording {
     ///
     /// Fails unless `text` is a complete recording in a supported format.
     pub fn read(text: &str) -> Result<Recording, Unreadable> {
-        let not = |reason: &str| Unreadable::NotARecording(reason.to_owned());
+        let not_a_recording = |reason: &str| Unreadable::NotARecording(reason.to_owned());
         let mut value: Value = serde_json::from_str(text).map_err(|error| match text.trim_start() {
-            cut if cut.starts_with('{') && error.is_eof() => {
+            trimmed if trimmed.starts_with('{') && error.is_eof() => {
                 Unreadable::Damaged(format!("it ends early, on line {}", error.line()))
             }
-            begun if begun.starts_with('{') => Unreadable::Damaged(error.to_string()),
-            _ => not("it is not JSON"),
+            trimmed if trimmed.starts_with('{') => Unreadable::Damaged(error.to_string()),
+            _ => not_a_recording("it is not JSON"),
         })?;
         if value.get("sha256").is_some() || value.get("resource_changes").is_some() {
-            return Err(not("it is a plan"));
+            return Err(not_a_recording("it is a plan"));
         }
         let version = value.get("format_version").and_then(Value::as_str).map(str::to_owned);
-        let version = version.ok_or_else(|| not("it has no `format_version`"))?;
+        let version = version.ok_or_else(|| not_a_recording("it has no `format_version`"))?;
         let minor = minor(&version).ok_or_else(|| Unreadable::Newer(version.clone()))?;
         value.as_object_mut().map(|fields| fields.remove("format_version"));
         earlier::translate(&mut value);
-        let found: Recording = serde_json::from_value(value).map_err(|error| {
+        let recording: Recording = serde_json::from_value(value).map_err(|error| {
             match Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
                 true => Unreadable::Newer(version),
                 false => Unreadable::Damaged(error.to_string()),
             }
         })?;
-        match found.claims.iter().all(|claim| read_claim(claim).is_some()) {
-            true => Ok(found),
+        match recording.claims.iter().all(|claim| pvc_from_json(claim).is_some()) {
+            true => Ok(recording),
             false => Err(Unreadable::Damaged("it contains an invalid PVC".to_owned())),
         }
     }
@@ -227,7 +231,7 @@ impl Recording {
             (key.clone(), object.map_or(Lookup::Absent, Lookup::Found))
         };
         let objects: BTreeMap<_, _> = self.objects.iter().map(object).collect();
-        let own = template_in(&objects).cloned();
+        let current = stateful_set_template(&objects).cloned();
         let password = |(name, found): (&String, &Option<Password>)| {
             (name.clone(), found.clone().map_or(Lookup::Absent, Lookup::Found))
         };
@@ -242,15 +246,17 @@ impl Recording {
             secrets: self.secrets.clone(),
             passwords: self.passwords.iter().map(password).collect(),
             pods: Lookup::Found(self.pods.clone()),
-            revisions: listed(self.revisions.as_ref().map(|all| {
-                all.iter().filter_map(|one| revision(one, own.as_ref())).collect::<Vec<Revision>>()
+            revisions: list_to_lookup(self.revisions.as_ref().map(|all| {
+                all.iter()
+                    .filter_map(|stored| revision_from_stored(stored, current.as_ref()))
+                    .collect::<Vec<Revision>>()
             })),
-            claims: Lookup::Found(self.claims.iter().filter_map(read_claim).collect()),
-            storage_classes: listed(self.storage_classes.clone()),
-            nodes: listed(self.nodes.clone()),
+            claims: Lookup::Found(self.claims.iter().filter_map(pvc_from_json).collect()),
+            storage_classes: list_to_lookup(self.storage_classes.clone()),
+            nodes: list_to_lookup(self.nodes.clone()),
             // Volumes are never recorded. `Failed` would cause a warning every time.
             volumes: Lookup::Absent,
-            quotas: listed(self.quotas.clone()),
+            quotas: list_to_lookup(self.quotas.clone()),
             rights: Vec::new(),
             journal: self.journal.as_ref().map_or(Lookup::Absent, |past| Lookup::Found(past.journal())),
             lease: Lookup::Absent,
@@ -282,7 +288,7 @@ impl Recording {
 }
 
 /// Returns a message for each failed read that a plan depends on.
-fn unread(live: &Live, members: &Members) -> Vec<String> {
+fn describe_failed_reads(live: &Live, members: &Members) -> Vec<String> {
     let objects = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
     let passwords =
         live.passwords.iter().filter_map(|(name, found)| Unread::of(format!("`Secret/{name}`"), found));
@@ -298,48 +304,48 @@ fn unread(live: &Live, members: &Members) -> Vec<String> {
         Unread::of("the other tool's objects", &live.former),
         members,
     ];
-    objects.chain(passwords).chain(others.into_iter().flatten()).map(|one| one.to_string()).collect()
+    objects.chain(passwords).chain(others.into_iter().flatten()).map(|failure| failure.to_string()).collect()
 }
 
-fn listed<T>(all: Option<Vec<T>>) -> Lookup<Vec<T>> {
+fn list_to_lookup<T>(all: Option<Vec<T>>) -> Lookup<Vec<T>> {
     all.map_or_else(|| Lookup::Failed(NOT_RECORDED.to_owned()), Lookup::Found)
 }
 
-fn sorted<T: Clone>(all: Option<&Vec<T>>, name: impl Fn(&T) -> String) -> Option<Vec<T>> {
+fn sorted_by_name<T: Clone>(all: Option<&Vec<T>>, name: impl Fn(&T) -> String) -> Option<Vec<T>> {
     let mut all = all?.clone();
     all.sort_by_key(name);
     Some(all)
 }
 
 /// Serializes a PVC without its resource version, which changes with every status update.
-fn claim(claim: &Claim) -> Value {
+fn pvc_to_json(claim: &Claim) -> Value {
     let mut value = json!(claim);
     value.as_object_mut().map(|fields| fields.remove("version"));
     value
 }
 
-fn read_claim(value: &Value) -> Option<Claim> {
+fn pvc_from_json(value: &Value) -> Option<Claim> {
     let mut value = value.clone();
     value.as_object_mut()?.insert("version".to_owned(), json!(""));
     serde_json::from_value(value).ok()
 }
 
-fn own_template(live: &Live) -> Option<&Value> {
-    template_in(&live.objects)
+fn current_template(live: &Live) -> Option<&Value> {
+    stateful_set_template(&live.objects)
 }
 
-fn template_in(objects: &BTreeMap<ObjectKey, Lookup<Object>>) -> Option<&Value> {
+fn stateful_set_template(objects: &BTreeMap<ObjectKey, Lookup<Object>>) -> Option<&Value> {
     let set = objects.iter().find(|(key, _)| key.kind == Kind::StatefulSet)?.1;
     set.found()?.body.pointer("/spec/template")
 }
 
-fn template(revision: &Revision, own: Option<&Value>) -> Template {
+fn revision_to_stored(revision: &Revision, current: Option<&Value>) -> Template {
     let Revision { name, number, owner, template } = revision.clone();
-    let other = Some(template).filter(|template| Some(template) != own);
+    let other = Some(template).filter(|template| Some(template) != current);
     Template { name, number, owner, template: other }
 }
 
-fn revision(one: &Template, own: Option<&Value>) -> Option<Revision> {
-    let Template { name, number, owner, template } = one.clone();
-    Some(Revision { name, number, owner, template: template.or_else(|| own.cloned())? })
+fn revision_from_stored(stored: &Template, current: Option<&Value>) -> Option<Revision> {
+    let Template { name, number, owner, template } = stored.clone();
+    Some(Revision { name, number, owner, template: template.or_else(|| current.cloned())? })
 }

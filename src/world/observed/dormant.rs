@@ -18,25 +18,25 @@ impl Journal {
     pub fn use_folder(&mut self, folder: &str) {
         let Some(next) = self.set_aside.remove(folder) else { return };
         let auth = if next.is_new { self.users_in_other_data() } else { next.auth };
-        let old = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
-        let old = old.map(str::to_owned).or_else(|| self.version.clone());
+        let old_version = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
+        let old_version = old_version.map(str::to_owned).or_else(|| self.version.clone());
         // `from_version` only applies to the data in the old directory.
         self.from_version = None;
-        let left = DormantCluster {
+        let outgoing = DormantCluster {
             is_new: false,
             founding: mem::replace(&mut self.founding, next.founding),
             cluster_id: mem::replace(&mut self.cluster_id, next.cluster_id),
             members: mem::replace(&mut self.members, next.members),
             left: mem::replace(&mut self.left, next.left),
-            version: old,
+            version: old_version,
             auth: mem::replace(&mut self.auth, auth),
         };
         let Some(before) = self.folder.replace(folder.to_owned()) else { return };
         // `--restore previous` should not return to a restored cluster that never started.
-        if left.cluster_id.is_some() || !next.is_new {
+        if outgoing.cluster_id.is_some() || !next.is_new {
             self.before = Some(before.clone());
         }
-        self.set_aside.insert(before, left);
+        self.set_aside.insert(before, outgoing);
     }
 
     /// Points `--restore previous` at the data directory that last served clients, if that directory is now
@@ -50,7 +50,7 @@ impl Journal {
 
     /// Returns what is still known about the managed users and roles after a snapshot replaces the data.
     pub(crate) fn users_in_other_data(&self) -> Made {
-        with_any_password(self.auth.clone())
+        with_unknown_passwords(self.auth.clone())
     }
 
     /// Drops everything recorded about clusters, as if the stack had never been bootstrapped.
@@ -70,7 +70,8 @@ impl Journal {
     /// Whether a move has stopped its source and then lost the volume that holds the copied data.
     pub(crate) fn has_lost_copy(&self, claims: &[Claim]) -> bool {
         let is_stopped = self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped);
-        let mut bootstraps = self.set_aside.values().flat_map(|copy| &copy.founding).chain(&self.founding);
+        let mut bootstraps =
+            self.set_aside.values().flat_map(|cluster| &cluster.founding).chain(&self.founding);
         is_stopped
             && bootstraps.any(|bootstrap| {
                 bootstrap.claim_uid.as_ref().is_some_and(|uid| !Claim::has_volume(claims, uid))
@@ -100,7 +101,7 @@ impl Journal {
 
     /// Counts the clusters that the members have used, including the current one.
     pub fn clusters(&self) -> usize {
-        1 + self.set_aside.values().filter(|one| !one.is_new).count()
+        1 + self.set_aside.values().filter(|cluster| !cluster.is_new).count()
     }
 
     /// Whether the current cluster was restored from a snapshot.
@@ -137,7 +138,7 @@ impl Journal {
 
 /// Marks the password of every user that ever had one as unknown. A snapshot may hold any password for such a
 /// user, or none.
-fn with_any_password(mut auth: Made) -> Made {
+fn with_unknown_passwords(mut auth: Made) -> Made {
     let users = auth.users.iter_mut();
     let in_doubt = users.filter(|(name, secret)| secret.is_some() || auth.had_password.contains(*name));
     in_doubt.for_each(|(_, secret)| *secret = Some(SecretVersion::UNKNOWN));
@@ -150,7 +151,7 @@ mod tests {
     use crate::world::observed::journal::RecordedMember;
 
     #[test]
-    fn the_folder_in_use_decides_which_cluster_is_the_current_one() {
+    fn switching_data_directory_swaps_current_and_dormant_cluster() {
         let member =
             |claim: &str| RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: claim.to_owned() };
         let first = Journal {
@@ -168,7 +169,7 @@ mod tests {
         assert_eq!((journal.cluster_id, journal.members.len()), (None, 0));
         assert!(journal.is_dormant(Id(1)));
         assert_eq!(
-            journal.previous().map(|(folder, one)| (folder, one.cluster_id)),
+            journal.previous().map(|(folder, cluster)| (folder, cluster.cluster_id)),
             Some(("data", Some(Id(1))))
         );
 
@@ -177,14 +178,14 @@ mod tests {
         journal.use_folder("data");
         assert_eq!((journal.cluster_id, &journal.members), (Some(Id(1)), &first.members));
         assert_eq!(
-            journal.previous().map(|(folder, one)| (folder, one.cluster_id)),
+            journal.previous().map(|(folder, cluster)| (folder, cluster.cluster_id)),
             Some(("new", Some(Id(2))))
         );
         assert!(!journal.is_dormant(Id(1)));
     }
 
     #[test]
-    fn restored_data_is_the_previous_data_once_it_has_served_even_without_an_id() {
+    fn directory_that_served_clients_becomes_previous_even_without_cluster_id() {
         for (last_served, expected) in [("data", "data"), ("first", "first")] {
             let mut journal = Journal {
                 folder: Some("first".into()),

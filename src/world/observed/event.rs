@@ -27,14 +27,14 @@ impl Event {
         let is_ready_since = pod.ready
             && self.claim.is_none()
             && self.at.zip(pod.readiness_changed).is_some_and(|(at, ready)| at <= ready);
-        let was_missed = |key: &&ObjectKey| {
+        let was_reported_missing = |key: &&ObjectKey| {
             self.message.contains(&format!(
                 "{} \"{}\" not found",
                 key.kind.to_string().to_lowercase(),
                 key.name
             ))
         };
-        is_ready_since || existing.iter().any(was_missed)
+        is_ready_since || existing.iter().any(was_reported_missing)
     }
 
     /// Formats the time since the Event was last reported, such as `3 min ago`.
@@ -45,14 +45,14 @@ impl Event {
 
     /// Whether the Event has information that the pod's status lacks.
     pub(crate) fn adds_to(&self, pod: &Pod) -> bool {
-        let is = |reason: &str| self.claim.is_none() && self.reason == reason;
+        let is_pod_event = |reason: &str| self.claim.is_none() && self.reason == reason;
         // The pod's conditions already report a scheduling failure for as long as it lasts.
-        if is("FailedScheduling") {
+        if is_pod_event("FailedScheduling") {
             return false;
         }
         let Some(trouble) = &pod.trouble else { return true };
-        if trouble.is_of_image() && is("Failed")
-            || trouble.exit_code.is_some() && (is("BackOff") || is("Unhealthy"))
+        if trouble.is_of_image() && is_pod_event("Failed")
+            || trouble.exit_code.is_some() && (is_pod_event("BackOff") || is_pod_event("Unhealthy"))
         {
             return false;
         }

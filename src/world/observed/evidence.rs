@@ -57,11 +57,11 @@ impl Evidence {
     /// Returns the clues to display, omitting Events that only repeat the pod's status.
     pub(crate) fn clues(&self, pod: Option<&Pod>) -> Vec<Clue> {
         let clue = |source: &str, text: String, kind: String| Clue { source: source.to_owned(), text, kind };
-        let words =
+        let text_clue =
             |source: &str, text: String| clue(source, text.clone(), text.replace(char::is_numeric, ""));
         let events = self.events.iter().filter(|event| pod.is_none_or(|pod| event.adds_to(pod)));
         let events = events.take(MOST[0]).map(|event| {
-            let mut clue = words("event", event.to_string());
+            let mut clue = text_clue("event", event.to_string());
             if let Some(age) = self.read_at.and_then(|now| event.age(now)) {
                 clue.text += &format!(" ({age})");
             }
@@ -69,8 +69,8 @@ impl Evidence {
         });
         let log =
             self.log.iter().flatten().take(MOST[1]).map(|line| clue("log", line.to_string(), line.kind()));
-        let ends = self.log_ends.map(|at| {
-            words(
+        let log_end = self.log_ends.map(|at| {
+            text_clue(
                 "log",
                 format!(
                     "nothing since {}, although its probes fail. Any lines below are from before that",
@@ -82,8 +82,8 @@ impl Evidence {
         let reports =
             reports.map(|(peer, line)| clue(&format!("log of {peer}"), line.to_string(), line.kind()));
         let unread = self.unread.iter().map(|text| clue("not read", text.clone(), text.clone()));
-        let pod = self.pod.iter().map(|text| words("pod", text.clone()));
-        events.chain(pod).chain(ends).chain(log).chain(reports).chain(unread).collect()
+        let pod = self.pod.iter().map(|text| text_clue("pod", text.clone()));
+        events.chain(pod).chain(log_end).chain(log).chain(reports).chain(unread).collect()
     }
 }
 

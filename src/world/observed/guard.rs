@@ -138,8 +138,8 @@ impl GuardRecord {
     }
 
     /// Returns the repairs that started within the given duration before `now`.
-    pub(crate) fn within(&self, time: SignedDuration, now: Timestamp) -> impl Iterator<Item = &Counted> {
-        self.counted.iter().filter(move |one| now.duration_since(one.at) < time)
+    pub(crate) fn within(&self, window: SignedDuration, now: Timestamp) -> impl Iterator<Item = &Counted> {
+        self.counted.iter().filter(move |counted| now.duration_since(counted.at) < window)
     }
 
     /// Records a failed run. Repeated failures open the repair's circuit breaker, if it has one.
@@ -156,12 +156,12 @@ impl GuardRecord {
     /// including the counts of other repairs that share a limit with them.
     pub fn close_breakers(&mut self) -> Vec<Repair> {
         let closed: Vec<Repair> = std::mem::take(&mut self.breakers).into_keys().collect();
-        let shares = |one: Repair, other: Repair| {
-            one == other
-                || one.defragments() && other.defragments()
-                || one.deletes_claims(false) && other.deletes_claims(false)
+        let share_limit = |repair: Repair, other: Repair| {
+            repair == other
+                || repair.defragments() && other.defragments()
+                || repair.deletes_claims(false) && other.deletes_claims(false)
         };
-        self.counted.retain(|one| !closed.iter().any(|repair| shares(*repair, one.repair)));
+        self.counted.retain(|counted| !closed.iter().any(|repair| share_limit(*repair, counted.repair)));
         self.failures.retain(|repair, _| !closed.contains(repair));
         closed
     }

@@ -50,8 +50,8 @@ impl Inventory {
 }
 
 impl FromIterator<(ObjectKey, Option<String>)> for Inventory {
-    fn from_iter<T: IntoIterator<Item = (ObjectKey, Option<String>)>>(all: T) -> Self {
-        Inventory(all.into_iter().collect())
+    fn from_iter<T: IntoIterator<Item = (ObjectKey, Option<String>)>>(entries: T) -> Self {
+        Inventory(entries.into_iter().collect())
     }
 }
 
@@ -63,7 +63,7 @@ mod tests {
     use crate::value::object::Kind;
 
     #[test]
-    fn objects_are_written_and_read_again() {
+    fn inventory_keeps_recorded_uids_and_round_trips_through_json() {
         let secret = ObjectKey::new(Kind::Secret, "etcd", "orders-server");
         let mut inventory = Inventory::default();
         inventory.announce(&secret);

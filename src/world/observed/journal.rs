@@ -133,33 +133,35 @@ impl Journal {
     /// Returns the oldest format that can represent this journal, so that older releases can keep working on the
     /// stack for as long as possible.
     pub fn format(&self) -> &'static str {
-        let is_new = |run: &Run| !run.intended.read.is_empty() || !run.intended.reissue.is_empty();
-        let goes_to_a_point = |run: &Run| match run.intended.restore.as_ref().map(|restored| &restored.source)
+        let reads_volumes_or_reissues =
+            |run: &Run| !run.intended.read.is_empty() || !run.intended.reissue.is_empty();
+        let restores_point_or_keys =
+            |run: &Run| match run.intended.restore.as_ref().map(|restored| &restored.source) {
+                Some(Source::Snapshot { path, .. }) => point::in_address(path).is_some(),
+                _ => run.intended.put_back.is_some(),
+            };
+        let moves_or_uses_pvc = |run: &Run| match run.intended.restore.as_ref().map(|restore| &restore.source)
         {
-            Some(Source::Snapshot { path, .. }) => point::in_address(path).is_some(),
-            _ => run.intended.put_back.is_some(),
-        };
-        let moves_or_uses_a_claim = |run: &Run| match run.intended.restore.as_ref().map(|it| &it.source) {
             Some(Source::Cluster(_)) => true,
             Some(Source::Snapshot { path, .. }) if path.starts_with("pvc://") => true,
             _ => run.snapshot.as_ref().is_some_and(|saved| saved.path.starts_with("pvc://")),
         };
-        if self.moving.is_some() || self.run.as_ref().is_some_and(moves_or_uses_a_claim) {
+        if self.moving.is_some() || self.run.as_ref().is_some_and(moves_or_uses_pvc) {
             FORMAT_VERSION
-        } else if self.run.as_ref().is_some_and(goes_to_a_point) {
+        } else if self.run.as_ref().is_some_and(restores_point_or_keys) {
             FIFTH_FORMAT
-        } else if self.tells_of_a_guard() {
+        } else if self.has_guard_state() {
             FOURTH_FORMAT
         } else if self.place.as_ref().is_some_and(|place| place.log.is_some()) {
             THIRD_FORMAT
-        } else if self.run.as_ref().is_some_and(is_new) {
+        } else if self.run.as_ref().is_some_and(reads_volumes_or_reissues) {
             SECOND_FORMAT
         } else {
             FIRST_FORMAT
         }
     }
 
-    fn tells_of_a_guard(&self) -> bool {
+    fn has_guard_state(&self) -> bool {
         let deleted = self.run.iter().flat_map(|run| run.intended.delete.keys());
         !self.guard.is_empty()
             || self.inventory.keys().chain(deleted).any(|key| key.kind.is_of_guards())
@@ -404,19 +406,19 @@ impl Intended {
     pub(crate) fn chooses_data(&self) -> bool {
         self.restore.is_some()
             || self.put_back.as_ref().is_some_and(|keys| keys.prefix.0.is_empty())
-            || self.adopt.iter().any(|one| one.object.kind == Kind::PersistentVolumeClaim)
+            || self.adopt.iter().any(|adopted| adopted.object.kind == Kind::PersistentVolumeClaim)
     }
 
     /// Whether both request the same operations, ignoring the snapshot's path.
     pub fn is_same(&self, other: &Intended) -> bool {
-        let anywhere = |mut intended: Intended| {
+        let without_paths = |mut intended: Intended| {
             if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
                 path.clear();
             }
             intended.put_back.iter_mut().for_each(|keys| keys.origin.forget_path());
             intended
         };
-        anywhere(self.clone()) == anywhere(other.clone())
+        without_paths(self.clone()) == without_paths(other.clone())
     }
 }
 

@@ -50,8 +50,8 @@ pub struct EtcdReading {
 impl EtcdReading {
     /// Whether any listed member is unresponsive, including members that have no pod.
     pub fn is_anybody_silent(&self) -> bool {
-        let answers = |id: Id| self.statuses.values().flatten().any(|status| status.member_id == id);
-        !self.membership.members.iter().all(|member| answers(member.id))
+        let has_responded = |id: Id| self.statuses.values().flatten().any(|status| status.member_id == id);
+        !self.membership.members.iter().all(|member| has_responded(member.id))
     }
 
     /// The etcd versions that members report, oldest first.
@@ -63,9 +63,9 @@ impl EtcdReading {
     /// confirmed the member list. An isolated voter may still report a leader that is gone.
     pub fn leader(&self) -> Option<Id> {
         let EtcdReading { membership, linearizable, statuses, .. } = self;
-        let (id, voices) = membership.most_named(statuses.values().flatten())?;
-        let enough = if *linearizable { 1 } else { quorum(membership.voters()) };
-        (voices >= enough).then_some(id)
+        let (id, votes) = membership.most_named(statuses.values().flatten())?;
+        let required_votes = if *linearizable { 1 } else { quorum(membership.voters()) };
+        (votes >= required_votes).then_some(id)
     }
 
     /// Whether this member has a CORRUPT alarm, which means that its data differs from its peers'.

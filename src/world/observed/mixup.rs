@@ -6,8 +6,8 @@ use super::Journal;
 use crate::value::member::{Id, Status};
 
 /// Suffixes added to the image tag to stop such a pod. The cluster ID or member name follows.
-const OF_CLUSTER: &str = "-stopped-has-cluster-";
-const OF_MEMBER: &str = "-stopped-has-member-";
+const WRONG_CLUSTER_SUFFIX: &str = "-stopped-has-cluster-";
+const WRONG_MEMBER_SUFFIX: &str = "-stopped-has-member-";
 
 /// Whose data a pod has instead of its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,16 +42,17 @@ impl Mixup {
     pub(crate) fn stopping(&self, image: &str) -> Option<String> {
         let image = image.split('@').next().unwrap_or(image);
         match self {
-            Mixup::Foreign(cluster) => Some(format!("{image}{OF_CLUSTER}{cluster}")),
-            Mixup::Sibling(member) => Some(format!("{image}{OF_MEMBER}{member}")),
+            Mixup::Foreign(cluster) => Some(format!("{image}{WRONG_CLUSTER_SUFFIX}{cluster}")),
+            Mixup::Sibling(member) => Some(format!("{image}{WRONG_MEMBER_SUFFIX}{member}")),
             Mixup::Unseen => None,
         }
     }
 
     /// Parses an image name produced by [`Self::stopping`].
     pub(crate) fn stopped_by(image: &str) -> Option<Self> {
-        let foreign = image.split_once(OF_CLUSTER).and_then(|(_, id)| id.parse().ok().map(Mixup::Foreign));
-        foreign.or_else(|| Some(Mixup::Sibling(image.split_once(OF_MEMBER)?.1.to_owned())))
+        let foreign =
+            image.split_once(WRONG_CLUSTER_SUFFIX).and_then(|(_, id)| id.parse().ok().map(Mixup::Foreign));
+        foreign.or_else(|| Some(Mixup::Sibling(image.split_once(WRONG_MEMBER_SUFFIX)?.1.to_owned())))
     }
 }
 

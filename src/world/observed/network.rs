@@ -61,13 +61,13 @@ impl Rejection {
     ///
     /// Skips this tool's own handshakes, which arrive on the loopback interface, and connections that close
     /// before the handshake, such as load balancer health checks.
-    pub fn in_log(member: &str, log: &str, shown: impl Fn(&str) -> String) -> Vec<Rejection> {
+    pub fn in_log(member: &str, log: &str, redact: impl Fn(&str) -> String) -> Vec<Rejection> {
         let rejection = |line: &str| {
             let (at, entry) = line.split_once(' ')?;
             let entry: Value = serde_json::from_str(entry).ok()?;
             let address = entry["remote-addr"].as_str()?.parse::<SocketAddr>().ok()?.ip();
-            let is_own = ["127.0.0.1", "::1"].contains(&address.to_string().as_str());
-            let error = entry["error"].as_str().filter(|error| error.contains("tls: ") && !is_own)?;
+            let is_loopback = ["127.0.0.1", "::1"].contains(&address.to_string().as_str());
+            let error = entry["error"].as_str().filter(|error| error.contains("tls: ") && !is_loopback)?;
             Some(Rejection {
                 member: member.to_owned(),
                 at: at.parse().ok()?,
@@ -78,7 +78,7 @@ impl Rejection {
                     .filter(|name| is_host_name(name))
                     .unwrap_or_default()
                     .to_owned(),
-                error: inert(&shown(error)),
+                error: inert(&redact(error)),
             })
         };
         let lines = log.lines().filter(|line| line.contains("rejected connection on client endpoint"));

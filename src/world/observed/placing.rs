@@ -74,7 +74,7 @@ impl Volume {
     /// A driver that lists several nodes replicates the volume or serves it over the network, so the data may
     /// outlive all of them.
     pub(crate) fn only_node(&self) -> Option<&str> {
-        let mut nodes = items(&self.nodes["nodeSelectorTerms"]).map(node_of);
+        let mut nodes = items(&self.nodes["nodeSelectorTerms"]).map(single_node_of_term);
         let first = nodes.next()??;
         nodes.all(|other| other == Some(first)).then_some(first)
     }
@@ -82,28 +82,32 @@ impl Volume {
     /// Whether a newly added node could mount the volume, because it is unrestricted or only tied to an area such
     /// as a zone.
     pub(crate) fn reaches_new_nodes(&self) -> bool {
-        let is_area =
-            |one: &Value| label_of(one).split(['-', '_', '.']).any(|word| AREA_WORDS.contains(&word));
-        let is_wide = |term: &Value| {
+        let is_area = |expression: &Value| {
+            unprefixed_label_key(expression).split(['-', '_', '.']).any(|word| AREA_WORDS.contains(&word))
+        };
+        let selects_only_areas = |term: &Value| {
             items(&term["matchFields"]).next().is_none() && items(&term["matchExpressions"]).all(is_area)
         };
-        self.nodes.is_null() || items(&self.nodes["nodeSelectorTerms"]).any(is_wide)
+        self.nodes.is_null() || items(&self.nodes["nodeSelectorTerms"]).any(selects_only_areas)
     }
 }
 
 /// Returns the node that a node selector term selects, if it names exactly one. `matchFields` needs no filter,
 /// because it only supports the node's name.
-fn node_of(term: &Value) -> Option<&str> {
-    let is_of_a_node = |one: &&Value| NODE_LABELS.contains(&label_of(one).replace(['-', '_'], "").as_str());
-    let mut all = items(&term["matchFields"]).chain(items(&term["matchExpressions"]).filter(is_of_a_node));
-    all.find_map(|one| match one["values"].as_array()?.as_slice() {
-        [node] if one["operator"] == "In" => node.as_str(),
+fn single_node_of_term(term: &Value) -> Option<&str> {
+    let is_node_label = |expression: &&Value| {
+        NODE_LABELS.contains(&unprefixed_label_key(expression).replace(['-', '_'], "").as_str())
+    };
+    let mut expressions =
+        items(&term["matchFields"]).chain(items(&term["matchExpressions"]).filter(is_node_label));
+    expressions.find_map(|expression| match expression["values"].as_array()?.as_slice() {
+        [node] if expression["operator"] == "In" => node.as_str(),
         _ => None,
     })
 }
 
 /// Returns a match expression's label key, in lower case and without its prefix.
-fn label_of(expression: &Value) -> String {
+fn unprefixed_label_key(expression: &Value) -> String {
     let key = expression["key"].as_str().unwrap_or_default();
     key.rsplit('/').next().unwrap_or(key).to_lowercase()
 }
@@ -114,7 +118,7 @@ mod tests {
 
     use super::*;
 
-    fn reach(terms: Value) -> (Option<String>, bool) {
+    fn classify_affinity(terms: Value) -> (Option<String>, bool) {
         let nodes = if terms.is_null() { terms } else { json!({ "nodeSelectorTerms": terms }) };
         let body = json!({ "name": "a", "free": false, "emptied": true, "access_modes": [], "mode": "", "nodes": nodes });
         let volume: Volume = serde_json::from_value(body).expect("a volume");
@@ -122,9 +126,9 @@ mod tests {
     }
 
     fn term(keys: &[&str], values: &[&str]) -> Value {
-        let all: Vec<Value> =
+        let expressions: Vec<Value> =
             keys.iter().map(|key| json!({ "key": key, "operator": "In", "values": values })).collect();
-        json!({ "matchExpressions": all })
+        json!({ "matchExpressions": expressions })
     }
 
     #[test]
@@ -136,7 +140,7 @@ mod tests {
             json!([term(&["directpv.min.io/zone", "directpv.min.io/node"], &["a"])]),
             json!([{ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": ["a"] }] }]),
         ] {
-            assert_eq!(reach(terms.clone()), (Some("a".to_owned()), false), "{terms}");
+            assert_eq!(classify_affinity(terms.clone()), (Some("a".to_owned()), false), "{terms}");
         }
         for terms in [
             json!([term(&[host], &["a", "b"])]),
@@ -144,20 +148,20 @@ mod tests {
             json!([term(&["example.com/node-pool"], &["a"])]),
             json!([{ "matchExpressions": [{ "key": host, "operator": "NotIn", "values": ["a"] }] }]),
         ] {
-            assert_eq!(reach(terms.clone()), (None, false), "{terms}");
+            assert_eq!(classify_affinity(terms.clone()), (None, false), "{terms}");
         }
     }
 
     #[test]
-    fn a_volume_of_an_area_reaches_new_nodes() {
-        assert_eq!(reach(Value::Null), (None, true));
+    fn unrestricted_or_zonal_volume_can_be_mounted_on_new_nodes() {
+        assert_eq!(classify_affinity(Value::Null), (None, true));
         for key in [
             "topology.gke.io/zone",
             "topology.csi.vmware.com/k8s-zone",
             "csi.hetzner.cloud/location",
             "region",
         ] {
-            assert_eq!(reach(json!([term(&[key], &["a"])])), (None, true), "{key}");
+            assert_eq!(classify_affinity(json!([term(&[key], &["a"])])), (None, true), "{key}");
         }
     }
 }

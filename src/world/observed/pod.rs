@@ -10,7 +10,7 @@ use super::{Eviction, StopHook, Trouble};
 use crate::value::{certificate::Side, quantity::Quantity};
 
 /// The usual upper bound on the duration of a start or restart, in seconds.
-const SETTLES: i64 = 30;
+const SETTLE_SECONDS: i64 = 30;
 
 /// What is known about a member's pod that an adoption has not restarted yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -101,13 +101,14 @@ impl Pod {
 
     /// Whether the pod has been unready for longer than a start or restart usually takes.
     pub(crate) fn stays_unready(&self, now: Timestamp) -> bool {
-        self.unready_since.is_some_and(|since| now.duration_since(since).as_secs() >= SETTLES)
+        self.unready_since.is_some_and(|since| now.duration_since(since).as_secs() >= SETTLE_SECONDS)
     }
 
     /// Whether the pod's readiness has been stable long enough for EndpointSlices and the guard to reflect it.
     pub(crate) fn is_settled(&self, now: Timestamp) -> bool {
         let changed = self.readiness_changed.or(self.unready_since);
-        !self.terminating && changed.map_or(self.ready, |at| now.duration_since(at).as_secs() >= SETTLES)
+        !self.terminating
+            && changed.map_or(self.ready, |at| now.duration_since(at).as_secs() >= SETTLE_SECONDS)
     }
 }
 

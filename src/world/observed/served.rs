@@ -39,9 +39,10 @@ impl Served {
         let may_have_started =
             |last: Option<&str>| Served { last: last.map(str::to_owned), since: [folder.to_owned()].into() };
         let restore = journal.unfinished_restore();
-        if let Some(returned) = restore.filter(|it| matches!(&it.source, Source::Folder(to) if to == folder))
+        if let Some(rollback) =
+            restore.filter(|restore| matches!(&restore.source, Source::Folder(to) if to == folder))
         {
-            may_have_started(returned.instead_of.as_deref())
+            may_have_started(rollback.instead_of.as_deref())
         } else if journal.cluster_id.is_some() {
             Served::only(folder)
         } else if journal.founding.is_some() {

@@ -53,18 +53,19 @@ impl Snapshots {
         self.found.extend(found);
         self.places.extend(places);
         self.unread =
-            self.unread.take().into_iter().chain(unread).reduce(|one, other| format!("{one}; {other}"));
+            self.unread.take().into_iter().chain(unread).reduce(|first, second| format!("{first}; {second}"));
         self.ancestry.timelines.extend(ancestry.timelines);
-        let both = self.ancestry.choice.take().into_iter().chain(ancestry.choice);
-        self.ancestry.choice = both.max_by_key(|choice| (choice.at, choice.left.len()));
+        let choices = self.ancestry.choice.take().into_iter().chain(ancestry.choice);
+        self.ancestry.choice = choices.max_by_key(|choice| (choice.at, choice.left.len()));
     }
 
     /// Returns the message for when no snapshot was found, with the locations searched and any listing error.
     pub fn describe_none(&self) -> String {
         let places: Vec<String> = self.places.iter().map(|place| format!("`{place}`")).collect();
-        let looked = (!places.is_empty()).then(|| format!("there is no snapshot in {}", places.join(" or ")));
-        let all: Vec<String> = looked.into_iter().chain(self.unread.clone()).collect();
-        if all.is_empty() { "no snapshot is known".to_owned() } else { all.join(", and ") }
+        let searched =
+            (!places.is_empty()).then(|| format!("there is no snapshot in {}", places.join(" or ")));
+        let parts: Vec<String> = searched.into_iter().chain(self.unread.clone()).collect();
+        if parts.is_empty() { "no snapshot is known".to_owned() } else { parts.join(", and ") }
     }
 }
 

@@ -8,10 +8,10 @@ use crate::value::{
 };
 
 /// The exit code of a process that got SIGKILL.
-const KILLED: i64 = 137;
+const SIGKILL_EXIT_CODE: i64 = 137;
 
 /// The repositories that etcd's maintainers publish to. A release reaches the second one first.
-const OFFICIAL: [&str; 2] = ["registry.k8s.io/etcd", "gcr.io/etcd-development/etcd"];
+const OFFICIAL_REPOSITORIES: [&str; 2] = ["registry.k8s.io/etcd", "gcr.io/etcd-development/etcd"];
 
 /// Why a pod is not running.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ impl Trouble {
     pub(crate) fn shows_loss(&self) -> bool {
         let loss = self.last_words.as_deref().and_then(crash_log::loss);
         // If the process was killed, its last log lines may be unrelated to its exit.
-        let was_killed = self.is_of_memory() || self.exit_code == Some(KILLED);
+        let was_killed = self.is_of_memory() || self.exit_code == Some(SIGKILL_EXIT_CODE);
         !was_killed && loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
     }
 
@@ -84,7 +84,7 @@ impl Trouble {
             );
         }
         // The process was killed, so its last log lines may be unrelated to its exit.
-        if self.exit_code == Some(KILLED) {
+        if self.exit_code == Some(SIGKILL_EXIT_CODE) {
             let killed = "it was killed (SIGKILL), by a failing probe or by something on its node";
             return self.last_words.as_deref().and_then(crash_log::fault).or(Some(killed));
         }
@@ -100,12 +100,12 @@ impl Trouble {
     /// A one-line summary. For a process that keeps crashing, it does not change
     /// between restarts.
     pub fn describe(&self) -> String {
-        let told = self.meaning().map(str::to_owned).or_else(|| self.said());
-        match (self.exit_code, told) {
-            (Some(code), Some(told)) => format!("exit code {code}: {told}"),
-            (None, Some(told)) => format!("{}: {told}", self.reason),
+        let cause = self.meaning().map(str::to_owned).or_else(|| self.said());
+        match (self.exit_code, cause) {
+            (Some(code), Some(cause)) => format!("exit code {code}: {cause}"),
+            (None, Some(cause)) => format!("{}: {cause}", self.reason),
             (Some(code), None) => format!("{}, exit code {code}", self.reason),
-            (None, None) if self.is_of_image() => self.image(),
+            (None, None) if self.is_of_image() => self.describe_pull_failure(),
             (None, None) => format!("{}: {}", self.reason, inert(self.essence())),
         }
     }
@@ -124,11 +124,13 @@ impl Trouble {
         }
     }
 
-    fn image(&self) -> String {
+    fn describe_pull_failure(&self) -> String {
         let image = self.message.split('"').nth(1).unwrap_or("its image");
         let reason = self.essence().rsplit_once(": ").map(|(_, reason)| format!(": {reason}"));
         let repository = image.split([':', '@']).next().unwrap_or_default();
-        let other = OFFICIAL.iter().find(|one| OFFICIAL.contains(&repository) && **one != repository);
+        let other = OFFICIAL_REPOSITORIES
+            .iter()
+            .find(|official| OFFICIAL_REPOSITORIES.contains(&repository) && **official != repository);
         let other = other.map(|other| format!("; the other official `image.repository` is \"{other}\""));
         format!(
             "{} cannot be pulled{}{}",
@@ -148,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn the_summary_contains_only_what_helps() {
+    fn scheduling_and_pull_errors_are_shortened_to_their_cause() {
         let unbound = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found";
         let nowhere = "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector. no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
         let pull = r#"failed to pull and unpack image "registry.k8s.io/etcd:v3.6.99": failed to resolve reference "registry.k8s.io/etcd:v3.6.99": registry.k8s.io/etcd:v3.6.99: not found"#;
@@ -187,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn a_killed_process_is_not_blamed_for_what_healthy_ones_log() {
+    fn summary_of_a_killed_process_ignores_routine_warnings() {
         let killed = |words: Option<&str>| {
             let last_words = words.map(|words| format!(r#"{{"level":"warn","msg":"{words}"}}"#));
             Trouble { exit_code: Some(137), last_words, ..trouble("Error", "exit code 137") }.describe()

@@ -100,19 +100,19 @@ impl From<Stored> for Unread {
 /// Joins (member, error message) pairs into one line. Messages that differ only in names and IDs appear once:
 /// `a-0: refused; same for a-1; a-2: no answer`.
 pub fn each_once(reasons: Vec<(String, String)>) -> String {
-    let mut parts: Vec<(String, Vec<String>)> = Vec::new();
-    for (name, why) in reasons {
-        match parts.iter_mut().find(|(told, _)| without_names(told) == without_names(&why)) {
+    let mut groups: Vec<(String, Vec<String>)> = Vec::new();
+    for (name, reason) in reasons {
+        match groups.iter_mut().find(|(seen, _)| without_names(seen) == without_names(&reason)) {
             Some((_, names)) => names.push(name),
-            None => parts.push((why, vec![name])),
+            None => groups.push((reason, vec![name])),
         }
     }
-    let told = parts.into_iter().map(|(why, names)| match names.split_first() {
-        Some((name, [])) => format!("{name}: {why}"),
-        Some((name, more)) => format!("{name}: {why}; same for {}", more.join(", ")),
-        None => why,
+    let messages = groups.into_iter().map(|(reason, names)| match names.split_first() {
+        Some((name, [])) => format!("{name}: {reason}"),
+        Some((name, more)) => format!("{name}: {reason}; same for {}", more.join(", ")),
+        None => reason,
     });
-    told.collect::<Vec<_>>().join("; ")
+    messages.collect::<Vec<_>>().join("; ")
 }
 
 /// Strips quoted names and IDs from an error message, so that messages about different objects can be compared.
@@ -121,8 +121,8 @@ pub fn without_names(reason: &str) -> String {
         let mut parts = word.split(|c: char| !c.is_ascii_alphanumeric());
         parts.any(|part| part.len() >= 8 && part.contains(|c: char| c.is_ascii_digit()))
     };
-    let quoted = |word: &str| word.starts_with(['`', '"', '\'']);
-    let words = reason.split_whitespace().filter(|word| !quoted(word) && !is_id(word));
+    let is_quoted = |word: &str| word.starts_with(['`', '"', '\'']);
+    let words = reason.split_whitespace().filter(|word| !is_quoted(word) && !is_id(word));
     words.collect::<Vec<_>>().join(" ")
 }
 
@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn members_that_fail_alike_appear_once() {
+    fn errors_that_differ_only_in_names_are_grouped() {
         let reasons = [
             ("a-0", "cannot forward a port of `Pod/n/a-0`: pod 8777f7e70741: refused"),
             ("a-1", "cannot forward a port of `Pod/n/a-1`: pod 23dd15cbe9e5: refused"),

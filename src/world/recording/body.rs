@@ -8,9 +8,9 @@ use crate::value::{
 };
 
 /// Returns the part of an object's body that goes into a recording.
-pub fn kept(object: &Object) -> Value {
+pub fn without_volatile_fields(object: &Object) -> Value {
     let mut body = object.body.clone();
-    let status = status(object.key.kind, &body["status"]);
+    let status = status_to_record(object.key.kind, &body["status"]);
     let Some(fields) = body.as_object_mut() else { return body };
     fields.remove("status");
     fields.extend(status.map(|status| ("status".to_owned(), status)));
@@ -25,13 +25,13 @@ pub fn kept(object: &Object) -> Value {
     }
     if let Some(entries) = metadata.get_mut("managedFields").and_then(Value::as_array_mut) {
         entries.retain(|entry| entry["subresource"] != "status");
-        entries.iter_mut().for_each(shorten);
+        entries.iter_mut().for_each(trim_managed_fields_entry);
     }
     body
 }
 
 /// Returns the status fields that a plan depends on.
-fn status(kind: Kind, status: &Value) -> Option<Value> {
+fn status_to_record(kind: Kind, status: &Value) -> Option<Value> {
     let names: &[&str] = match kind {
         Kind::StatefulSet => &["observedGeneration", "updateRevision"],
         Kind::Namespace => &["phase"],
@@ -44,7 +44,7 @@ fn status(kind: Kind, status: &Value) -> Option<Value> {
 }
 
 /// Trims a `managedFields` entry. The timestamp is only kept for other managers.
-fn shorten(entry: &mut Value) {
+fn trim_managed_fields_entry(entry: &mut Value) {
     let is_ours = entry["manager"] == OURS;
     let Some(fields) = entry.as_object_mut() else { return };
     fields.remove("apiVersion");

@@ -26,7 +26,7 @@ pub fn translate(recording: &mut Value) {
         else {
             continue;
         };
-        let trusts = trusted.as_str().map(|sha256| authority(sha256, &certificates));
+        let trusts = trusted.as_str().map(|sha256| ca_with_certificate(sha256, &certificates));
         secret["trusts"] = json!(trusts.as_slice());
         if let Some(facts) = secret.pointer_mut("/certificate/Ok").and_then(Value::as_object_mut) {
             let is_signed = facts.remove("signed_by_authority") == Some(json!(true));
@@ -37,7 +37,7 @@ pub fn translate(recording: &mut Value) {
 }
 
 /// Builds the CA with this certificate hash. If no Secret holds the certificate, the CA is assumed not to expire.
-fn authority(sha256: &str, certificates: &[Facts]) -> Authority {
+fn ca_with_certificate(sha256: &str, certificates: &[Facts]) -> Authority {
     let known = certificates.iter().find(|facts| facts.sha256 == sha256);
     Authority {
         name: known.map_or("an unknown authority", |facts| &facts.subject).to_owned(),

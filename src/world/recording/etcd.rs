@@ -50,12 +50,13 @@ impl Etcd {
     pub fn of(members: &Members) -> Option<Etcd> {
         let Members::Read(reading) = members else { return None };
         let EtcdReading { membership, linearizable, statuses, alarms, due: _, auth, vitals: _ } = reading;
-        let answer = |status: &Result<Status, String>| status.as_ref().map(answer).map_err(Clone::clone);
+        let to_stored =
+            |status: &Result<Status, String>| status.as_ref().map(status_to_stored).map_err(Clone::clone);
         Some(Etcd {
             cluster_id: membership.cluster_id,
             members: membership.members.clone(),
             linearizable: *linearizable,
-            answers: statuses.iter().map(|(name, status)| (name.clone(), answer(status))).collect(),
+            answers: statuses.iter().map(|(name, status)| (name.clone(), to_stored(status))).collect(),
             alarms: alarms.clone(),
             auth: auth.found().cloned(),
         })
@@ -64,7 +65,7 @@ impl Etcd {
     /// Rebuilds the etcd status. Database sizes, revisions and Raft counters are not recorded, so they are zero.
     pub fn members(&self) -> Members {
         let Etcd { cluster_id, members, linearizable, answers, alarms, auth } = self.clone();
-        let statuses = answers.into_iter().map(|(name, answer)| (name, answer.map(status)));
+        let statuses = answers.into_iter().map(|(name, answer)| (name, answer.map(status_from_stored)));
         Members::Read(EtcdReading {
             membership: Membership { cluster_id, members },
             linearizable,
@@ -77,7 +78,7 @@ impl Etcd {
     }
 }
 
-fn answer(status: &Status) -> Answer {
+fn status_to_stored(status: &Status) -> Answer {
     let Status {
         cluster_id,
         member_id,
@@ -93,7 +94,7 @@ fn answer(status: &Status) -> Answer {
     Answer { cluster_id, member_id, leader, role, version, storage_version, downgrade, quota, errors }
 }
 
-fn status(answer: Answer) -> Status {
+fn status_from_stored(answer: Answer) -> Status {
     let Answer { cluster_id, member_id, leader, role, version, storage_version, downgrade, quota, errors } =
         answer;
     Status {

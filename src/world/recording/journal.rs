@@ -87,13 +87,13 @@ impl Past {
         let (finished, unfinished) = match run {
             Some(Run { finished_at: Some(at), intended, snapshot, .. }) => {
                 let end = intended.end;
-                let counts = has_snapshot && end == Some(Ending::Destroy);
-                let snapshot = if counts { snapshot.map(without_folder) } else { None };
+                let keeps_snapshot = has_snapshot && end == Some(Ending::Destroy);
+                let snapshot = if keeps_snapshot { snapshot.map(strip_snapshot_directory) } else { None };
                 (Some(Finished { at, end, snapshot }), None)
             }
             Some(run) => {
-                let snapshot = if has_snapshot { run.snapshot.map(without_folder) } else { None };
-                let intended = without_path(run.intended);
+                let snapshot = if has_snapshot { run.snapshot.map(strip_snapshot_directory) } else { None };
+                let intended = strip_source_directories(run.intended);
                 (None, Some(Run { snapshot, stack: String::new(), intended, ..run }))
             }
             None => (None, None),
@@ -129,7 +129,7 @@ impl Past {
             self.clone();
         let Past { from_version, place, folder, before, left, set_aside, guard, moving, .. } = self.clone();
         Journal {
-            run: unfinished.or_else(|| finished.map(run)),
+            run: unfinished.or_else(|| finished.map(rebuild_finished_run)),
             history: Vec::new(),
             founding,
             cluster_id,
@@ -150,7 +150,7 @@ impl Past {
 }
 
 /// Reduces the path to a file name, because the directory only exists on the machine that saved the snapshot.
-fn without_folder(snapshot: Snapshot) -> Snapshot {
+fn strip_snapshot_directory(snapshot: Snapshot) -> Snapshot {
     Snapshot { path: file_name(&snapshot.path), ..snapshot }
 }
 
@@ -158,7 +158,7 @@ fn file_name(path: &str) -> String {
     path.rsplit('/').next().unwrap_or_default().to_owned()
 }
 
-fn without_path(mut intended: Intended) -> Intended {
+fn strip_source_directories(mut intended: Intended) -> Intended {
     if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
         *path = file_name(path);
     }
@@ -168,7 +168,7 @@ fn without_path(mut intended: Intended) -> Intended {
     intended
 }
 
-fn run(Finished { at, end, snapshot }: Finished) -> Run {
+fn rebuild_finished_run(Finished { at, end, snapshot }: Finished) -> Run {
     let intended = Intended { end, ..Intended::default() };
     Run { finished_at: Some(at), intended, snapshot, ..Run::started(at) }
 }
