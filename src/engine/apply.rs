@@ -80,6 +80,12 @@ pub(crate) enum Replanned {
     Changed(Planned),
 }
 
+/// Why the check for remaining work failed at the end of a run.
+struct FailedCheck {
+    reason: String,
+    details: Vec<String>,
+}
+
 /// Why none of the steps was carried out.
 pub enum Refused {
     /// The API server failed, or could not be reached.
@@ -110,15 +116,18 @@ where
     ) -> Result<Locked<'a, P>, kubernetes::Error> {
         self.options.steps_before = usize::from(self.create_namespace_if_planned(&approved.plan).await?);
         let Runner { cluster, clock, is_dead, lock_timeout, .. } = self;
-        let (names, who, step_timeout) =
-            (&approved.desired.names, &self.options.who, self.options.step_timeout);
+        let names = &approved.desired.names;
+        let who = &self.options.who;
+        let step_timeout = self.options.step_timeout;
         // All attempts share one writer, because it tracks how long the lock has gone without renewal.
         let writer = cluster.writer();
         let lock = async || {
-            let (reader, folder) = (cluster.reader(), self.snapshots.clone());
+            let reader = cluster.reader();
+            let folder = self.snapshots.clone();
             LiveWorld::locked(reader, writer.clone(), names.clone(), who, clock, is_dead, folder).await
         };
-        let (guard_timeout, pause) = (lock_timeout.max(step_timeout), Duration::from_secs(1));
+        let guard_timeout = lock_timeout.max(step_timeout);
+        let pause = Duration::from_secs(1);
         let wait = LockWait { cluster, clock, names, who, guard_timeout, user_timeout: lock_timeout, pause };
         let world = wait.until(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
         let folder_from = FolderFrom::setting(self.snapshots.as_deref());
@@ -171,7 +180,8 @@ where
         for (index, step) in first.plan.steps.iter().take(self.steps_before()).enumerate() {
             events(Event::StepComplete { number: index + 1, title: step.title.clone(), milliseconds: 0 });
         }
-        let (plan, names) = (&planned.plan, &planned.desired.names);
+        let plan = &planned.plan;
+        let names = &planned.desired.names;
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
         let risk = Risk::of(plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
         let route = Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk));
@@ -184,7 +194,8 @@ where
             return report;
         }
         while report.outcome == Outcome::Completed {
-            let (done, left) = (report.done, self.plan_remaining().await);
+            let done = report.done;
+            let left = self.plan_remaining().await;
             if let Some(users) =
                 left.as_ref().ok().filter(|left| !last.complete && left.complete && only_sets_users(left))
             {
@@ -194,10 +205,11 @@ where
                 last = users.clone();
                 continue;
             }
-            let (number, title) = (done + 1, "check that nothing is left to do".to_owned());
+            let number = done + 1;
+            let title = "check that nothing is left to do".to_owned();
             match self.require_no_leftovers(&last, left).await {
                 Ok(left) => report.left = left,
-                Err((reason, details)) => {
+                Err(FailedCheck { reason, details }) => {
                     report.outcome = Outcome::Stopped { number, title, reason, details }
                 }
             }
@@ -229,8 +241,8 @@ where
         }
         let is_served =
             chosen_after(plan, names).is_some_and(|steps| self.steps_before() + steps <= report.done);
-        if let Some(text) =
-            clients_to_restart(&planned.desired, &planned.observed, &plan.intended).filter(|_| is_served)
+        if let Some(text) = clients_to_restart(&planned.desired, &planned.observed, &plan.intended)
+            && is_served
         {
             events(Event::Warning { code: "apply::restart_clients".to_owned(), text });
         }
@@ -284,11 +296,13 @@ where
         &self,
         plan: &Plan,
         left: Result<Plan, String>,
-    ) -> Result<Vec<String>, (String, Vec<String>)> {
-        let left = left.map_err(|reason| (reason, Vec::new()))?;
+    ) -> Result<Vec<String>, FailedCheck> {
+        let left = left.map_err(|reason| FailedCheck { reason, details: Vec::new() })?;
         if left.is_empty() && left.unread.is_empty() {
             if !plan.complete {
-                finished(&self.world).await.map_err(|failure| (failure.to_string(), Vec::new()))?;
+                finished(&self.world)
+                    .await
+                    .map_err(|failure| FailedCheck { reason: failure.to_string(), details: Vec::new() })?;
             }
             return Ok(Vec::new());
         }
@@ -296,7 +310,7 @@ where
             return Ok(left.steps.into_iter().map(|step| step.title).collect());
         }
         let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
-        Err((describe_leftovers(&left), help))
+        Err(FailedCheck { reason: describe_leftovers(&left), details: help })
     }
 
     /// Plans the remaining work, giving the run's changes time to take effect. One-time operations have been

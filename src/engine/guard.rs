@@ -114,8 +114,9 @@ pub(crate) async fn run(
 
 impl Guard<'_> {
     async fn run_rounds(&mut self) {
-        let (mut pace, mut shutdown, mut tested) =
-            (Pace::default(), self.shutdown.clone(), self.bucket.results());
+        let mut pace = Pace::default();
+        let mut shutdown = self.shutdown.clone();
+        let mut tested = self.bucket.results();
         while !*shutdown.borrow() {
             let next = Box::pin(self.round()).await;
             let (min_delay, max_delay) = pace.after(next, self.handle.now());

@@ -165,7 +165,8 @@ impl Handle {
     /// Fails if the stack is for another context, or the API server cannot be queried at all.
     pub async fn plan(&self, file: &StackFile, intent: &Intent) -> Result<Planned, Error> {
         self.is_for(&file.checked.stack)?;
-        let (folder, stack) = (self.snapshots.as_deref(), &file.checked.stack);
+        let folder = self.snapshots.as_deref();
+        let stack = &file.checked.stack;
         let mut planned =
             Box::pin(with_snapshots_in(folder, &self.reader(), stack, intent, self.clock.machine())).await?;
         file.complete(&mut planned, intent);
@@ -214,7 +215,8 @@ impl Handle {
         stop: &Stop,
         events: &mut dyn FnMut(Event),
     ) -> Result<Report, Refused> {
-        let (Planned { plan, desired, observed }, folder) = (ready.planned(), settings.snapshots.as_deref());
+        let Planned { plan, desired, observed } = ready.planned();
+        let folder = settings.snapshots.as_deref();
         let route =
             Route::of(&desired.stack, Saver::Run(FolderFrom::setting(folder), Risk::of(plan, |_| true)));
         if let Some(reason) = route.refusal(plan, folder) {

@@ -22,7 +22,8 @@ pub fn of_this_run(now: Timestamp) -> String {
 
 /// Returns the identity of this process with the given user name.
 pub fn of_user(user: &str, now: Timestamp) -> String {
-    let (host, pid) = (host(), std::process::id());
+    let host = host();
+    let pid = std::process::id();
     match (start_time(pid), machine()) {
         (Some(start), Some(machine)) => format!("{user}@{host}/{pid}.{start}.{machine}"),
         _ => format!("{user}@{host}/{pid}-{}", now.as_millisecond()),

@@ -57,12 +57,18 @@ impl Planned {
             return advice(desired, observed, made, now);
         }
         let is_stuck = !made.blocked.is_empty() && intent.end.is_none() && made.against.is_none();
-        is_stuck.then(|| advice(desired, observed, &plan(desired, observed, &Intent::default(), now), now))?
+        if !is_stuck {
+            return None;
+        }
+        advice(desired, observed, &plan(desired, observed, &Intent::default(), now), now)
     }
 
     /// Returns the desired state with this release's new defaults, if the plan restarts every member anyway.
     fn renewed(&self, stack: &Stack, intent: &Intent) -> Option<Desired> {
-        let wanted = (!self.desired.waiting.is_empty()).then(|| desired(stack))?;
+        if self.desired.waiting.is_empty() {
+            return None;
+        }
+        let wanted = desired(stack);
         new_defaults::renewed(&wanted, &self.desired, &self.plan, &self.observed.live, intent)
     }
 }

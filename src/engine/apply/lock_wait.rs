@@ -37,7 +37,8 @@ impl LockWait<'_> {
         mut attempt: impl AsyncFnMut() -> Result<T, Error>,
         announce: impl FnOnce(&Error),
     ) -> Result<T, Error> {
-        let (began, mut announce) = (Instant::now(), Some(announce));
+        let began = Instant::now();
+        let mut announce = Some(announce);
         loop {
             let error = match attempt().await {
                 Ok(done) => return Ok(done),

@@ -28,7 +28,10 @@ pub(super) async fn check(
 ) {
     let has_moved =
         report.done >= steps && matches!(report.outcome, Outcome::Completed | Outcome::Stopped { .. });
-    let Some(cluster) = planned.plan.intended.moves_in().filter(|_| has_moved) else { return };
+    let Some(cluster) = planned.plan.intended.moves_in() else { return };
+    if !has_moved {
+        return;
+    }
     let source_status = planned.observed.live.source.iter().flatten().next();
     let until = world.source_stopped_at.lock().await.map_or_else(Instant::now, |then| then + WATCH_PERIOD);
     let mut note = |text: String| events(Event::StepNote { number: report.done, text });
@@ -50,9 +53,10 @@ pub(super) async fn check(
             return report_running_source(report, &old);
         }
         if is_last {
-            return describe_matching(None)
-                .into_iter()
-                .for_each(|unknown| note(format!("make sure that this is not the source: {unknown}")));
+            if let Some(unknown) = describe_matching(None) {
+                note(format!("make sure that this is not the source: {unknown}"));
+            }
+            return;
         }
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
@@ -67,7 +71,8 @@ fn report_running_source(report: &mut Report, old: &str) {
     if let Outcome::Stopped { details, .. } = &mut report.outcome {
         return details.extend([reason, help.to_owned()]);
     }
-    let (number, title) = (report.done + 1, "check that the source stays stopped".to_owned());
+    let number = report.done + 1;
+    let title = "check that the source stays stopped".to_owned();
     report.outcome = Outcome::Stopped { number, title, reason, details: vec![help.to_owned()] };
 }
 

@@ -64,14 +64,19 @@ pub const UNRENEWED_SECONDS: u32 = 20;
 /// How often the lock is renewed.
 const RENEW_INTERVAL: SignedDuration = SignedDuration::from_secs(8);
 
+struct HeldLock {
+    lock: Lock,
+    /// When the lock was acquired or last renewed.
+    renewed_at: Timestamp,
+}
+
 /// A cluster, its members, and the lock on them.
 pub struct LiveWorld {
     reader: Reader,
     writer: Writer,
     names: Names,
     clock: fn() -> Timestamp,
-    /// The lock, and when it was taken or last renewed.
-    lock: Mutex<(Lock, Timestamp)>,
+    lock: Mutex<HeldLock>,
     /// The version of the journal that this run last read or wrote; `None` if it has seen no journal.
     journal: Mutex<Option<Version>>,
     /// The operator certificate, once it has been read.
@@ -111,7 +116,7 @@ impl LiveWorld {
             writer,
             names,
             clock,
-            lock: Mutex::new((lock, now)),
+            lock: Mutex::new(HeldLock { lock, renewed_at: now }),
             journal: Mutex::new(None),
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
@@ -124,7 +129,7 @@ impl LiveWorld {
 
     /// Releases the lock. If the release fails, the lock expires by itself.
     pub async fn unlock(self) {
-        let (lock, _) = self.lock.into_inner();
+        let HeldLock { lock, .. } = self.lock.into_inner();
         drop(self.writer.unlock(lock).await);
     }
 
@@ -188,12 +193,12 @@ impl LiveWorld {
     async fn renew_lock(&self) -> Result<Option<kubernetes::Error>, Failure> {
         let mut held = self.lock.lock().await;
         let now = self.now();
-        if now.duration_since(held.1) < RENEW_INTERVAL {
+        if now.duration_since(held.renewed_at) < RENEW_INTERVAL {
             return Ok(None);
         }
-        match self.writer.renew(&mut held.0, now).await {
+        match self.writer.renew(&mut held.lock, now).await {
             Ok(()) => {
-                held.1 = now;
+                held.renewed_at = now;
                 Ok(None)
             }
             Err(error) if error.is_stale() => Err(Failure::LockLost(error.to_string())),
@@ -201,7 +206,7 @@ impl LiveWorld {
             // request itself may have taken long.
             Err(error) => {
                 let valid = SignedDuration::from_secs(i64::from(UNRENEWED_SECONDS));
-                Ok((self.now().duration_since(held.1) >= valid).then_some(error))
+                Ok((self.now().duration_since(held.renewed_at) >= valid).then_some(error))
             }
         }
     }

@@ -73,8 +73,8 @@ impl BucketTest {
 
 /// Writes a sample object the way a repair would, which needs no permission to read or list.
 async fn write_sample(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
-    let (bucket, address) =
-        (own_bucket(backup).map_err(|error| error.to_string())?, backup.bucket.below(name));
+    let bucket = own_bucket(backup).map_err(|error| error.to_string())?;
+    let address = backup.bucket.below(name);
     bucket.await_admission(&backup.bucket, log).await;
     let written = timeout(RETRY_INTERVAL, bucket.put_sample(Path::new(SNAPSHOTS), &address)).await;
     written.map_err(|_| format!("{} does not answer", backup.bucket))?.map_err(|error| error.to_string())?;

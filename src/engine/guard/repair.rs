@@ -111,14 +111,15 @@ async fn repair<W: World>(
     let options = options(&journal, plan, who);
     let before = member_pods(&journal, names, world).await;
     let set = world.object(&names.stateful_set()).await;
-    let outcome = match plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard
-    {
+    let has_nothing_to_resume =
+        plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard;
+    let outcome = if has_nothing_to_resume {
         // The rest of the unfinished run has happened by itself, or is no longer needed.
-        true => {
-            world.hold_lock().await?;
-            finished(world).await.map(|()| Outcome::Completed)?
-        }
-        false => execute(plan, names, world, &options, stop, events).await.outcome,
+        world.hold_lock().await?;
+        finished(world).await?;
+        Outcome::Completed
+    } else {
+        execute(plan, names, world, &options, stop, events).await.outcome
     };
     let ended = match outcome {
         Outcome::Completed => Ended::Completed,
@@ -203,7 +204,8 @@ async fn is_disturbed<W: World>(
     world: &W,
 ) -> bool {
     for (ordinal, before) in before {
-        let (before, now) = (before.found().filter(|pod| !pod.terminating), world.pod(*ordinal).await);
+        let before = before.found().filter(|pod| !pod.terminating);
+        let now = world.pod(*ordinal).await;
         let is_gone = |before: &Pod| {
             now.is_absent() || now.found().is_some_and(|now| now.uid != before.uid || now.terminating)
         };

@@ -53,7 +53,7 @@ impl Guard<'_> {
         // Reset the watches, or the same change would keep waking the guard.
         self.since = Since::default();
         self.status.get().stand_down(why);
-        self.publish_changes([Notice::stood_down(message)], false).await;
+        self.publish_problem(Notice::stood_down(message)).await;
         Next::Soon(None)
     }
 
@@ -70,7 +70,9 @@ impl Guard<'_> {
             });
         };
         self.require_permissions(&desired, &task).await?;
-        let (reader, writer, clock) = (self.reader.clone(), self.writer.clone(), self.handle.machine_clock());
+        let reader = self.reader.clone();
+        let writer = self.writer.clone();
+        let clock = self.handle.machine_clock();
         let folder = Some(SNAPSHOTS.into());
         let locked = LiveWorld::locked(
             reader,
@@ -109,8 +111,8 @@ impl Guard<'_> {
             decision.notices.extend(stack.repairs_with_a_snapshot().map(notice));
         }
         let set = observed.live.object(&self.names.stateful_set());
-        (self.published.stateful_set_uid, self.pulse) =
-            (set.and_then(|set| set.uid()).map(str::to_owned), pulse);
+        self.published.stateful_set_uid = set.and_then(|set| set.uid()).map(str::to_owned);
+        self.pulse = pulse;
         // The stack file may have changed between the two reads of the journal.
         let text =
             observed.live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.stack.as_str()));
@@ -136,7 +138,8 @@ impl Guard<'_> {
     /// Returns the last applied stack if its mandate allows this guard to act on it. Returns `None` if the
     /// mandate does not match while a run is in progress.
     async fn read_approved_stack(&mut self) -> Result<Option<Stack>, StoodDown> {
-        let (key, unreadable) = (self.names.guard(Kind::ConfigMap), Inactive::Unreadable);
+        let key = self.names.guard(Kind::ConfigMap);
+        let unreadable = Inactive::Unreadable;
         let (journal, mandate) = join(self.reader.journal(&self.names), self.reader.object(&key)).await;
         let gone = |key| StoodDown(Inactive::Mandate, format!("`{key}` does not exist. {REAPPLY_HELP}"));
         let (journal, mandate) = match (journal?, mandate) {
@@ -193,9 +196,11 @@ impl Guard<'_> {
         // A repair that was planned without a quorum stays unfinished until a later plan is empty. Closing it
         // needs no notice.
         let only_closes = matches!(&task, Task::Repair(_, plan) if plan.steps.is_empty() && proofs == self.published.completed);
-        for (repair, proof) in proofs.iter().filter(|_| !only_closes) {
-            let message = format!("{proof}. `etcdctl-stack guard pause FILE` stops the repair");
-            self.publish(&Notice::about(Reason::RepairStarted, *repair, &message)).await;
+        if !only_closes {
+            for (repair, proof) in &proofs {
+                let message = format!("{proof}. `etcdctl-stack guard pause FILE` stops the repair");
+                self.publish(&Notice::about(Reason::RepairStarted, *repair, &message)).await;
+            }
         }
         let stop = Stop::default();
         let mut log = |event| log_line(event).into_iter().for_each(|line| (self.log)(&line));
@@ -214,7 +219,7 @@ impl Guard<'_> {
         self.status.get().count(proofs.into_keys(), ended.label());
         if let (Task::OpenBreaker(repair, reason), Ended::Failed(why)) = (&task, &ended) {
             let message = format!("{reason}, but its breaker was not opened: {why}");
-            self.publish_changes([Notice::about(Reason::RepairBlocked, *repair, &message)], false).await;
+            self.publish_problem(Notice::about(Reason::RepairBlocked, *repair, &message)).await;
         }
         Ok(if matches!(ended, Ended::Failed(_)) { Next::Failed } else { Next::Immediately })
     }

@@ -52,10 +52,17 @@ impl Guard<'_> {
         }
     }
 
+    /// Publishes a notice about a problem, unless it was published recently.
+    pub(super) async fn publish_problem(&mut self, notice: Notice) {
+        let is_calm = false;
+        self.publish_changes([notice], is_calm).await;
+    }
+
     /// Logs a notice and writes its Event. Returns false if the API server did not respond, so the write
     /// should be retried.
     pub(super) async fn publish(&self, notice: &Notice) -> bool {
-        let (reason, set) = (notice.reason.to_string(), self.names.stateful_set());
+        let reason = notice.reason.to_string();
+        let set = self.names.stateful_set();
         let message = self.names.in_commands(&notice.message);
         (self.log)(&format!("{reason}: {message}"));
         let about = (&set, self.published.stateful_set_uid.as_deref());
@@ -73,7 +80,8 @@ mod tests {
 
     #[test]
     fn persistent_notice_is_repeated_before_its_event_expires() {
-        let (mut published, paused) = (Published::default(), Notice::stood_down("paused".to_owned()));
+        let mut published = Published::default();
+        let paused = Notice::stood_down("paused".to_owned());
         let is_published = |minute: &i64| {
             let now = Timestamp::UNIX_EPOCH + SignedDuration::from_mins(*minute);
             let due = published.due([paused.clone()].into(), true, now);

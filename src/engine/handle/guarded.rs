@@ -101,7 +101,9 @@ impl Handle {
 
     /// Returns a `LockWait` that waits for the guard, but not for another user.
     fn wait_for_guard<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
-        let (cluster, clock, who) = (&self.cluster, self.clock.machine(), &self.who);
+        let cluster = &self.cluster;
+        let clock = self.clock.machine();
+        let who = &self.who;
         LockWait {
             cluster,
             clock,

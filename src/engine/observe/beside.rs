@@ -25,7 +25,8 @@ pub struct Pulse(Clients);
 /// Returns the desired state adjusted to the live cluster, the observed state, and the connections to the
 /// members.
 pub async fn observe_for_guard(reader: &Reader, stack: &Stack) -> Result<(Desired, Observed, Pulse), Error> {
-    let (wanted, intent) = (desired(stack), Intent::default());
+    let wanted = desired(stack);
+    let intent = Intent::default();
     let mut survey = Survey::new(reader, &intent);
     let read = survey
         .stack(&wanted, reads::GUARD, |desired, observed, _| reads::for_repairs(desired, &observed.live));

@@ -213,7 +213,8 @@ async fn operator(
 /// writes, this makes no requests.
 async fn wait_for_lagging_voters(reading: &mut EtcdReading, clients: &Clients) {
     let EtcdReading { membership, statuses, due, .. } = reading;
-    let (membership, due) = (&*membership, *due);
+    let membership = &*membership;
+    let due = *due;
     let again = statuses.iter_mut().map(|(name, status)| {
         let client = clients.get(name);
         let catch_up = async move {
@@ -252,12 +253,13 @@ fn reject_mismatched_members(
             && list.at(&names.peer_url(answer.ordinal)).is_some_and(|listed| listed.id == status.member_id)
     };
     let has_majority = 2 * answers.iter().filter(|answer| answer.status.is_ok()).count() > answers.len();
-    let journal = journal.filter(|_| !(has_majority && answers.iter().all(is_successor)));
+    let journal = if has_majority && answers.iter().all(is_successor) { None } else { journal };
     let identified = answers.iter_mut().filter_map(|answer| {
         let name = names.member(answer.ordinal);
         let mixup = Mixup::of(&name, answer.status.as_ref().ok()?, journal?)?;
         let why = format!("its pod runs on {mixup}");
-        (answer.status, answer.list) = (Err(why.clone()), Err(why));
+        answer.status = Err(why.clone());
+        answer.list = Err(why);
         Some((name, mixup))
     });
     identified.collect()
@@ -335,7 +337,8 @@ fn combine_responses(
     let statuses: BTreeMap<String, Result<Status, String>> =
         answers.into_iter().map(|answer| (desired.names.member(answer.ordinal), answer.status)).collect();
     let due = committed(statuses.values().flatten());
-    let (auth, vitals) = (Lookup::Absent, BTreeMap::new());
+    let auth = Lookup::Absent;
+    let vitals = BTreeMap::new();
     Members::Read(EtcdReading { membership, linearizable, statuses, alarms, due, auth, vitals })
 }
 

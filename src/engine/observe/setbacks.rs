@@ -57,7 +57,8 @@ pub async fn evidence(
     observed: &Observed,
     now: Timestamp,
 ) -> BTreeMap<String, Evidence> {
-    let (live, roster) = (&observed.live, Roster::of(names, observed));
+    let live = &observed.live;
+    let roster = Roster::of(names, observed);
     let Some(pods) = live.pods.found() else { return BTreeMap::new() };
     let replicas = live.object(&names.stateful_set()).and_then(|set| set.replicas()).unwrap_or(0);
     let is_down = |known: &&Known<'_>| match known.pod {

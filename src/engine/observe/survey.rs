@@ -94,7 +94,8 @@ impl<'a> Survey<'a> {
         set: &[Read],
         select_reads: SelectReads,
     ) -> Result<(Desired, Observed), Error> {
-        let (reader, intent) = (self.reader, self.intent);
+        let reader = self.reader;
+        let intent = self.intent;
         let running = if wanted.stack.hibernate { 0 } else { wanted.stack.members.into() };
         let pods = reader.pods_of_members(&wanted.names, running).shared();
         let (journal_sender, journal) = tokio::sync::oneshot::channel();
@@ -123,7 +124,9 @@ impl<'a> Survey<'a> {
         )
         .await;
         let (desired, mut observed) = objects?;
-        (observed.members, observed.live.mixups, self.clients) = (members, mixups, clients);
+        observed.members = members;
+        observed.live.mixups = mixups;
+        self.clients = clients;
         add_handshakes(&mut observed.handshakes, said);
         self.read(reads::due(set, Milestone::Members, &desired, &observed, intent), &desired, &mut observed)
             .await?;
@@ -172,7 +175,8 @@ impl<'a> Survey<'a> {
 
     async fn fetch(&self, read: Read, desired: &Desired, observed: &Observed) -> Result<Update, Error> {
         let Survey { reader, intent, folder, clock, ref clients, .. } = *self;
-        let (Desired { stack, names, .. }, live) = (desired, &observed.live);
+        let Desired { stack, names, .. } = desired;
+        let live = &observed.live;
         Ok(match read {
             Read::Passwords => {
                 let Some(auth) = &stack.auth else { return Ok(no_update()) };
@@ -233,7 +237,8 @@ impl<'a> Survey<'a> {
                 update(store::everywhere(stack, folder).await, |to, value| to.live.snapshots = value)
             }
             Read::Source => {
-                let (journal, target) = (names.journal(), reader.target().await?);
+                let journal = names.journal();
+                let target = reader.target().await?;
                 let read = async {
                     let limits = Some(stack.etcd.request_limits());
                     etcd::Source::from_environment()?.read(&journal, target.cluster_uid.found(), limits).await

@@ -48,7 +48,10 @@ pub async fn read(
     let unresponsive = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
     let logs_warnings = ["debug", "info", "warn"].contains(&stack.etcd.log_level.to_string().as_str());
     // The guard has no permission to read logs.
-    for (name, vitals) in reading.vitals.iter_mut().filter(|_| logs_warnings && !reader.is_beside_pods()) {
+    if !logs_warnings || reader.is_beside_pods() {
+        return reading.vitals;
+    }
+    for (name, vitals) in &mut reading.vitals {
         if let (Some(ordinal), Ok(Vitals { connected: Some(connected), heard, .. })) =
             (names.ordinal_named(name), vitals)
             && !connected.is_disjoint(&unresponsive)

@@ -35,7 +35,8 @@ fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
     let name = normalized(&folder_of(stack_file).join(path)).display().to_string();
     let unreadable = |error: io::Error| unreadable(&name, &error);
     let folder = fs::canonicalize(folder_of(stack_file)).map_err(unreadable)?;
-    let (found, (root, outside)) = (normalized(&folder.join(path)), root(&folder));
+    let found = normalized(&folder.join(path));
+    let (root, outside) = root(&folder);
     if !found.starts_with(&root) {
         return Err(outside);
     }

@@ -33,7 +33,8 @@ impl LiveWorld {
     /// The record goes to the bucket, through a pod if this machine cannot list the backups or write there. For a
     /// stack without a bucket it goes to the snapshot folder, and only if there are backups.
     pub(super) async fn store_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
-        let (stack, folder) = (&self.pods()?.desired.stack, self.snapshot_folder().ok());
+        let stack = &self.pods()?.desired.stack;
+        let folder = self.snapshot_folder().ok();
         let left_to_a_pod = self.while_renewing_lock(async {
             let backups = store::everywhere(stack, folder).await;
             // The revision is read after the listing, so that no listed backup of this cluster is ahead of it.
@@ -46,7 +47,9 @@ impl LiveWorld {
                 left: [].into(),
             });
             let Some(bucket) = Store::in_bucket(stack) else {
-                let folder = folder.filter(|_| !backups.found.is_empty());
+                if backups.found.is_empty() {
+                    return Ok(None);
+                }
                 let Some(folder) = folder.map(|folder| Store::in_folder(stack, folder.to_owned())) else {
                     return Ok(None);
                 };
@@ -132,8 +135,10 @@ impl LiveWorld {
         };
         self.ask_pod(&pod).await?;
         let end = end.min(Instant::now() + TEST_TIMEOUT);
-        let Some(key) = streamer.as_ref().filter(|_| !stack.hibernate).map(|deployment| &deployment.key)
-        else {
+        if stack.hibernate {
+            return Ok(());
+        }
+        let Some(key) = streamer.as_ref().map(|deployment| &deployment.key) else {
             return Ok(());
         };
         while !self.reader.object(key).await.found().is_some_and(|deployment| is_rolled_out(&deployment.body))

@@ -31,7 +31,8 @@ impl LiveWorld {
         let bytes = u64::try_from(self.status(via).await?.db_size).unwrap_or(stack.etcd.quota);
         let has_quorum = confirmed == Confirmed::ByQuorum;
         let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
-        let (pod, mut detour) = (saver(&self.names), Detour::new(stack, fallback));
+        let pod = saver(&self.names);
+        let mut detour = Detour::new(stack, fallback);
         let detour = match self
             .in_pod(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle_timeout))
             .await?
@@ -65,7 +66,8 @@ impl LiveWorld {
             Route::Folder => Ok(Location::Local(saved.path.clone())),
             Route::Uploaded => self.while_renewing_lock(self.upload_for_guard(saved)).await,
             Route::ByPod(fallback) | Route::ThroughHere(fallback) => {
-                let (pods, mut detour) = (self.pods()?, self.snapshots.detour.lock().await);
+                let pods = self.pods()?;
+                let mut detour = self.snapshots.detour.lock().await;
                 self.take_detour(
                     detour.get_or_insert_with(|| Detour::new(&pods.desired.stack, fallback)),
                     saved,
@@ -83,7 +85,8 @@ impl LiveWorld {
     /// Tries the detour's carriers in turn until one has stored the snapshot in the bucket. If all fail, the
     /// route's fallback decides whether the run stops, or the snapshot stays in the folder.
     async fn take_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
-        let (pods, local_path) = (self.pods()?, saved.path.display().to_string());
+        let pods = self.pods()?;
+        let local_path = saved.path.display().to_string();
         while let Some(carrier) = detour.next() {
             let stored = match carrier {
                 Carrier::Pod => {

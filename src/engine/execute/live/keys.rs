@@ -18,7 +18,8 @@ impl LiveWorld {
     /// Compares the keys to put back with those that the member `via` had at the plan's revision, and returns the
     /// writes that put them back.
     pub(super) async fn list_keys(&self, via: usize, asked: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
-        let (member, stack) = (self.client(via).await?, &self.pods()?.desired.stack);
+        let member = self.client(via).await?;
+        let stack = &self.pods()?.desired.stack;
         let sources = Sources { member: Some(&member), stack, folder: self.snapshot_folder().ok() };
         let compared = self
             .while_renewing_lock(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
@@ -53,8 +54,8 @@ impl LiveWorld {
     /// etcd has compacted that part of its history.
     pub(super) async fn watch_keys(&self, via: usize, asked: &PutBack) -> Result<BTreeSet<Key>, Failure> {
         let watch = async |member: etcd::Client| {
-            let (mut changed, revisions) =
-                (BTreeSet::new(), (asked.planned_at + 1, member.revision().await?.1));
+            let mut changed = BTreeSet::new();
+            let revisions = (asked.planned_at + 1, member.revision().await?.1);
             let note = |change: etcd::Written| changed.extend([Key(change.record.key.to_vec())]);
             match member.changes(&asked.prefix, revisions, note).await {
                 Ok(()) => Ok(Ok(changed)),

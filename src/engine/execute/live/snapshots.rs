@@ -64,6 +64,15 @@ impl SnapshotState {
     }
 }
 
+/// How the database on a volume compares with a given revision.
+enum VolumeData {
+    /// The database has a higher revision, and was saved as this snapshot.
+    Newer(Saved),
+    NotNewer {
+        revision: i64,
+    },
+}
+
 pub(super) fn refused(reason: impl ToString) -> Failure {
     Failure::Refused(reason.to_string())
 }
@@ -75,7 +84,8 @@ impl LiveWorld {
     pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
         let saver = Saver::Run(FolderFrom::setting(self.snapshots.folder.as_deref()), Risk::None);
         self.snapshots.route = Route::of(&desired.stack, saver).into();
-        (self.snapshots.desired, self.snapshots.idle_timeout) = (Some(desired.clone()), step_timeout);
+        self.snapshots.desired = Some(desired.clone());
+        self.snapshots.idle_timeout = step_timeout;
         self
     }
 
@@ -91,7 +101,8 @@ impl LiveWorld {
 
     /// The folder and the names under which a snapshot of this stack is saved on this machine.
     pub(super) fn place(&self) -> Result<Place<'_>, Failure> {
-        let (namespace, stack) = (&self.names.namespace, &self.names.stack);
+        let namespace = &self.names.namespace;
+        let stack = &self.names.stack;
         Ok(Place { folder: self.snapshot_folder()?, namespace, stack })
     }
 
@@ -108,7 +119,8 @@ impl LiveWorld {
     /// If the route uses a pod, the pod tries first, unless the member is closed to clients and would reject
     /// it. Otherwise this machine downloads the snapshot, which is then uploaded if the route requires it.
     pub(super) async fn save_snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
-        let (saved_at, mut route) = (self.now(), *self.snapshots.route.lock().await);
+        let saved_at = self.now();
+        let mut route = *self.snapshots.route.lock().await;
         if self.reader.object(&self.names.pod(via)).await.found().is_some_and(is_without_clients) {
             route = route.by_port_forward();
         }
@@ -147,16 +159,20 @@ impl LiveWorld {
         cluster: Id,
         above: i64,
     ) -> Result<OnVolume, Failure> {
-        let (pods, place, saved_at) = (self.pods()?, self.place()?, self.now());
+        let pods = self.pods()?;
+        let place = self.place()?;
+        let saved_at = self.now();
         let keep = async |copy: &etcd::Client, revision: i64| {
             if revision <= above {
-                return Ok(Err(revision));
+                return Ok(VolumeData::NotNewer { revision });
             }
-            Ok(Ok(snapshot::save_as(copy, cluster, revision, place, saved_at).await?))
+            Ok(VolumeData::Newer(snapshot::save_as(copy, cluster, revision, place, saved_at).await?))
         };
         match self.in_pod(&pod.key, pods.read_volume(pod, self.snapshots.idle_timeout, keep)).await? {
-            Ok(Ok(newer)) => Ok(OnVolume::Saved(self.carry_and_record(newer, saved_at).await?)),
-            Ok(Err(older)) => Ok(OnVolume::Older(older)),
+            Ok(VolumeData::Newer(newer)) => {
+                Ok(OnVolume::Saved(self.carry_and_record(newer, saved_at).await?))
+            }
+            Ok(VolumeData::NotNewer { revision }) => Ok(OnVolume::Older(revision)),
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
             Err(backup::Error::Snapshot(error)) => Err(error.into()),
             Err(error) => Err(refused(error)),

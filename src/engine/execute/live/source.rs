@@ -55,7 +55,8 @@ impl LiveWorld {
         pod: Option<&ObjectKey>,
     ) -> Result<(Saved, bool), Failure> {
         let folder = &self.snapshot_folder()?.join(KnownSnapshot::MOVED);
-        let (place, now) = (Place { folder, ..self.place()? }, self.now());
+        let place = Place { folder, ..self.place()? };
+        let now = self.now();
         Ok(match pod {
             Some(pod) => {
                 let receiver = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
@@ -70,7 +71,8 @@ impl LiveWorld {
     ///
     /// Returns `pod` with enough disk space for the snapshot that is saved after the fence.
     pub(super) async fn drill_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
-        let (pods, source) = (self.pods()?, self.move_source()?);
+        let pods = self.pods()?;
+        let source = self.move_source()?;
         source.position(cluster_id).await?;
         let (member, _) = source.member(cluster_id).await?;
         let (saved, _) = self.while_renewing_lock(self.snapshot_of(member, None)).await?;
@@ -137,7 +139,8 @@ impl LiveWorld {
         fence: Fence,
     ) -> Result<Vec<Position>, Failure> {
         let person = self.person.as_ref().ok_or_else(|| refused("nobody is there to stop the source"))?;
-        let (source, mut seen) = (self.move_source()?, Vec::new());
+        let source = self.move_source()?;
+        let mut seen = Vec::new();
         let has_changed =
             |seen: &[Position]| seen.len() > 1 || seen.iter().any(|position| !position.is_fenced);
         let watch = async {
