@@ -199,14 +199,16 @@ impl Recording {
         value.as_object_mut().map(|fields| fields.remove("format_version"));
         earlier::translate(&mut value);
         let recording: Recording = serde_json::from_value(value).map_err(|error| {
-            match Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
-                true => Unreadable::Newer(version),
-                false => Unreadable::Damaged(error.to_string()),
+            if Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
+                Unreadable::Newer(version)
+            } else {
+                Unreadable::Damaged(error.to_string())
             }
         })?;
-        match recording.claims.iter().all(|claim| pvc_from_json(claim).is_some()) {
-            true => Ok(recording),
-            false => Err(Unreadable::Damaged("it contains an invalid PVC".to_owned())),
+        if recording.claims.iter().all(|claim| pvc_from_json(claim).is_some()) {
+            Ok(recording)
+        } else {
+            Err(Unreadable::Damaged("it contains an invalid PVC".to_owned()))
         }
     }
 
@@ -341,7 +343,7 @@ fn stateful_set_template(objects: &BTreeMap<ObjectKey, Lookup<Object>>) -> Optio
 
 fn revision_to_stored(revision: &Revision, current: Option<&Value>) -> Template {
     let Revision { name, number, owner, template } = revision.clone();
-    let other = Some(template).filter(|template| Some(template) != current);
+    let other = if Some(&template) == current { None } else { Some(template) };
     Template { name, number, owner, template: other }
 }
 

@@ -82,8 +82,10 @@ impl Journal {
     /// that blocks writes to the source) stays recorded, so that it can be lifted or reused.
     pub(crate) fn give_up_copy(&mut self) {
         let Some(moving) = self.moving.as_mut().filter(|moving| moving.phase > Phase::Open) else { return };
-        (moving.phase, moving.copied) = (Phase::Fenced, None);
-        (self.founding, self.folder) = (None, None);
+        moving.phase = Phase::Fenced;
+        moving.copied = None;
+        self.founding = None;
+        self.folder = None;
         self.set_aside.clear();
     }
 

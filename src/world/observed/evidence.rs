@@ -8,8 +8,10 @@ use serde::Serialize;
 use super::{Event, Pod};
 use crate::value::member_log::Line;
 
-/// How many events, lines of the member's log, and lines of its peers' logs are shown.
-const MOST: [usize; 3] = [2, 3, 2];
+// Limits on the evidence shown for one member.
+const MAX_EVENTS: usize = 2;
+const MAX_LOG_LINES: usize = 3;
+const MAX_PEER_LOG_LINES: usize = 2;
 
 /// What Kubernetes, a member and its peers report about that member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -60,15 +62,19 @@ impl Evidence {
         let text_clue =
             |source: &str, text: String| clue(source, text.clone(), text.replace(char::is_numeric, ""));
         let events = self.events.iter().filter(|event| pod.is_none_or(|pod| event.adds_to(pod)));
-        let events = events.take(MOST[0]).map(|event| {
+        let events = events.take(MAX_EVENTS).map(|event| {
             let mut clue = text_clue("event", event.to_string());
             if let Some(age) = self.read_at.and_then(|now| event.age(now)) {
                 clue.text += &format!(" ({age})");
             }
             clue
         });
-        let log =
-            self.log.iter().flatten().take(MOST[1]).map(|line| clue("log", line.to_string(), line.kind()));
+        let log = self
+            .log
+            .iter()
+            .flatten()
+            .take(MAX_LOG_LINES)
+            .map(|line| clue("log", line.to_string(), line.kind()));
         let log_end = self.log_ends.map(|at| {
             text_clue(
                 "log",
@@ -78,7 +84,7 @@ impl Evidence {
                 ),
             )
         });
-        let reports = self.reports.iter().take(MOST[2]);
+        let reports = self.reports.iter().take(MAX_PEER_LOG_LINES);
         let reports =
             reports.map(|(peer, line)| clue(&format!("log of {peer}"), line.to_string(), line.kind()));
         let unread = self.unread.iter().map(|text| clue("not read", text.clone(), text.clone()));

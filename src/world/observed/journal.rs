@@ -171,7 +171,9 @@ impl Journal {
 
     /// Returns the last run started by a user, if the guard has run since.
     pub fn before_repairs(&self) -> Option<&PastRun> {
-        self.run.as_ref().filter(|run| run.is_repair())?;
+        if !self.run.as_ref().is_some_and(Run::is_repair) {
+            return None;
+        }
         self.history.iter().find(|run| run.repairs.is_empty())
     }
 

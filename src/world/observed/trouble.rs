@@ -68,7 +68,8 @@ impl Trouble {
     /// Returns the operating system error in the crash log, if any. The log of an OOM-killed process is ignored,
     /// because the process could not log why it exited.
     pub(crate) fn hindrance(&self) -> Option<Hindrance> {
-        crash_log::hindrance(self.last_words.as_deref()?).filter(|_| !self.is_of_memory())
+        let hindrance = crash_log::hindrance(self.last_words.as_deref()?);
+        if self.is_of_memory() { None } else { hindrance }
     }
 
     /// Returns an explanation of the failure, if the cause is recognized.
