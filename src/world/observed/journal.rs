@@ -479,14 +479,13 @@ pub struct Adopted {
     pub uid: String,
 }
 
-/// How a stack ends.
+/// Whether a stack is destroyed or released.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Ending {
-    /// The objects that runs created are deleted, except those with data or
-    /// authorities.
+    /// The objects that runs created are deleted, except those that hold data or CAs.
     Destroy,
-    /// All of it goes on as it is, and is nobody's.
+    /// The cluster keeps running unchanged, but is no longer managed.
     #[serde(rename = "forget")]
     Release,
 }
