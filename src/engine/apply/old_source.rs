@@ -36,12 +36,15 @@ pub(super) async fn check(
     let until = world.source_stopped_at.lock().await.map_or_else(Instant::now, |then| then + WATCH_PERIOD);
     let mut note = |text: String| events(Event::StepNote { number: report.done, text });
     if Instant::now() < until {
-        note("the stack serves; checking that the source stays stopped".to_owned());
+        note("the stack is serving clients; checking that the source stays stopped".to_owned());
     }
     loop {
         let is_last = Instant::now() >= until;
         let Some(responders) = world.source_answerers().await else {
-            return note("the source is not named, so check yourself that it has stayed stopped".to_owned());
+            return note(
+                "no source endpoints are configured, so check manually that the source is still stopped"
+                    .to_owned(),
+            );
         };
         let describe_matching = |verdict: Option<bool>| {
             let found = responders
@@ -64,9 +67,10 @@ pub(super) async fn check(
 
 fn report_running_source(report: &mut Report, old: &str) {
     let reason = format!(
-        "the source runs again: {old}. Its clients read old data, and keep locks that have ended here"
+        "the source runs again: {old}. Its clients read stale data, and still hold locks that have expired \
+         in this stack"
     );
-    let help = "stop it for good, together with whatever restarts it. The move is finished, and this stack has the \
+    let help = "stop the source permanently, and whatever restarts it. The move is finished, and this stack has the \
                 newest data: do not go back, and do not disarm the source's alarm";
     if let Outcome::Stopped { details, .. } = &mut report.outcome {
         return details.extend([reason, help.to_owned()]);

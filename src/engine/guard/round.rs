@@ -42,7 +42,7 @@ impl From<Error> for StoodDown {
     }
 }
 
-const REAPPLY_HELP: &str = "`etcdctl-stack apply FILE` puts the guard's objects back";
+const REAPPLY_HELP: &str = "`etcdctl-stack apply FILE` restores the guard's objects";
 
 impl Guard<'_> {
     pub(super) async fn round(&mut self) -> Next {

@@ -23,7 +23,7 @@ pub async fn obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obstacle>> 
     match etcd::page(tunnel::dial(reader, pod, PORT)(), OBSTACLES).await {
         Ok(page) => serde_json::from_slice(&page)
             .map_or_else(|error| Lookup::Failed(inert(&error.to_string())), Lookup::Found),
-        Err(etcd::Error::Unusable(_)) => Lookup::Failed("its image is of an earlier release".to_owned()),
+        Err(etcd::Error::Unusable(_)) => Lookup::Failed("its image is from an earlier release".to_owned()),
         Err(error) => Lookup::Failed(error.to_string()),
     }
 }

@@ -74,7 +74,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     if tag.is_some() {
         from_cluster_with(&theirs, has_long_names)
     } else {
-        Err(format!("its members do not say which version they run: {why}"))
+        Err(format!("cannot determine which etcd version its members run: {why}"))
     }
 }
 

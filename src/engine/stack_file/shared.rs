@@ -24,7 +24,7 @@ pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
     // A failed shell redirect or a bad merge can leave an empty file. Accepting it would reset every stack to
     // the defaults.
     if shared.is_empty() {
-        let help = "bring back what it held, or remove it from `extends`";
+        let help = "restore the file's contents, or remove it from `extends`";
         return Err(Unusable::new(&format!("`{}` sets no key", shared.name), help));
     }
     Ok(shared)
@@ -45,7 +45,7 @@ fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
         if kind.is_symlink() || part == found && !kind.is_file() {
             let why =
                 if kind.is_symlink() { "its path has a symbolic link" } else { "it is not a regular file" };
-            return Err(Unusable::new(why, "name the file itself"));
+            return Err(Unusable::new(why, "use the direct path to a regular file"));
         }
     }
     Ok((name, found))
@@ -64,7 +64,9 @@ fn root(folder: &Path) -> (PathBuf, Unusable) {
 
 fn unreadable(name: &str, error: &io::Error) -> Unusable {
     let (why, help) = match error.kind() {
-        ErrorKind::NotFound => ("does not exist".to_owned(), "the path starts at the folder of this file"),
+        ErrorKind::NotFound => {
+            ("does not exist".to_owned(), "the path is relative to the folder that contains this file")
+        }
         ErrorKind::InvalidData => (format!("cannot be read: {error}"), "save it as UTF-8 text"),
         _ => (format!("cannot be read: {error}"), "check that this is the right file"),
     };

@@ -102,7 +102,7 @@ impl LiveWorld {
             why = older_image_failure(self.pods().ok()?.desired);
             if why.is_none() {
                 return Some(format!(
-                    "the backup was not tested, because {OLDER_IMAGE}: push an image of this one"
+                    "the backup was not tested, because {OLDER_IMAGE}: push an image of this release"
                 ));
             }
         } else if let Some(why) = &mut why

@@ -199,8 +199,8 @@ async fn warn_of_large_values(snapshot: PathBuf, max_request: u64) {
         && largest > max_request
     {
         report(Update::Note(format!(
-            "the source has a value of {largest} bytes. It is moved, but clients cannot write one like it until you \
-             raise `etcd.max_request`"
+            "the source has a value of {largest} bytes. It will be moved, but clients cannot write a value that \
+             large until you raise `etcd.max_request`"
         )));
     }
 }
