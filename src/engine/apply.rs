@@ -177,76 +177,136 @@ where
         stop: &Stop,
         events: &mut dyn FnMut(Event),
     ) -> Report {
-        for (index, step) in first.plan.steps.iter().take(self.steps_before()).enumerate() {
-            events(Event::StepComplete { number: index + 1, title: step.title.clone(), milliseconds: 0 });
-        }
         let plan = &planned.plan;
         let names = &planned.desired.names;
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
-        let risk = Risk::of(plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
-        let route = Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk));
-        self.world.set_route(route.strict_if(self.strict_snapshot)).await;
-        let mut report = Box::pin(execute(plan, names, &self.world, &options, stop, events)).await;
-        let mut last = plan.clone();
+
+        self.report_steps_before_lock(&first.plan, events);
+        self.choose_snapshot_route(planned).await;
+        let report = Box::pin(execute(plan, names, &self.world, &options, stop, events)).await;
         // After a move is rolled back to its source, the stack is meant to have no cluster, so the checks
         // below do not apply.
         if plan.steps.iter().any(|step| step.actions.contains(&Action::GiveSourceBack)) {
             return report;
         }
+
+        let mut report = self.finish_and_verify(planned, report, &options, stop, events).await;
+        self.test_backup_if_due(planned, &report, stop, events).await;
+        let total_steps = self.steps_before() + plan.steps.len();
+        Box::pin(old_source::check(&self.world, planned, total_steps, &mut report, events)).await;
+        self.warn_of_stray_snapshots(events).await;
+        self.warn_to_restart_clients(planned, &report, events);
+        report
+    }
+
+    /// Reports the creation of the namespace, if the run had to do that before it could acquire the lock.
+    fn report_steps_before_lock(&self, first: &Plan, events: &mut dyn FnMut(Event)) {
+        for (index, step) in first.steps.iter().take(self.steps_before()).enumerate() {
+            events(Event::StepComplete { number: index + 1, title: step.title.clone(), milliseconds: 0 });
+        }
+    }
+
+    /// Decides where the run's snapshots go, and what happens if they cannot be stored in the bucket.
+    async fn choose_snapshot_route(&self, planned: &Planned) {
+        let risk = Risk::of(&planned.plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
+        let route = Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk));
+        self.world.set_route(route.strict_if(self.strict_snapshot)).await;
+    }
+
+    /// Replans after a completed run, and returns the report updated with any remaining work. The report of a run
+    /// that did not complete is returned unchanged.
+    ///
+    /// A restore cannot plan its changes to users and roles until the restored cluster is running. If only those
+    /// changes remain, they are applied first. That happens at most once, because their plan must be `complete`.
+    async fn finish_and_verify(
+        &self,
+        planned: &Planned,
+        mut report: Report,
+        options: &Options,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) -> Report {
+        let names = &planned.desired.names;
+        let mut last_plan = planned.plan.clone();
         while report.outcome == Outcome::Completed {
             let done = report.done;
-            let left = self.plan_remaining().await;
-            if let Some(users) =
-                left.as_ref().ok().filter(|left| !last.complete && left.complete && only_sets_users(left))
+            let remaining = self.plan_remaining().await;
+            if let Ok(users) = &remaining
+                && !last_plan.complete
+                && users.complete
+                && only_sets_users(users)
             {
                 let options = Options { steps_before: 0, ..options.clone() };
                 report =
                     Box::pin(execute_after(done, users, names, &self.world, &options, stop, events)).await;
-                last = users.clone();
+                last_plan = users.clone();
                 continue;
             }
-            let number = done + 1;
-            let title = "check that nothing is left to do".to_owned();
-            match self.require_no_leftovers(&last, left).await {
-                Ok(left) => report.left = left,
-                Err(FailedCheck { reason, details }) => {
-                    report.outcome = Outcome::Stopped { number, title, reason, details }
-                }
-            }
+            self.report_leftovers(&last_plan, remaining, &mut report).await;
             break;
         }
-        if report.outcome == Outcome::Completed
-            && backup_test::is_due(&planned.desired, &planned.observed.live, plan)
-        {
-            let is_slow = planned.desired.stack.bucket_for_pods().is_some();
-            let note = |text: &str| Event::StepNote { number: report.done, text: text.to_owned() };
-            if is_slow {
-                events(note("testing the backup, for up to 3 minutes"));
-            }
-            match Box::pin(self.world.test_backup(stop)).await {
-                Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
-                None if is_slow && planned.desired.stack.hibernate => {
-                    events(note(
-                        "a pod can use the bucket; no member was tested, because the stack is hibernating",
-                    ));
-                }
-                None if is_slow => events(note("the backup has passed its test")),
-                None => {}
+        report
+    }
+
+    /// Adds the steps that `plan` left for the next plan to the report, or marks the run as stopped if the check for
+    /// remaining work fails.
+    async fn report_leftovers(&self, plan: &Plan, remaining: Result<Plan, String>, report: &mut Report) {
+        match self.require_no_leftovers(plan, remaining).await {
+            Ok(titles) => report.left = titles,
+            Err(FailedCheck { reason, details }) => {
+                let title = "check that nothing is left to do".to_owned();
+                report.outcome = Outcome::Stopped { number: report.done + 1, title, reason, details };
             }
         }
-        let steps = self.steps_before() + plan.steps.len();
-        Box::pin(old_source::check(&self.world, planned, steps, &mut report, events)).await;
+    }
+
+    /// Tests the backup after a completed run. A failed test is only a warning.
+    async fn test_backup_if_due(
+        &self,
+        planned: &Planned,
+        report: &Report,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) {
+        let is_due = report.outcome == Outcome::Completed
+            && backup_test::is_due(&planned.desired, &planned.observed.live, &planned.plan);
+        if !is_due {
+            return;
+        }
+        let is_slow = planned.desired.stack.bucket_for_pods().is_some();
+        let note = |text: &str| Event::StepNote { number: report.done, text: text.to_owned() };
+        if is_slow {
+            events(note("testing the backup, for up to 3 minutes"));
+        }
+        match Box::pin(self.world.test_backup(stop)).await {
+            Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
+            None if is_slow && planned.desired.stack.hibernate => {
+                events(note(
+                    "a pod can use the bucket; no member was tested, because the stack is hibernating",
+                ));
+            }
+            None if is_slow => events(note("the backup has passed its test")),
+            None => {}
+        }
+    }
+
+    /// Warns about snapshots that were meant for the bucket but only exist on this machine.
+    async fn warn_of_stray_snapshots(&self, events: &mut dyn FnMut(Event)) {
         if let Some(text) = self.world.stray_snapshots().await {
             events(Event::Warning { code: "apply::snapshot_not_in_bucket".to_owned(), text });
         }
-        let is_served =
-            chosen_after(plan, names).is_some_and(|steps| self.steps_before() + steps <= report.done);
-        if let Some(text) = clients_to_restart(&planned.desired, &planned.observed, &plan.intended)
+    }
+
+    /// Warns about clients that must restart once the restored data is being served, even if a later step failed.
+    fn warn_to_restart_clients(&self, planned: &Planned, report: &Report, events: &mut dyn FnMut(Event)) {
+        let Planned { plan, desired, observed } = planned;
+        let is_served = chosen_after(plan, &desired.names)
+            .is_some_and(|steps| self.steps_before() + steps <= report.done);
+        if let Some(text) = clients_to_restart(desired, observed, &plan.intended)
             && is_served
         {
             events(Event::Warning { code: "apply::restart_clients".to_owned(), text });
         }
-        report
     }
 
     /// Releases the lock.
