@@ -67,24 +67,26 @@ pub struct Inputs<'a> {
 
 impl<'a> Inputs<'a> {
     /// Collects the inputs from the comparison of desired and live objects.
-    pub fn of(given: Given<'a>, found: &Comparison, snapshot: Snapshot) -> Self {
+    pub fn of(given: Given<'a>, comparison: &Comparison, snapshot: Snapshot) -> Self {
         let Given { desired, observed, roster, intended, removals, recorded, .. } = given;
         // Foreign fields are removed in a separate step, so an object with no other changes needs no apply.
-        let only_removes = |change: &Change| {
-            let goes = |path: &str| removals.iter().any(|one| one.key == change.key && one.field == path);
-            !change.fields.is_empty() && change.fields.iter().all(|field| goes(&field.path))
+        let only_removes_fields = |change: &Change| {
+            let is_removed = |path: &str| {
+                removals.iter().any(|removal| removal.key == change.key && removal.field == path)
+            };
+            !change.fields.is_empty() && change.fields.iter().all(|field| is_removed(&field.path))
         };
-        let applied = found.changes.iter().filter(|change| !only_removes(change));
-        let adopted = found.changes.iter().filter(|change| change.verb == Verb::Adopt);
+        let applied = comparison.changes.iter().filter(|change| !only_removes_fields(change));
+        let adopted = comparison.changes.iter().filter(|change| change.verb == Verb::Adopt);
         Inputs {
             desired,
             live: &observed.live,
-            issues: found.issues.clone(),
+            issues: comparison.issues.clone(),
             changed: applied.map(|change| change.key.clone()).collect(),
             adopting: adopted.map(|change| (change.key.clone(), change.adopting.clone())).collect(),
             removals,
-            pruned: found.pruned.clone(),
-            recreated: found.recreated.clone(),
+            pruned: comparison.pruned.clone(),
+            recreated: comparison.recreated.clone(),
             cluster_id: recorded,
             roster,
             intended,
@@ -122,17 +124,20 @@ pub fn as_between_moves(inputs: &Inputs<'_>, object: &Object) -> Object {
 
 /// Applies the StatefulSet of a bootstrapped cluster with the given replica count. See `stateful_set` for how
 /// immutable fields are handled.
-pub fn sized(inputs: &Inputs<'_>, recreate: bool, replicas: usize) -> Action {
-    let body = with_cluster_id(with_replicas(&stateful_set(inputs, recreate), replicas), inputs.cluster_id);
+pub fn sized(inputs: &Inputs<'_>, is_recreation_pending: bool, replicas: usize) -> Action {
+    let body = with_cluster_id(
+        with_replicas(&stateful_set(inputs, is_recreation_pending), replicas),
+        inputs.cluster_id,
+    );
     let fill = if inputs.cluster_id.is_some() { Vec::new() } else { vec![Fill::ClusterId] };
     apply(inputs, &body, fill)
 }
 
 /// Returns the StatefulSet to apply. Its immutable fields keep their live values, unless an earlier step has
-/// deleted it. Pass `true` if a planned recreation is still pending.
-pub fn stateful_set(inputs: &Inputs<'_>, recreate: bool) -> Object {
+/// deleted it.
+pub fn stateful_set(inputs: &Inputs<'_>, is_recreation_pending: bool) -> Object {
     let wanted = &inputs.desired.stateful_set;
-    let is_new = inputs.recreated.contains_key(&wanted.key) && !recreate;
+    let is_new = inputs.recreated.contains_key(&wanted.key) && !is_recreation_pending;
     let live = inputs.live.object(&wanted.key).filter(|_| !is_new);
     live.map_or_else(|| wanted.clone(), |live| immutable::with_kept(wanted, live))
 }
@@ -144,10 +149,10 @@ pub fn stateful_set(inputs: &Inputs<'_>, recreate: bool) -> Object {
 /// value does not matter.
 pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let Desired { stack, names, .. } = inputs.desired;
-    let follows_founder = inputs.starts_empty && *window != Window::Founding;
-    let hole = if follows_founder { Fill::LiveToken } else { Fill::NewToken };
+    let joins_first_member = inputs.starts_empty && *window != Window::Founding;
+    let token_fill = if joins_first_member { Fill::LiveToken } else { Fill::NewToken };
     let window = with_token(desired::window(stack, names, window), inputs.live.object(&names.bootstrap()));
-    let mut fill = if desired::token(&window).is_some() { Vec::new() } else { vec![hole] };
+    let mut fill = if desired::token(&window).is_some() { Vec::new() } else { vec![token_fill] };
     fill.extend(inputs.folder.is_none().then_some(Fill::DataFolder));
     apply(inputs, &in_folder(window, names, inputs.folder.as_deref()), fill)
 }
@@ -182,7 +187,7 @@ pub fn bare_claim(inputs: &Inputs<'_>, ordinal: usize) -> Object {
     Object { key, body }
 }
 
-/// Requires that the object has gained no field managers since planning. Deleting an object loses its foreign
+/// Requires that the object has gained no foreign fields since planning. Deleting an object loses its foreign
 /// fields, and the user has only approved the losses that the plan showed.
 pub fn same_managers(inputs: &Inputs<'_>, key: &ObjectKey) -> Precondition {
     let live = inputs.live.object(key);

@@ -36,7 +36,7 @@ pub use permissions::permissions;
 
 const NO_DEFAULT_CLASS: &str = "the cluster has no default StorageClass, and the stack file names none";
 
-const SHARE_NODES: &str = "unless nodes are added, `apply` stops at the first member without one. With `nodes = \
+const SHARE_NODES_HELP: &str = "unless nodes are added, `apply` stops at the first member without one. With `nodes = \
                            \"preferred\"` under `[placement]`, members can share a node";
 
 /// A check's result and, if it blocks the plan, the reason.
@@ -61,22 +61,26 @@ pub fn checks(
     let (Given { desired, observed, .. }, moves) = (given, &members.moves);
     let stateful_set = desired.names.stateful_set();
     let creating = observed.live.objects.get(&stateful_set).is_some_and(Lookup::is_absent);
-    let growing = creating || moves.iter().any(|one| one.after.members.len() > one.before.members.len());
-    let mut all = vec![permissions(&observed.live.rights)];
+    let growing =
+        creating || moves.iter().any(|moved| moved.after.members.len() > moved.before.members.len());
+    let mut results = vec![permissions(&observed.live.rights)];
     if desired.claim.is_some() && (growing || recreated.contains_key(&stateful_set)) {
-        all.push(storage_class(given));
+        results.push(check_storage_class(given));
     }
-    all.extend(room_for(given, members, growing, warnings));
+    results.extend(check_placement(given, members, growing, warnings));
     if !namespace_goes(desired, &observed.live) {
         let (pod, claim) = (next_pod(desired, &observed.live), next_claim(desired, &observed.live));
-        let more = creating || claim.is_some();
-        let asked = Check::DRY_RUNS.into_iter().zip([pod, claim]);
-        all.extend(asked.filter_map(|(name, object)| Some(dry_run(name, &object?.key, observed, more))));
+        let adds_members = creating || claim.is_some();
+        let dry_runs = Check::DRY_RUNS.into_iter().zip([pod, claim]);
+        results
+            .extend(dry_runs.filter_map(|(name, object)| {
+                Some(check_dry_run(name, &object?.key, observed, adds_members))
+            }));
     }
-    let (mut checks, failed): (Vec<Check>, Vec<Option<Blocked>>) = all.into_iter().unzip();
+    let (mut checks, failed): (Vec<Check>, Vec<Option<Blocked>>) = results.into_iter().unzip();
     let mut blocked: Vec<Blocked> = failed.into_iter().flatten().collect();
     if let Some((check, exceeded)) = quota::quotas(given, moves) {
-        blocked.retain(|one| exceeded.is_empty() || !admission_help::is_quota_exceeded(&one.reason));
+        blocked.retain(|blocker| exceeded.is_empty() || !admission_help::is_quota_exceeded(&blocker.reason));
         checks.push(check);
         blocked.extend(exceeded);
     }
@@ -85,38 +89,40 @@ pub fn checks(
 }
 
 /// Checks that there are nodes and volumes for new, restarted and replaced members.
-fn room_for(
+fn check_placement(
     given: Given<'_>,
     Moves { moves, to_return, .. }: &Moves,
     growing: bool,
     warnings: &mut Vec<String>,
 ) -> Vec<Checked> {
-    let replaced: Vec<usize> = moves.iter().filter_map(replaced).collect();
-    let restarted: Vec<usize> = moves.iter().filter_map(restarted).chain(to_return.clone()).collect();
-    let mut all = Vec::new();
+    let replaced: Vec<usize> = moves.iter().filter_map(replaced_ordinal).collect();
+    let restarted: Vec<usize> = moves.iter().filter_map(restarted_ordinal).chain(to_return.clone()).collect();
+    let mut results = Vec::new();
     if growing {
-        let check = nodes(given);
-        warnings.extend((check.outcome == Outcome::Fail).then(|| format!("{}: {SHARE_NODES}", check.detail)));
-        all.push((check, None));
+        let check = check_node_count(given);
+        warnings.extend(
+            (check.outcome == Outcome::Fail).then(|| format!("{}: {SHARE_NODES_HELP}", check.detail)),
+        );
+        results.push((check, None));
     }
     if (growing || !replaced.is_empty())
-        && let Some(check) = volumes(given)
+        && let Some(check) = check_volume_count(given)
     {
         warnings.extend((check.outcome == Outcome::Fail).then(|| check.detail.clone()));
-        all.push((check, None));
+        results.push((check, None));
     }
     if !restarted.is_empty() {
-        all.extend(room::no_node_accepts(given, warnings));
+        results.extend(room::no_node_accepts(given, warnings));
     }
-    all.extend(restarted.into_iter().filter_map(|ordinal| room::volume_out_of_place(given, ordinal)));
+    results.extend(restarted.into_iter().filter_map(|ordinal| room::volume_out_of_place(given, ordinal)));
     for ordinal in replaced {
-        all.push(room::for_replacement(given, ordinal, replicas_at_join(moves, ordinal), warnings));
+        results.push(room::for_replacement(given, ordinal, replicas_at_join(moves, ordinal), warnings));
     }
-    all
+    results
 }
 
 /// Returns the ordinal of the voter that a step removes in order to replace it.
-fn replaced(Moved { before, after, .. }: &Moved) -> Option<usize> {
+fn replaced_ordinal(Moved { before, after, .. }: &Moved) -> Option<usize> {
     let mut voters = before.members.iter().filter(|(_, listed)| **listed == Listed::Voter);
     let (ordinal, _) = voters.find(|(ordinal, _)| !after.members.contains_key(ordinal))?;
     Some(*ordinal).filter(|ordinal| *ordinal < before.wanted)
@@ -124,12 +130,12 @@ fn replaced(Moved { before, after, .. }: &Moved) -> Option<usize> {
 
 /// Returns the replica count at the time a replacement joins. Members removed by then have freed their nodes.
 fn replicas_at_join(moves: &[Moved], ordinal: usize) -> usize {
-    let joins = |one: &&Moved| one.after.members.get(&ordinal) == Some(&Listed::Invited);
-    moves.iter().find(joins).or(moves.last()).map_or(ORDINALS, |one| one.before.replicas)
+    let joins = |moved: &&Moved| moved.after.members.get(&ordinal) == Some(&Listed::Invited);
+    moves.iter().find(joins).or(moves.last()).map_or(ORDINALS, |moved| moved.before.replicas)
 }
 
 /// Returns the ordinal of the member that a step restarts, if that member was serving until then.
-fn restarted(Moved { before, step, .. }: &Moved) -> Option<usize> {
+fn restarted_ordinal(Moved { before, step, .. }: &Moved) -> Option<usize> {
     let ordinals = step.actions.iter().filter_map(|action| match action {
         Action::Restart { ordinal, why, .. } if *why != RestartReason::Refusing => Some(*ordinal),
         _ => None,
@@ -137,20 +143,20 @@ fn restarted(Moved { before, step, .. }: &Moved) -> Option<usize> {
     ordinals.into_iter().find(|ordinal| !before.silent.contains(ordinal))
 }
 
-fn storage_class(given: Given<'_>) -> Checked {
+fn check_storage_class(given: Given<'_>) -> Checked {
     const NAME: &str = "storage_class";
-    let all = match &given.observed.live.storage_classes {
-        Lookup::Found(all) => all,
+    let classes = match &given.observed.live.storage_classes {
+        Lookup::Found(classes) => classes,
         Lookup::Absent => return unchecked(NAME, "the cluster does not support StorageClasses"),
         Lookup::Failed(reason) => return unchecked(NAME, reason),
     };
-    let names = all.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
+    let names = classes.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
     let names = if names.is_empty() { "none".to_owned() } else { names };
     let wanted = given.desired.stack.storage.class.as_deref();
     if wanted == Some("") {
         return passed(NAME, "no StorageClass, as the stack file says");
     }
-    let Some(found) = all.iter().find(|class| wanted.map_or(class.is_default, |name| class.name == name))
+    let Some(found) = classes.iter().find(|class| wanted.map_or(class.is_default, |name| class.name == name))
     else {
         let missing = |name| format!("StorageClass `{name}` does not exist");
         let reason = wanted.map_or_else(|| NO_DEFAULT_CLASS.to_owned(), missing);
@@ -163,7 +169,7 @@ fn storage_class(given: Given<'_>) -> Checked {
 }
 
 /// Builds the result of the node check when the nodes could not be listed.
-fn without_nodes(given: Given<'_>) -> Check {
+fn nodes_unchecked(given: Given<'_>) -> Check {
     let detail = match &given.observed.live.nodes {
         Lookup::Failed(reason) => reason,
         _ => "not allowed to list nodes",
@@ -172,15 +178,15 @@ fn without_nodes(given: Given<'_>) -> Check {
 }
 
 /// Checks that enough nodes accept the members' pods.
-fn nodes(given: Given<'_>) -> Check {
+fn check_node_count(given: Given<'_>) -> Check {
     let Given { desired, observed, .. } = given;
-    let Lookup::Found(all) = &observed.live.nodes else {
-        return without_nodes(given);
+    let Lookup::Found(nodes) = &observed.live.nodes else {
+        return nodes_unchecked(given);
     };
-    let usable = all.iter().filter(|node| placement::closed(desired, node).is_none()).count();
+    let usable = nodes.iter().filter(|node| placement::rejection_reason(desired, node).is_none()).count();
     let members = usize::from(desired.stack.members);
     let accept = if usable == 1 { "accepts" } else { "accept" };
-    let detail = format!("{usable} of {} {accept} pods", count(all.len(), "node"));
+    let detail = format!("{usable} of {} {accept} pods", count(nodes.len(), "node"));
     if desired.needs_a_node_each() && usable < members {
         let detail = match members {
             1 => detail,
@@ -200,17 +206,19 @@ fn nodes(given: Given<'_>) -> Check {
 }
 
 /// Checks that there are enough free volumes for the new members. Returns `None` with dynamic provisioning.
-fn volumes(given: Given<'_>) -> Option<Check> {
+fn check_volume_count(given: Given<'_>) -> Option<Check> {
     const NAME: &str = Check::VOLUMES;
     let Given { desired, observed, .. } = given;
-    let all = match &observed.live.volumes {
-        Lookup::Found(all) if placement::are_limited(all) => all,
+    let volumes = match &observed.live.volumes {
+        Lookup::Found(volumes) if placement::are_statically_provisioned(volumes) => volumes,
         Lookup::Found(_) | Lookup::Absent => return None,
         Lookup::Failed(reason) => return Some(Check::new(NAME, Outcome::Unchecked, reason)),
     };
     let claims = observed.live.claims.found().map_or(0, Vec::len);
-    let (new, free) =
-        (usize::from(desired.stack.members).saturating_sub(claims), placement::free_volumes(desired, all));
+    let (new, free) = (
+        usize::from(desired.stack.members).saturating_sub(claims),
+        placement::free_volumes(desired, volumes),
+    );
     let suitable = count(free, "suitable free volume");
     if free < new {
         let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));
@@ -219,13 +227,18 @@ fn volumes(given: Given<'_>) -> Option<Check> {
     Some(Check::new(NAME, Outcome::Pass, suitable))
 }
 
-fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> Checked {
+fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members: bool) -> Checked {
     let kind = key.kind;
-    let is_of = |place: &ObjectKey| place.namespace.is_none() && key.namespace.as_ref() == Some(&place.name);
-    let there =
-        observed.live.objects.iter().any(|(key, found)| is_of(key) && !matches!(found, Lookup::Absent));
+    let is_own_namespace = |candidate: &ObjectKey| {
+        candidate.namespace.is_none() && key.namespace.as_ref() == Some(&candidate.name)
+    };
+    let namespace_exists = observed
+        .live
+        .objects
+        .iter()
+        .any(|(key, found)| is_own_namespace(key) && !matches!(found, Lookup::Absent));
     match observed.proposals.get(key) {
-        None if there => unchecked(name, NOBODY_ASKED),
+        None if namespace_exists => unchecked(name, NOBODY_ASKED),
         None | Some(Proposal::NamespaceMissing) => unchecked(
             name,
             "the namespace does not exist yet; this is checked again once it has been created",
@@ -234,7 +247,9 @@ fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> Chec
             passed(name, format!("{kind} dry-run, with warnings: {}", warnings.join("; ")))
         }
         // An exceeded quota only matters when adding members, because a restarted pod frees its own share first.
-        Some(Proposal::Rejected { message, .. }) if more || !admission_help::is_quota_exceeded(message) => {
+        Some(Proposal::Rejected { message, .. })
+            if adds_members || !admission_help::is_quota_exceeded(message) =>
+        {
             let blocked = admission_help::refused(key, message);
             (Check::new(name, Outcome::Fail, format!("{kind} refused")), Some(blocked))
         }

@@ -38,7 +38,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
         intended: Intended::default(),
         saved: None,
         inventory: Inventory::default(),
-        guard: guard(desired, observed),
+        guard: guard_record(desired, observed),
         complete: true,
         voters: BeforeAfter { before: voters, after: voters },
         can_lose: 0,
@@ -47,7 +47,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: T
 }
 
 /// Returns the guard's journal record, which is cleared once the stack file no longer has a guard.
-fn guard(desired: &Desired, observed: &Observed) -> GuardRecord {
+fn guard_record(desired: &Desired, observed: &Observed) -> GuardRecord {
     let stack = &desired.stack;
     let journal = stack.guard.as_ref().and(observed.live.journal.found());
     let recorded = journal.map(|journal| journal.guard.clone()).unwrap_or_default();

@@ -107,7 +107,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     let (roster, no_journal) = (&Roster::of(&desired.names, observed), Journal::default());
     let journal = observed.live.journal.found().unwrap_or(&no_journal);
     let context = GuardContext { desired, observed, roster, journal, now };
-    if let Some((why, message)) = standing::stands_down(context) {
+    if let Some((why, message)) = standing::inactive_reason(context) {
         decision.inactive = Some(why);
         decision.notices.extend(message.map(Notice::stood_down));
         // A user's run can look like a fault, so reset the waits. Only a paused guard continues to collect and
@@ -119,7 +119,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     }
     let (needs, concerns) = (proofs::needs(context, waits), proofs::concerns(context));
     let mut begun = journal.unfinished().map(|run| run.intended.repairs.clone()).unwrap_or_default();
-    waits.keep_only(context, &needs, &concerns);
+    waits.forget_cleared_faults(context, &needs, &concerns);
     decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
     decision.is_calm = decision.needed.is_empty() && concerns.iter().all(|concern| concern.wait.is_zero());
     decision.notices.extend(needs.iter().map(|need| Notice::needed(context, need)));
@@ -160,8 +160,8 @@ impl Decision {
     fn is_within_limits(&mut self, context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> bool {
         match limits::limited(context, repair, needs) {
             None => return true,
-            Some(Limited::Stopped) => {}
-            Some(Limited::UsedUp(reason)) => self.task = Some(Task::OpenBreaker(repair, reason)),
+            Some(Limited::BreakerOpen) => {}
+            Some(Limited::Exceeded(reason)) => self.task = Some(Task::OpenBreaker(repair, reason)),
             Some(Limited::Until(time, why)) => {
                 self.is_due(time, context.now);
                 self.notices.insert(Notice::blocked(repair, &why, needs));
@@ -187,7 +187,7 @@ impl Decision {
             let resumes = repair.ignores_obstacles_once_begun() && begun.contains_key(&repair);
             let wait_ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, context.now)).max();
             let Some(wait_ends) = wait_ends else { continue };
-            if !context.is_named(repair) {
+            if !context.lists_repair(repair) {
                 continue;
             }
             let has_waited = self.is_due(wait_ends, context.now);
@@ -256,7 +256,7 @@ impl Decision {
         // The proof of a lost volume may be too old to justify deleting the PVC, so first recreate the pod to get a
         // fresh proof. We do this after vetting, to avoid repeatedly recreating the pod of a member that cannot be
         // replaced anyway.
-        if let Some((need, (ordinal, id))) = needs.iter().find_map(|need| Some((*need, need.aged?))) {
+        if let Some((need, (ordinal, id))) = needs.iter().find_map(|need| Some((*need, need.stale_proof?))) {
             waits.retry(id, need.pod.as_deref()?, now);
             let need = need
                 .clone()
@@ -283,7 +283,7 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
     }
     // Scaling down deletes the data of members without PVCs. They must be repaired in the same run, because no
     // member can join while another is down.
-    if scope.any(Repair::scales) && context.is_named(Repair::LostPod) && proofs::has_lost_pods(context) {
+    if scope.any(Repair::scales) && context.lists_repair(Repair::LostPod) && proofs::has_lost_pods(context) {
         scope
             .repairs
             .entry(Repair::LostPod)
@@ -306,7 +306,7 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
 
 impl GuardContext<'_> {
     /// Returns true if `guard.repairs` lists the repair, regardless of `guard.mode`.
-    fn is_named(&self, repair: Repair) -> bool {
+    fn lists_repair(&self, repair: Repair) -> bool {
         self.desired.stack.guard.as_ref().is_some_and(|guard| guard.repairs.contains(&repair))
     }
 }

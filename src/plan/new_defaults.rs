@@ -28,7 +28,7 @@ pub fn renewed(
         return None;
     }
     let restores = restore::pending(kept, live, &plan.intended).is_some();
-    (intent.restart || restores || ends_every_pod(kept, plan, live))
+    (intent.restart || restores || deletes_every_pod(kept, plan, live))
         .then(|| settle_with_new_defaults(wanted, live))
 }
 
@@ -52,7 +52,7 @@ pub fn choose(kept: &mut Plan, renewed: &Plan) -> bool {
 
 /// Returns a one-line warning that lists the postponed defaults, if there are any.
 pub fn waiting(desired: &Desired) -> Option<String> {
-    let subjects: Vec<&str> = desired.waiting.iter().map(|one| one.subject()).collect();
+    let subjects: Vec<&str> = desired.waiting.iter().map(|new_default| new_default.subject()).collect();
     (!subjects.is_empty()).then(|| {
         format!(
             "new defaults ({}) wait until all members restart, as with {}",
@@ -70,7 +70,7 @@ pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
     let stack = &desired.stack;
     let (size, restart) =
         (stack.storage.size, format!("{}, which replaces one member at a time", Command::restart()));
-    let cause = |one: &NewDefault| match one {
+    let cause = |new_default: &NewDefault| match new_default {
         NewDefault::NodeDisk => Some(format!("the kubelet evicts them all once their log outgrows {size}")),
         NewDefault::LogSize if stack.storage.is_in_memory() && stack.log_can_fill_the_disk() => {
             Some(format!("they all stop once their log has filled {size}"))
@@ -83,25 +83,26 @@ pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
         _ => None,
     };
     let causes: Vec<String> = desired.waiting.iter().filter_map(cause).collect();
-    let of_defaults = (!causes.is_empty()).then(|| {
+    let defaults_warning = (!causes.is_empty()).then(|| {
         format!(
             "all data can be lost, because the members have defaults of an earlier release: {}. Run {restart}",
             causes.join(", and ")
         )
     });
-    let of_file = stack.evicting_disk_limit().map(|limit| {
+    let disk_limit_warning = stack.evicting_disk_limit().map(|limit| {
         format!(
             "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: remove \
              `resources.limits.{DISK}`, and run {restart}"
         )
     });
-    of_defaults.into_iter().chain(of_file).collect()
+    defaults_warning.into_iter().chain(disk_limit_warning).collect()
 }
 
 /// Returns true if the warning depends only on the pod template, so that further reads cannot change it.
-pub(crate) fn is_standing(desired: &Desired, warning: &str) -> bool {
-    let mut all = waiting(desired).into_iter().chain(dangers(desired)).chain(open_peer_port(desired));
-    all.any(|one| one == warning)
+pub(crate) fn is_template_warning(desired: &Desired, warning: &str) -> bool {
+    let mut template_warnings =
+        waiting(desired).into_iter().chain(dangers(desired)).chain(open_peer_port(desired));
+    template_warnings.any(|candidate| candidate == warning)
 }
 
 /// Blocks a restore if the pod template has a fixed data directory. Such members would ignore the restored data.
@@ -116,16 +117,16 @@ pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
 }
 
 /// Returns true if the plan leaves no pod with the current template.
-fn ends_every_pod(desired: &Desired, plan: &Plan, live: &Live) -> bool {
-    let mut ended = BTreeSet::new();
+fn deletes_every_pod(desired: &Desired, plan: &Plan, live: &Live) -> bool {
+    let mut deleted = BTreeSet::new();
     for step in &plan.steps {
-        ended.extend(step.costs.iter().filter_map(|cost| match cost {
+        deleted.extend(step.costs.iter().filter_map(|cost| match cost {
             // Defragmentation can cause downtime, but it keeps the pod.
             _ if step.actions.iter().any(|action| matches!(action, Action::Defragment { .. })) => None,
             Cost::Restart { member } | Cost::Downtime { member } => Some(member),
             _ => None,
         }));
-        ended.extend(step.actions.iter().filter_map(|action| match action {
+        deleted.extend(step.actions.iter().filter_map(|action| match action {
             Action::ForgetMember { name } | Action::Empty { name, .. } => Some(name),
             _ => None,
         }));
@@ -133,6 +134,6 @@ fn ends_every_pod(desired: &Desired, plan: &Plan, live: &Live) -> bool {
     let expected = 0..live.object(&desired.names.stateful_set()).map_or(0, replicas);
     let mut pods: BTreeSet<String> = expected.map(|ordinal| desired.names.member(ordinal)).collect();
     pods.extend(live.pods.found().into_iter().flatten().map(|pod| pod.name.clone()));
-    let is_asleep = pods.is_empty() && desired.stack.hibernate;
-    !is_asleep && pods.iter().all(|pod| ended.contains(pod))
+    let is_hibernating = pods.is_empty() && desired.stack.hibernate;
+    !is_hibernating && pods.iter().all(|pod| deleted.contains(pod))
 }

@@ -29,10 +29,10 @@ pub fn offline(
     now: Timestamp,
     against: Against,
 ) -> Plan {
-    let mut made = plan(desired, observed, intent, now);
-    made.changes.iter_mut().for_each(|change| change.confidence = Confidence::Predicted);
-    if !made.changes.is_empty() {
-        made.checks.push(Check::new("admission", Outcome::Unchecked, NOBODY_ASKED));
+    let mut offline_plan = plan(desired, observed, intent, now);
+    offline_plan.changes.iter_mut().for_each(|change| change.confidence = Confidence::Predicted);
+    if !offline_plan.changes.is_empty() {
+        offline_plan.checks.push(Check::new("admission", Outcome::Unchecked, NOBODY_ASKED));
     }
-    Plan { digest: None, against: Some(against), ..made }
+    Plan { digest: None, against: Some(against), ..offline_plan }
 }

@@ -67,27 +67,30 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(protect::claims(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
     // When migrating from another cluster, Secrets that applications already use must wait until it has stopped.
-    let waiting = match applications::after_the_stop(moves.iter().map(|moved| &moved.step)) {
+    let deferred_secrets = match applications::after_the_stop(moves.iter().map(|moved| &moved.step)) {
         Some(_) => applications::secrets_in_use(inputs.desired, inputs.live),
         None => Vec::new(),
     };
-    let now = |key: &ObjectKey| !waiting.contains(key);
-    let later = |key: &ObjectKey| waiting.contains(key);
-    steps.extend(adopting::adoptions(inputs, now));
+    let is_immediate = |key: &ObjectKey| !deferred_secrets.contains(key);
+    let is_deferred = |key: &ObjectKey| deferred_secrets.contains(key);
+    steps.extend(adopting::adoptions(inputs, is_immediate));
     steps.extend(labelling::claims(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
-    steps.extend(certificates_step(inputs, now));
+    steps.extend(certificates_step(inputs, is_immediate));
     steps.extend(upgrade.first.iter().cloned());
     steps.extend(peer_urls.first);
-    steps.extend(objects_step(inputs, &budget, now));
+    steps.extend(objects_step(inputs, &budget, is_immediate));
     steps.extend(upgrade.second.clone());
     // Only the peer Service is recreated here. The client Service is handled with the membership steps.
     steps.extend(recreating::service(inputs, &inputs.desired.peer_service));
     steps.extend(membership_steps(inputs, &access.gives, &budget, moves));
     if let Some(at) = applications::after_the_stop(&steps) {
-        let written =
-            certificates_step(inputs, later).into_iter().chain(objects_step(inputs, &budget, later));
-        steps.splice(at..at, adopting::adoptions(inputs, later).into_iter().chain(written));
+        let written = certificates_step(inputs, is_deferred).into_iter().chain(objects_step(
+            inputs,
+            &budget,
+            is_deferred,
+        ));
+        steps.splice(at..at, adopting::adoptions(inputs, is_deferred).into_iter().chain(written));
     }
     steps.extend(peer_urls.last);
     steps.extend(upgrade.last.clone());

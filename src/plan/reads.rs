@@ -180,7 +180,7 @@ pub(crate) fn due(
 
 /// Returns the reads for a plan that may change something. Such a plan must be fully checked before approval.
 pub(crate) fn for_changes(live: &Live) -> Reads {
-    with([
+    select_reads([
         (Surroundings, true),
         (DryRuns, true),
         (Peers, true),
@@ -196,24 +196,26 @@ pub(crate) fn lacking(
     observed: &Observed,
     done: &Reads,
 ) -> Reads {
-    let is_quiet = plan.is_empty()
+    let has_nothing_to_check = plan.is_empty()
         && plan.unread.is_empty()
-        && plan.warnings.iter().all(|warning| new_defaults::is_standing(desired, warning));
+        && plan.warnings.iter().all(|warning| new_defaults::is_template_warning(desired, warning));
     // The dry runs may change the steps, so postpone the reads that depend on the steps.
-    if !is_quiet && !done.contains(&DryRuns) {
+    if !has_nothing_to_check && !done.contains(&DryRuns) {
         return &for_changes(&observed.live) - done;
     }
-    let is_unwell = matches!(&observed.members, Members::Read(reading)
+    let is_unhealthy = matches!(&observed.members, Members::Read(reading)
         if reading.is_anybody_silent() || !reading.alarms.is_empty() || links::answering(reading).any(|(_, status)| status.leader.0 == 0));
     let mut troubles = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.trouble);
     let is_stranded = troubles.any(|trouble| trouble.is_of_stranded_volume());
     // We may advise a restore, which stops all pods. An autoscaler could then remove nodes with local volumes.
     let may_empty_nodes = is_down(desired, observed) && desired.stack.placement.autoscaler;
-    let mut reads =
-        with([(Vitals, is_unwell), (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded)]);
+    let mut reads = select_reads([
+        (Vitals, is_unhealthy),
+        (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
+    ]);
     let has_applications = !desired.application_namespaces().is_empty();
     reads.extend((has_applications && applications::are_due(plan, intent)).then_some(Policies));
-    reads.extend(check::ambient::meets_policy(desired, &observed.live).then_some(Policies));
+    reads.extend(check::ambient::has_policy_in_ambient_mode(desired, &observed.live).then_some(Policies));
     reads.extend(check::guard::approves_limited_repair(desired, &observed.live).then_some(Volumes));
     let stops = stops::wanted(desired, observed, plan);
     reads.extend(stops.links.then_some(Vitals));
@@ -225,18 +227,19 @@ pub(crate) fn lacking(
 /// Returns the reads that `status` needs in addition to those of its plan.
 pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
     let streamer = desired.streamer.as_ref().and_then(|wanted| observed.live.object(&wanted.key));
-    let is_behind = streamer.is_some_and(|found| found.body["status"]["unavailableReplicas"].is_number());
+    let is_streamer_unavailable =
+        streamer.is_some_and(|found| found.body["status"]["unavailableReplicas"].is_number());
     let has_service = observed.live.object(&desired.names.client_service()).is_some();
-    with([
+    select_reads([
         (Slices, has_service),
         (Policies, has_service && observed.live.network.policies.is_absent()),
         (Rejections, has_service && desired.uses_tls()),
-        (Snapshots, is_behind && observed.live.snapshots == Default::default()),
+        (Snapshots, is_streamer_unavailable && observed.live.snapshots == Default::default()),
         (Nodes, observed.live.nodes.found().is_none()),
         (WholeGuardView, true),
         (Prometheuses, desired.stack.monitoring.rules || desired.stack.monitoring.pod_monitor),
         (GuardObstacles, observed.live.object(&desired.names.guard(Kind::Deployment)).is_some()),
-        (Peers, !observed.handshakes.values().any(|said| said.contains_key(&Side::Peer))),
+        (Peers, !observed.handshakes.values().any(|handshakes| handshakes.contains_key(&Side::Peer))),
         (Vitals, matches!(&observed.members, Members::Read(reading) if reading.vitals.is_empty())),
     ])
 }
@@ -246,9 +249,9 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
 pub(crate) fn for_repairs(desired: &Desired, live: &Live) -> Reads {
     let replaces =
         desired.stack.guard.iter().flat_map(|guard| &guard.repairs).any(|repair| repair.replaces());
-    let may_go = |pod: &Pod| pod.trouble.is_some() && (replaces || pod.node.is_none());
-    let may_replace = desired.claim.is_some() && live.pods.found().into_iter().flatten().any(may_go);
-    with([(Nodes, may_replace), (Volumes, may_replace)])
+    let may_be_replaced = |pod: &Pod| pod.trouble.is_some() && (replaces || pod.node.is_none());
+    let may_replace = desired.claim.is_some() && live.pods.found().into_iter().flatten().any(may_be_replaced);
+    select_reads([(Nodes, may_replace), (Volumes, may_replace)])
 }
 
 /// Returns true if the cluster has no quorum and is not meant to be hibernating.
@@ -256,6 +259,6 @@ fn is_down(desired: &Desired, observed: &Observed) -> bool {
     !desired.stack.hibernate && !matches!(&observed.members, Members::Read(reading) if reading.linearizable)
 }
 
-fn with(table: impl IntoIterator<Item = (Read, bool)>) -> Reads {
-    table.into_iter().filter_map(|(read, holds)| holds.then_some(read)).collect()
+fn select_reads(table: impl IntoIterator<Item = (Read, bool)>) -> Reads {
+    table.into_iter().filter_map(|(read, is_needed)| is_needed.then_some(read)).collect()
 }

@@ -60,7 +60,7 @@ pub(crate) use advice::Advice;
 pub use advice::LastResort;
 pub(crate) use caveats::rollback as rollback_caveat;
 pub(crate) use last_resort::last_resort;
-pub(crate) use template::of_the_unwell as template_of_the_unwell;
+pub(crate) use template::describe_difference as template_of_the_unwell;
 
 /// What to do next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -156,7 +156,7 @@ pub(crate) fn advice(
 /// Advises `--adopt-restored` for a stack whose objects or PVCs a backup tool such as Velero has restored, if the
 /// cluster has a quorum. The PVCs are not the recorded ones, but the members have their data, so only the voters
 /// that cannot start again are replaced.
-fn from_a_backup(given: Given<'_>) -> Option<Advice> {
+fn adopt_restored_stack(given: Given<'_>) -> Option<Advice> {
     let (desired, live) = (given.desired, &given.observed.live);
     let is_due = restored::has_objects(desired, live) || restored::has_claims(desired, live);
     let purpose =
@@ -186,23 +186,24 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         return None;
     }
     if is_restoring && plain_plan.is_applicable() {
-        return causes::holding_up_a_restore(given, plain_plan).map(Advice::from);
+        return causes::delete_pods_blocking_restore(given, plain_plan).map(Advice::from);
     }
     let remains = restore::remains(given);
     let is_blocked_by = |code: Code| remains.as_ref().is_err_and(|reason| reason.is(code));
     if is_blocked_by(Code::CannotRecover) {
-        let remedy = causes::stranded_volumes(given).or_else(|| causes::doubtful_claims(given))?;
-        return (!PlannedAdvice::with(given, Intent::default()).revives()).then_some(remedy);
+        let remedy =
+            causes::delete_stranded_pvcs(given).or_else(|| causes::delete_unidentified_pvcs(given))?;
+        return (!PlannedAdvice::with(given, Intent::default()).restarts_members()).then_some(remedy);
     }
     // A member with a stranded volume would not get a node after a restore either.
-    if let Some(remedy) = causes::stranded_volumes(given) {
+    if let Some(remedy) = causes::delete_stranded_pvcs(given) {
         return Some(remedy);
     }
     if is_blocked_by(Code::DataGone) || is_blocked_by(Code::SnapshotIsNewer) {
         let none = live.snapshots.describe_none();
         let what =
             || format!("no member or its PVC has any data, and {none}{}", caveats::unread_volumes(given));
-        let remedy = match choices::going_back(given) {
+        let remedy = match choices::restore_backup(given) {
             Some(remedy) => remedy,
             None if live.snapshots.unread.is_some() => {
                 let newest = if desired.stack.continuous().is_some() { "@end" } else { "latest" };
@@ -238,7 +239,7 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 /// Returns `None` if none of these is needed, or if the cluster has no quorum and no added flag brings its members
 /// back.
 fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let (replace, maintain) = (causes::to_replace(given), causes::has_free_space(given));
+    let (replace, maintain) = (causes::to_replace(given), causes::maintenance_frees_space(given));
     // A pending restore gives every member new data, and cannot be combined with either repair.
     let is_restoring = restore::pending(given.desired, &given.observed.live, given.intended).is_some();
     if is_restoring && (maintain || !replace.is_empty()) {
@@ -247,7 +248,10 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let names = replace.iter().cloned().collect::<Vec<_>>().join(", ");
     let purpose = match (replace.is_empty(), maintain) {
         (true, false)
-            if !plain_plan.blocked.iter().any(|reason| is_lifted(reason) || reason.is(Code::ClaimLost)) =>
+            if !plain_plan
+                .blocked
+                .iter()
+                .any(|reason| is_resolved_by_flag(reason) || reason.is(Code::ClaimLost)) =>
         {
             return None;
         }
@@ -265,14 +269,16 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     if given.roster.has_quorum() {
         // Another fault may be what blocks this repair.
         let other_fault = || {
-            path::between_members(given).map(Advice::from).or_else(|| unexplained::way_out(given, plain_plan))
+            path::between_members(given)
+                .map(Advice::from)
+                .or_else(|| unexplained::generic_advice(given, plain_plan))
         };
         let is_unhealthy = planned
             .plan
             .blocked
             .iter()
             .any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
-        return causes::only_kept_by_pods(given)
+        return causes::all_pvcs_terminating(given)
             .or_else(|| is_unhealthy.then(other_fault)?)
             .or_else(|| Some(planned.into_advice(&purpose)));
     }
@@ -292,7 +298,7 @@ fn describe(Blocked { reason, help, .. }: &Blocked) -> String {
 
 /// Returns true if `PlannedAdvice::with` can resolve the reason by adding a flag that works with any operation:
 /// `--allow-new-certificates`, or a `--take` of the replicas.
-fn is_lifted(reason: &Blocked) -> bool {
+fn is_resolved_by_flag(reason: &Blocked) -> bool {
     reason.is(Code::AuthorityLost) || causes::scaled_by(reason).is_some()
 }
 
@@ -302,13 +308,13 @@ struct PlannedAdvice {
     intent: Intent,
     plan: Plan,
     /// The members whose data the plan discards, although they are only down because their volumes are full.
-    only_full: Vec<String>,
+    full_members: Vec<String>,
     /// The caveat about the writes that the plan discards.
     rollback: String,
 }
 
 impl PlannedAdvice {
-    /// Plans the intent, adds the flags that unblock the plan (see `is_lifted`), and plans again until no flag is
+    /// Plans the intent, adds the flags that unblock the plan (see `is_resolved_by_flag`), and plans again until no flag is
     /// added. A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet, and takes back
     /// an edited `data-folder`, which it has to change.
     fn with(given: Given<'_>, mut intent: Intent) -> Self {
@@ -328,7 +334,7 @@ impl PlannedAdvice {
                     |known: &&Known<'_>| intent.restore.is_some() || intent.replace.contains(&known.name);
                 let full = given.roster.members().filter(|known| known.is_out_of_disk()).filter(loses_data);
                 return PlannedAdvice {
-                    only_full: full.map(|known| known.name.clone()).collect(),
+                    full_members: full.map(|known| known.name.clone()).collect(),
                     rollback: caveats::rollback(&plan, given.desired, &given.observed.live),
                     intent,
                     plan,
@@ -338,7 +344,7 @@ impl PlannedAdvice {
     }
 
     /// Returns true if the plan starts members that are down.
-    fn revives(&self) -> bool {
+    fn restarts_members(&self) -> bool {
         let waits = |wait: &Wait| matches!(wait, Wait::Back { .. } | Wait::Restarted { .. });
         self.plan.is_applicable() && self.plan.steps.iter().flat_map(|step| &step.after).any(waits)
     }
@@ -354,7 +360,7 @@ impl PlannedAdvice {
     /// If the plan is blocked, the remedy says why instead. If the plan discards the data on a volume that is only
     /// full, the remedy is to free space first, because that data is intact.
     fn into_advice(self, purpose: &str) -> Advice {
-        let PlannedAdvice { intent, plan, only_full, rollback } = self;
+        let PlannedAdvice { intent, plan, full_members, rollback } = self;
         if !plan.is_applicable() {
             let why = plan.blocked.first().map_or("not everything could be read".to_owned(), describe);
             return Remedy::ByHand {
@@ -365,11 +371,11 @@ impl PlannedAdvice {
         let flags = [intent.flags(), needed(&plan).flags()].concat();
         let (others, authority) = (caveats::other_losses(&intent, &plan), caveats::authority(&intent));
         let purpose = format!("{purpose}{rollback}{others}{authority}");
-        if only_full.is_empty() {
+        if full_members.is_empty() {
             return Remedy::Apply { flags, purpose }.into();
         }
         let free_space =
-            format!("free space on the volume of {}, which keeps the data", only_full.join(" and of "));
+            format!("free space on the volume of {}, which keeps the data", full_members.join(" and of "));
         Advice::by_hand_or(free_space, "you cannot free space", Remedy::Apply { flags, purpose })
     }
 }

@@ -14,7 +14,7 @@ const MODE: &str = "istio.io/dataplane-mode";
 const TUNNEL_PORT: u16 = 15008;
 
 /// Returns true if the members have our NetworkPolicy, and labels put them in ambient mode.
-pub fn meets_policy(desired: &Desired, live: &Live) -> bool {
+pub fn has_policy_in_ambient_mode(desired: &Desired, live: &Live) -> bool {
     let namespace = live.object(&desired.namespace.key).unwrap_or(&desired.namespace);
     desired.network_policy.is_some() && desired.pod.label(MODE).or(namespace.label(MODE)) == Some("ambient")
 }
@@ -26,7 +26,7 @@ pub fn warning(desired: &Desired, live: &Live) -> Option<String> {
     let mut policies = live.network.policies.found().into_iter().flatten();
     let is_open = policies
         .any(|policy| isolates(policy, "Ingress", labels) && !keep_out(&[policy], TUNNEL_PORT, member));
-    (meets_policy(desired, live) && !is_open).then(|| {
+    (has_policy_in_ambient_mode(desired, live) && !is_open).then(|| {
         format!(
             "the members are in Istio's ambient mode, where traffic from peers and clients in the mesh arrives on \
              port {TUNNEL_PORT}, and `network.policy` does not allow that port. Set `\"{MODE}\" = \"none\"` under \

@@ -40,7 +40,10 @@ pub fn probe_after(plan: &Plan, desired: &Desired) -> Option<String> {
 
 /// Runs the checks, and returns a note for each problem.
 pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
-    kept_out(desired, live).into_iter().chain(without_client_auth(desired, live)).collect()
+    blocked_namespaces_note(desired, live)
+        .into_iter()
+        .chain(missing_client_auth_note(desired, live))
+        .collect()
 }
 
 /// Returns the NetworkPolicies, other than the stack's own, that restrict the members' traffic in `direction`. The
@@ -52,7 +55,7 @@ pub fn foreign_policies<'a>(desired: &Desired, live: &'a Live, direction: &str) 
 }
 
 /// Returns a note if foreign policies select the members and no policy admits an application's namespace.
-fn kept_out(desired: &Desired, live: &Live) -> Option<String> {
+fn blocked_namespaces_note(desired: &Desired, live: &Live) -> Option<String> {
     let foreign = foreign_policies(desired, live, "Ingress");
     let own = desired.network_policy.as_ref().map(|policy| &policy.body);
     let all: Vec<&Value> = foreign.iter().copied().chain(own).collect();
@@ -76,7 +79,7 @@ fn kept_out(desired: &Desired, live: &Live) -> Option<String> {
 
 /// Returns a note if the server certificate lacks the client auth usage. etcd's HTTP gateway uses it as a client
 /// certificate when connecting to its own member.
-fn without_client_auth(desired: &Desired, live: &Live) -> Option<String> {
+fn missing_client_auth_note(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.server_secret();
     let facts = live.secrets.get(&key)?.certificate.as_ref()?.as_ref().ok()?;
     (desired.checks_certificates() && facts.usage == Usage::Server).then(|| {

@@ -4,7 +4,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::placement::are_limited;
+use super::placement::are_statically_provisioned;
 use crate::{
     desired::{
         Desired,
@@ -43,8 +43,8 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     pause
         .into_iter()
         .chain(breakers)
-        .chain(not_ready(desired, live, now))
-        .chain(without_view(desired, live))
+        .chain(not_ready_warning(desired, live, now))
+        .chain(missing_permissions_warning(desired, live))
         .collect()
 }
 
@@ -63,7 +63,7 @@ pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
     if !approves_limited_repair(desired, live) {
         return None;
     }
-    let consequence = if live.volumes.found().is_some_and(|volumes| are_limited(volumes)) {
+    let consequence = if live.volumes.found().is_some_and(|volumes| are_statically_provisioned(volumes)) {
         "This stack's volumes have no provisioner, so the guard will never repair an empty one"
     } else {
         "The guard only reports any other empty volume"
@@ -72,7 +72,7 @@ pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
 }
 
 /// Warns if the guard lacks the cluster-wide list permissions that its repairs will need.
-fn without_view(desired: &Desired, live: &Live) -> Option<String> {
+fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String> {
     let repairs: Vec<String> =
         repairs_with_a_view(&desired.stack).map(|repair| format!("`{repair}`")).collect();
     let (repairs, grant) = (repairs.join(" or "), how_to_grant(&desired.names));
@@ -93,7 +93,7 @@ fn without_view(desired: &Desired, live: &Live) -> Option<String> {
 /// Returns true if the stack file allows a repair that replaces members, and the live mandate does not yet.
 fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
     let mandate = live.object(&desired.names.guard(Kind::ConfigMap));
-    let before = mandate.map(|one| mandated(&one.body)).unwrap_or_default();
+    let before = mandate.map(|config_map| mandated(&config_map.body)).unwrap_or_default();
     desired
         .stack
         .guard
@@ -104,10 +104,11 @@ fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
 
 /// Warns if the guard's Deployment is unavailable. This covers an unusable mandate, which fails the readiness
 /// probe.
-fn not_ready(desired: &Desired, live: &Live, now: Timestamp) -> Option<String> {
+fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<String> {
     let key = desired.names.guard(Kind::Deployment);
     let conditions = &live.object(&key)?.body["status"]["conditions"];
-    let unavailable = items(conditions).find(|one| one["type"] == "Available" && one["status"] == "False")?;
+    let unavailable = items(conditions)
+        .find(|condition| condition["type"] == "Available" && condition["status"] == "False")?;
     let since: Timestamp = unavailable["lastTransitionTime"].as_str()?.parse().ok()?;
     (now.duration_since(since) > STARTS_WITHIN).then(|| {
         let (namespace, name) = (&desired.names.namespace, &key.name);

@@ -7,19 +7,19 @@ use crate::{
 };
 
 /// Checks the permissions, counting each once however many objects need it.
-pub fn permissions(rights: &[Permission]) -> Checked {
-    if rights.is_empty() {
+pub fn permissions(required: &[Permission]) -> Checked {
+    if required.is_empty() {
         return unchecked("rights", NOBODY_ASKED);
     }
-    let all = distinct(rights);
-    let missing: Vec<&Permission> = all.iter().copied().filter(|right| !right.allowed).collect();
+    let all = distinct(required);
+    let missing: Vec<&Permission> = all.iter().copied().filter(|permission| !permission.allowed).collect();
     if missing.is_empty() {
         return passed("rights", format!("{} permissions", all.len()));
     }
     let share = format!("{} of {} permissions", missing.len(), all.len());
     let are = if missing.len() == 1 { "is" } else { "are" };
     let reason = format!("{share} {are} missing: {}", describe(&missing));
-    let has_guard = all.iter().any(|right| right.resource == "roles");
+    let has_guard = all.iter().any(|permission| permission.resource == "roles");
     let blocked = Blocked::because(Code::MissingPermissions, reason, help(&missing, has_guard));
     (Check::new("rights", Outcome::Fail, format!("{share} missing")), Some(blocked))
 }
@@ -33,7 +33,7 @@ fn describe(missing: &[&Permission]) -> String {
     let alike = grouped(kinds.iter().map(|((kind, namespace), verbs)| ((verbs, namespace), kind.as_str())));
     let phrases = alike.iter().map(|((verbs, namespace), kinds)| {
         let place = namespace.as_ref().map(|namespace| format!(" in {namespace}")).unwrap_or_default();
-        format!("{} {}{place}", in_a_row(verbs), in_a_row(kinds))
+        format!("{} {}{place}", join_with_and(verbs), join_with_and(kinds))
     });
     phrases.collect::<Vec<_>>().join("; ")
 }
@@ -48,8 +48,8 @@ enum Grant {
     NoFile,
 }
 
-fn grant(right: &Permission, has_guard: bool) -> Grant {
-    match (right.verb.as_str(), right.resource.as_str()) {
+fn grant(permission: &Permission, has_guard: bool) -> Grant {
+    match (permission.verb.as_str(), permission.resource.as_str()) {
         ("create" | "delete", "namespaces") => Grant::NoFile,
         (_, "pods/exec") | ("list", "secrets" | "poddisruptionbudgets") => {
             Grant::Addition("`deploy/adopt.yaml`")
@@ -65,12 +65,12 @@ fn grant(right: &Permission, has_guard: bool) -> Grant {
 }
 
 fn help(missing: &[&Permission], has_guard: bool) -> String {
-    let (mut files, mut to_plan, mut rest) = (Vec::new(), Vec::new(), "");
-    for grant in distinct(missing.iter().map(|right| grant(right, has_guard))) {
+    let (mut files, mut plan_only_files, mut rest) = (Vec::new(), Vec::new(), "");
+    for grant in distinct(missing.iter().map(|permission| grant(permission, has_guard))) {
         match grant {
             Grant::Basic(file) => {
                 files.push("`deploy/apply.yaml`");
-                to_plan.push(file);
+                plan_only_files.push(file);
             }
             Grant::Addition(file) => files.push(file),
             Grant::NoFile => rest = ". No file in `deploy/` allows creating or deleting namespaces",
@@ -78,12 +78,12 @@ fn help(missing: &[&Permission], has_guard: bool) -> String {
     }
     let mut help = "ask an administrator to grant them".to_owned();
     if !files.is_empty() {
-        help += &format!(", with {}", in_a_row(&distinct(files)));
+        help += &format!(", with {}", join_with_and(&distinct(files)));
     }
-    if !to_plan.is_empty() {
+    if !plan_only_files.is_empty() {
         help += &format!(
             ". An identity that only plans needs {} in place of `deploy/apply.yaml`",
-            in_a_row(&to_plan)
+            join_with_and(&plan_only_files)
         );
     }
     help + rest
@@ -107,7 +107,7 @@ fn grouped<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K, Vec<
 }
 
 /// Joins words as in `a, b and c`.
-fn in_a_row(words: &[&str]) -> String {
+fn join_with_and(words: &[&str]) -> String {
     match words {
         [rest @ .., last] if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
         _ => words.concat(),

@@ -22,31 +22,32 @@ pub type Reasons = BTreeMap<&'static str, usize>;
 
 /// Returns the first node that could run the pod at `ordinal` once its old member and PVC are gone.
 ///
-/// `replicas` is the StatefulSet's size at that point. The last argument counts the member's old volume as free,
+/// `replicas` is the StatefulSet's size at that point. `reuses_own_volume` counts the member's old volume as free,
 /// provided that the volume is wiped when it is released.
 pub fn room<'a>(
     desired: &Desired,
     live: &'a Live,
     ordinal: usize,
     replicas: usize,
-    own: bool,
+    reuses_own_volume: bool,
 ) -> Result<&'a Node, Reasons> {
     let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
     let is_gone = |other: usize| other == ordinal || other >= replicas;
     let pods = live.pods.found().into_iter().flatten();
     let pods = pods.filter(|pod| !desired.names.ordinal_named(&pod.name).is_some_and(is_gone));
-    let taken: Vec<&Node> =
+    let occupied: Vec<&Node> =
         pods.filter_map(|pod| nodes.iter().find(|node| Some(&node.name) == pod.node.as_ref())).collect();
     let claim = desired.names.claim(ordinal);
-    let left = format!("{}/{}", desired.names.namespace, claim.name);
-    let is_free =
-        |volume: &Volume| volume.free || (own && volume.emptied && volume.claim.as_ref() == Some(&left));
+    let old_pvc = format!("{}/{}", desired.names.namespace, claim.name);
+    let is_free = |volume: &Volume| {
+        volume.free || (reuses_own_volume && volume.emptied && volume.claim.as_ref() == Some(&old_pvc))
+    };
     let mut reasons = Reasons::new();
     for node in nodes {
-        let why = closed(desired, node)
-            .or_else(|| violates_anti_affinity(desired, node, &taken))
-            .or_else(|| too_many(desired, node, nodes, &taken))
-            .or_else(|| no_volume(desired, live, node, is_free));
+        let why = rejection_reason(desired, node)
+            .or_else(|| violates_anti_affinity(desired, node, &occupied))
+            .or_else(|| violates_topology_spread(desired, node, nodes, &occupied))
+            .or_else(|| lacks_free_volume(desired, live, node, is_free));
         match why {
             None => return Ok(node),
             Some(why) => *reasons.entry(why).or_default() += 1,
@@ -57,21 +58,22 @@ pub fn room<'a>(
 
 /// Returns the reason that a node accepts none of the stack's pods, regardless of what else runs on it. A node from
 /// a recording has no labels or taints, so we only check that it is Ready and schedulable.
-pub fn closed(desired: &Desired, node: &Node) -> Option<&'static str> {
+pub fn rejection_reason(desired: &Desired, node: &Node) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
     if !node.ready {
         return Some("not Ready");
     }
     let Some(traits) = &node.traits else { return (!node.schedulable).then_some("cordoned or tainted") };
-    let tolerated = |taint: &Value| items(&spec["tolerations"]).any(|one| tolerates(one, taint));
+    let tolerated =
+        |taint: &Value| items(&spec["tolerations"]).any(|toleration| tolerates(toleration, taint));
     if traits.taints.iter().any(|taint| taint["effect"] != "PreferNoSchedule" && !tolerated(taint)) {
         return Some("cordoned, or tainted without a matching toleration");
     }
-    (!is_chosen(spec, node)).then_some("excluded by `placement`")
+    (!matches_node_constraints(spec, node)).then_some("excluded by `placement`")
 }
 
 /// Returns a member's volume if none of the nodes that can reach it accepts the stack's pods.
-pub fn holding<'a>(
+pub fn stranded_volume<'a>(
     desired: &Desired,
     live: &Live,
     volumes: &'a [Volume],
@@ -80,90 +82,98 @@ pub fn holding<'a>(
     let volume = bound(volumes, &desired.names.claim(ordinal))?;
     let nodes = live.nodes.found().into_iter().flatten();
     let mut reached = nodes.filter(|node| selects_node(&volume.nodes, node));
-    reached.all(|node| closed(desired, node).is_some()).then_some(volume)
+    reached.all(|node| rejection_reason(desired, node).is_some()).then_some(volume)
 }
 
 /// Returns true if a new member would find a volume on a node that does not exist yet.
 pub fn new_node_has_a_volume(desired: &Desired, live: &Live) -> bool {
-    let is_usable = |volume: &Volume| volume.free && fits(desired, volume) && volume.reaches_new_nodes();
-    live.volumes.found().filter(|all| are_limited(all)).is_none_or(|all| all.iter().any(is_usable))
+    let is_usable = |volume: &Volume| volume.free && can_bind(desired, volume) && volume.reaches_new_nodes();
+    live.volumes
+        .found()
+        .filter(|all| are_statically_provisioned(all))
+        .is_none_or(|all| all.iter().any(is_usable))
 }
 
 /// Returns true if none of the volumes was provisioned dynamically, so that no more can be expected.
-pub fn are_limited(volumes: &[Volume]) -> bool {
+pub fn are_statically_provisioned(volumes: &[Volume]) -> bool {
     !volumes.iter().any(|volume| volume.on_demand)
 }
 
 /// Counts the free volumes that a member's PVC could bind to.
 pub fn free_volumes(desired: &Desired, volumes: &[Volume]) -> usize {
-    volumes.iter().filter(|volume| volume.free && fits(desired, volume)).count()
+    volumes.iter().filter(|volume| volume.free && can_bind(desired, volume)).count()
 }
 
 /// Returns true if node selector and required affinity allow a node.
-fn is_chosen(spec: &Value, node: &Node) -> bool {
+fn matches_node_constraints(spec: &Value, node: &Node) -> bool {
     let mut selector = spec["nodeSelector"].as_object().into_iter().flatten();
     let required = &spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
     selector.all(|(key, value)| label(node, key) == value.as_str()) && selects_node(required, node)
 }
 
 /// Checks the required anti-affinity between members: one per node, or as set in the stack file.
-fn violates_anti_affinity(desired: &Desired, node: &Node, taken: &[&Node]) -> Option<&'static str> {
+fn violates_anti_affinity(desired: &Desired, node: &Node, occupied: &[&Node]) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
     let terms = &spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
-    let near = |term: &Value| {
+    let is_violated = |term: &Value| {
         let key = term["topologyKey"].as_str().unwrap_or_default();
         let here = label(node, key);
         selects_members(desired, &term["labelSelector"])
             && here.is_some()
-            && taken.iter().any(|other| label(other, key) == here)
+            && occupied.iter().any(|other| label(other, key) == here)
     };
-    items(terms).any(near).then_some("too close to another member")
+    items(terms).any(is_violated).then_some("too close to another member")
 }
 
 /// Checks the required topology spread constraints.
-fn too_many(desired: &Desired, node: &Node, all: &[Node], taken: &[&Node]) -> Option<&'static str> {
+fn violates_topology_spread(
+    desired: &Desired,
+    node: &Node,
+    all: &[Node],
+    occupied: &[&Node],
+) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
-    let is_over = |rule: &Value| {
+    let exceeds_max_skew = |rule: &Value| {
         let key = rule["topologyKey"].as_str().unwrap_or_default();
         let mut members: BTreeMap<&str, i64> = all
             .iter()
-            .filter(|one| is_chosen(spec, one))
-            .filter_map(|one| Some((label(one, key)?, 0)))
+            .filter(|other| matches_node_constraints(spec, other))
+            .filter_map(|other| Some((label(other, key)?, 0)))
             .collect();
-        for place in taken.iter().filter_map(|one| label(one, key)) {
-            members.entry(place).and_modify(|count| *count += 1);
+        for domain in occupied.iter().filter_map(|other| label(other, key)) {
+            members.entry(domain).and_modify(|count| *count += 1);
         }
         let enough = rule["minDomains"]
             .as_u64()
             .is_none_or(|least| u64::try_from(members.len()).is_ok_and(|all| all >= least));
         let fewest = if enough { members.values().min().copied().unwrap_or(0) } else { 0 };
-        let here = label(node, key).and_then(|place| members.get(place));
+        let here = label(node, key).and_then(|domain| members.get(domain));
         here.is_none_or(|count| count + 1 - fewest > rule["maxSkew"].as_i64().unwrap_or(1))
     };
     let mut rules = items(&spec["topologySpreadConstraints"]).filter(|rule| {
         rule["whenUnsatisfiable"] != "ScheduleAnyway" && selects_members(desired, &rule["labelSelector"])
     });
-    rules.any(is_over).then_some("where members would be spread unevenly")
+    rules.any(exceeds_max_skew).then_some("where members would be spread unevenly")
 }
 
-fn no_volume(
+fn lacks_free_volume(
     desired: &Desired,
     live: &Live,
     node: &Node,
     is_free: impl Fn(&Volume) -> bool,
 ) -> Option<&'static str> {
-    let volumes = live.volumes.found().filter(|all| are_limited(all))?;
-    let there = |volume: &&Volume| fits(desired, volume) && selects_node(&volume.nodes, node);
-    (!volumes.iter().filter(there).any(is_free)).then_some("without a free volume")
+    let volumes = live.volumes.found().filter(|all| are_statically_provisioned(all))?;
+    let is_usable = |volume: &&Volume| can_bind(desired, volume) && selects_node(&volume.nodes, node);
+    (!volumes.iter().filter(is_usable).any(is_free)).then_some("without a free volume")
 }
 
-fn fits(desired: &Desired, volume: &Volume) -> bool {
+fn can_bind(desired: &Desired, volume: &Volume) -> bool {
     let Some(claim) = &desired.claim else { return false };
     let spec = &claim.body["spec"];
     let size =
         spec["resources"]["requests"]["storage"].as_str().and_then(|size| size.parse::<Quantity>().ok());
     let mode = spec["volumeMode"].as_str().unwrap_or("Filesystem");
-    items(&spec["accessModes"]).all(|mode| volume.access_modes.iter().any(|one| mode == one))
+    items(&spec["accessModes"]).all(|mode| volume.access_modes.iter().any(|offered| mode == offered))
         && volume.mode == mode
         && volume.capacity >= size
 }

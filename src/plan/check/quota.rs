@@ -27,19 +27,19 @@ use crate::{
 
 /// Checks the quotas. Returns `None` if there are none, or if the members need no additional resources.
 pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
-    let mut need = Need { growth: growth(given, moves), ..Need::of(given) };
-    need.growth.extend(replaced(given));
-    if !need.is_any() {
+    let mut demand = Demand { growth: growth(given, moves), ..Demand::of(given) };
+    demand.growth.extend(replacement_storage(given));
+    if !demand.needs_more() {
         return None;
     }
-    let all = match &given.observed.live.quotas {
+    let quotas = match &given.observed.live.quotas {
         Lookup::Failed(reason) => return Some((Check::new("quota", Outcome::Unchecked, reason), Vec::new())),
         Lookup::Absent => return None,
-        Lookup::Found(all) if all.is_empty() => return None,
-        Lookup::Found(all) => all,
+        Lookup::Found(quotas) if quotas.is_empty() => return None,
+        Lookup::Found(quotas) => quotas,
     };
-    let blocked: Vec<Blocked> = all.iter().flat_map(|quota| need.exceeded_resources(quota)).collect();
-    let names: Vec<String> = all.iter().map(|quota| format!("`{}`", quota.name)).collect();
+    let blocked: Vec<Blocked> = quotas.iter().flat_map(|quota| demand.exceeded_resources(quota)).collect();
+    let names: Vec<String> = quotas.iter().map(|quota| format!("`{}`", quota.name)).collect();
     let what = if names.len() == 1 { "quota" } else { "quotas" };
     let outcome = if blocked.is_empty() { Outcome::Pass } else { Outcome::Fail };
     Some((Check::new("quota", outcome, format!("{what} {}", names.join(", "))), blocked))
@@ -47,7 +47,7 @@ pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)
 
 /// Returns the storage changes, by StorageClass, from replacing members whose new PVC has a different class or
 /// size. The old PVC counts as a negative amount.
-fn replaced(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
+fn replacement_storage(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
     if given.desired.claim.is_none() {
         return Vec::new();
     }
@@ -63,24 +63,24 @@ fn replaced(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
 }
 
 /// The inputs for computing how much more of each resource the members need.
-struct Need<'a> {
+struct Demand<'a> {
     /// The desired number of members. `pods` and `claims` count those that already have a pod or a PVC.
     members: usize,
     pods: usize,
     claims: usize,
     /// A new pod after admission. Without a live pod template, existing pods are assumed to match it.
     pod: &'a Value,
-    other: Option<&'a Value>,
+    live_template: Option<&'a Value>,
     /// A new pod before admission.
     wanted: &'a Value,
     claim: &'a Value,
     /// The StorageClass and size change of each volume that is expanded or replaced.
     growth: Vec<(Option<String>, Quantity)>,
     /// Advice on lowering `limits.memory`, for when the stack file does not set it explicitly.
-    less_memory: Option<String>,
+    memory_advice: Option<String>,
 }
 
-impl<'a> Need<'a> {
+impl<'a> Demand<'a> {
     fn of(given: Given<'a>) -> Self {
         let Given { desired, observed, roster, .. } = given;
         let members = usize::from(desired.stack.members);
@@ -91,7 +91,7 @@ impl<'a> Need<'a> {
         };
         let claim = desired.claim.as_ref().map(|first| stored(next_claim(desired, &observed.live), first));
         let set = observed.live.object(&desired.names.stateful_set());
-        Need {
+        Demand {
             members,
             pods: roster.members().take(members).filter(has_pod).count(),
             claims: match &desired.claim {
@@ -99,18 +99,18 @@ impl<'a> Need<'a> {
                 None => members,
             },
             pod: stored(next_pod(desired, &observed.live), &desired.pod),
-            other: set.and_then(|set| set.body.pointer("/spec/template")),
+            live_template: set.and_then(|set| set.body.pointer("/spec/template")),
             wanted: &desired.pod.body,
             claim: claim.unwrap_or(&Value::Null),
             growth: Vec::new(),
-            less_memory: lower_memory_limit(desired),
+            memory_advice: lower_memory_limit(desired),
         }
     }
 
-    fn is_any(&self) -> bool {
+    fn needs_more(&self) -> bool {
         let more = |kind: &str| {
             let names = ["cpu", "memory", "ephemeral-storage"];
-            names.iter().any(|name| self.compute(kind, name).is_positive())
+            names.iter().any(|name| self.additional_compute(kind, name).is_positive())
         };
         let grows = !self.growth.is_empty();
         grows || self.members > self.pods || self.members > self.claims || more("requests") || more("limits")
@@ -118,19 +118,27 @@ impl<'a> Need<'a> {
 
     /// Returns a reason to block the plan for each resource that would exceed the quota.
     fn exceeded_resources(&self, quota: &Quota) -> Vec<Blocked> {
-        if !quota.scopes.iter().all(|scope| self.is_counted(scope)) {
+        if !quota.scopes.iter().all(|scope| self.matches_scope(scope)) {
             return Vec::new();
         }
         let exceeded = quota.hard.iter().filter_map(|(name, hard)| {
             let used = quota.used.get(name).copied().unwrap_or(Quantity::ZERO);
             let left = *hard - used;
             let need = self.needed_amount(name, quota.scopes.is_empty())?;
-            (need.is_positive() && need > left).then(|| self.too_little(&quota.name, name, need, left, *hard))
+            (need.is_positive() && need > left)
+                .then(|| self.blocked_by_quota(&quota.name, name, need, left, *hard))
         });
         exceeded.collect()
     }
 
-    fn too_little(&self, quota: &str, name: &str, need: Quantity, left: Quantity, hard: Quantity) -> Blocked {
+    fn blocked_by_quota(
+        &self,
+        quota: &str,
+        name: &str,
+        need: Quantity,
+        left: Quantity,
+        hard: Quantity,
+    ) -> Blocked {
         let new = self.members - self.pods.min(self.members);
         let plural = |number: usize| if number == 1 { "member needs" } else { "members need" };
         let who = match self.pods {
@@ -140,7 +148,7 @@ impl<'a> Need<'a> {
             _ => "the members would need an additional".to_owned(),
         };
         let left = if left.is_positive() { left } else { Quantity::ZERO };
-        let help = match &self.less_memory {
+        let help = match &self.memory_advice {
             Some(advice) if name == "limits.memory" => {
                 format!("ask for a larger quota, or set a lower limit: {advice}")
             }
@@ -159,7 +167,8 @@ impl<'a> Need<'a> {
         let claims = self.members - self.claims.min(self.members);
         let storage = || amount(self.claim.pointer("/spec/resources/requests/storage")) * claims;
         let growth = |class: Option<&str>| {
-            let of_class = self.growth.iter().filter(|(has, _)| class.is_none() || has.as_deref() == class);
+            let of_class =
+                self.growth.iter().filter(|(pvc_class, _)| class.is_none() || pvc_class.as_deref() == class);
             of_class.fold(Quantity::ZERO, |all, (_, more)| all + *more)
         };
         let of_class = name.split_once(".storageclass.storage.k8s.io/");
@@ -175,37 +184,37 @@ impl<'a> Need<'a> {
                 let is_size = what == "requests.storage";
                 Some(if is_size { new(storage()) + growth(Some(class)) } else { new(count(claims)) })
             }
-            ("cpu" | "memory" | "ephemeral-storage", _) => Some(self.compute("requests", name)),
+            ("cpu" | "memory" | "ephemeral-storage", _) => Some(self.additional_compute("requests", name)),
             _ => {
                 let (kind, name) =
                     name.split_once('.').filter(|(kind, _)| ["requests", "limits"].contains(kind))?;
-                Some(self.compute(kind, name))
+                Some(self.additional_compute(kind, name))
             }
         }
     }
 
     /// Returns the total that all pods will need, minus what existing pods use. `kind` is `requests` or `limits`.
-    fn compute(&self, kind: &str, name: &str) -> Quantity {
-        let each = pod_request(self.pod, kind, name);
-        let now = self.other.map_or(Quantity::ZERO, |template| pod_request(template, kind, name));
+    fn additional_compute(&self, kind: &str, name: &str) -> Quantity {
+        let each = pod_total(self.pod, kind, name);
+        let now = self.live_template.map_or(Quantity::ZERO, |template| pod_total(template, kind, name));
         // Assume that admission added the same amount to the existing pods as to the new pod.
-        let now = if self.same(kind, name) { each } else { now };
+        let now = if self.is_amount_unchanged(kind, name) { each } else { now };
         each * self.members - now * self.pods
     }
 
     /// Returns true if existing and new pods have the same amount of a resource. If neither template sets it, we
     /// assume that admission gives all pods the same default.
-    fn same(&self, kind: &str, name: &str) -> bool {
-        let now = self.other.map(|template| pod_request(template, kind, name));
-        let is_added = !pod_request(self.wanted, kind, name).is_positive();
-        now.is_none_or(|now| now == pod_request(self.pod, kind, name) || is_added && !now.is_positive())
+    fn is_amount_unchanged(&self, kind: &str, name: &str) -> bool {
+        let now = self.live_template.map(|template| pod_total(template, kind, name));
+        let is_added = !pod_total(self.wanted, kind, name).is_positive();
+        now.is_none_or(|now| now == pod_total(self.pod, kind, name) || is_added && !now.is_positive())
     }
 
     /// Returns true if a quota with this scope counts the members' pods.
-    fn is_counted(&self, Scope { name, operator, values }: &Scope) -> bool {
-        let best_effort = ["requests", "limits"].iter().all(|kind| {
-            ["cpu", "memory"].iter().all(|name| !pod_request(self.pod, kind, name).is_positive())
-        });
+    fn matches_scope(&self, Scope { name, operator, values }: &Scope) -> bool {
+        let best_effort = ["requests", "limits"]
+            .iter()
+            .all(|kind| ["cpu", "memory"].iter().all(|name| !pod_total(self.pod, kind, name).is_positive()));
         let class = self.pod["spec"]["priorityClassName"].as_str();
         let listed = class.is_some_and(|class| values.iter().any(|value| value == class));
         match (name.as_str(), operator.as_str()) {
@@ -224,12 +233,12 @@ impl<'a> Need<'a> {
 /// Returns the StorageClass and additional size of each PVC that the plan expands.
 fn growth(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> {
     let size = given.desired.stack.storage.size;
-    let actions = moves.iter().flat_map(|one| &one.step.actions);
+    let actions = moves.iter().flat_map(|moved| &moved.step.actions);
     let more = |action: &Action| {
         let Action::Grow { ordinal, .. } = action else { return None };
         let claim = given.roster.at(*ordinal)?.claim?;
-        let asks = claim.requested.filter(|asks| *asks < size)?;
-        Some((claim.class.clone(), size - asks))
+        let requested = claim.requested.filter(|requested| *requested < size)?;
+        Some((claim.class.clone(), size - requested))
     };
     actions.filter_map(more).collect()
 }
@@ -239,12 +248,14 @@ fn amount(value: Option<&Value>) -> Quantity {
 }
 
 /// Sums a request or limit over a pod's containers. As in Kubernetes, a missing request defaults to the limit.
-fn pod_request(pod: &Value, kind: &str, name: &str) -> Quantity {
-    let of = |container: &Value| {
+fn pod_total(pod: &Value, kind: &str, name: &str) -> Quantity {
+    let container_amount = |container: &Value| {
         let resources = &container["resources"];
         amount(resources[kind].get(name).or(resources["limits"].get(name)))
     };
-    items(&pod["spec"]["containers"]).map(of).fold(Quantity::ZERO, |all, one| all + one)
+    items(&pod["spec"]["containers"])
+        .map(container_amount)
+        .fold(Quantity::ZERO, |total, quantity| total + quantity)
 }
 
 /// Returns a quota resource's name for messages, such as `cpu` for `requests.cpu`.

@@ -1,9 +1,9 @@
-//! Whether a member that is replaced or restarted has a node to come back on.
+//! Checks that a replaced or restarted member will have a node to run on.
 //!
 //! An autoscaler only adds a node for a pod that is already waiting, so with `placement.autoscaler`
-//! a missing node is only a warning. A new node does not help if the volume cannot follow.
+//! a missing node is only a warning. A new node does not help if it cannot reach the volume.
 
-use super::{Checked, passed, placement, unchecked, without_nodes};
+use super::{Checked, nodes_unchecked, passed, placement, unchecked};
 use crate::{
     plan::{Blocked, Check, Code, Command, Outcome, model::given::Given},
     world::{
@@ -12,10 +12,9 @@ use crate::{
     },
 };
 
-const AUTOSCALER: &str = "If an autoscaler adds nodes, set `autoscaler = true` under `[placement]`";
+const AUTOSCALER_HELP: &str = "If an autoscaler adds nodes, set `autoscaler = true` under `[placement]`";
 
-/// Looks for a node for the pod that takes a member's place. A removed member cannot come
-/// back, so none is removed that could not be replaced.
+/// Checks that a node can run a member's replacement, because removing the member cannot be undone.
 pub fn for_replacement(
     given: Given<'_>,
     ordinal: usize,
@@ -25,7 +24,7 @@ pub fn for_replacement(
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let member = desired.names.member(ordinal);
     let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
-        return (without_nodes(given), None);
+        return (nodes_unchecked(given), None);
     };
     let reasons = match placement::room(desired, live, ordinal, replicas, false) {
         Ok(node) if node.traits.is_none() => {
@@ -44,70 +43,69 @@ pub fn for_replacement(
         return unchecked(Check::NODES, detail);
     }
     let help = "the old member cannot come back once it is removed, so first bring a node back, add one, relax `[placement]`, or lower `members` by 2 (to no fewer than 3)";
-    no_node(given, &member, &reasons, help, placement::new_node_has_a_volume(desired, live), warnings)
+    report_no_node(given, &member, &reasons, help, placement::new_node_has_a_volume(desired, live), warnings)
 }
 
-/// No node accepts pods as specified: a member that restarts would stay down.
+/// Reports if no node accepts the stack's pods, in which case a restarted member would stay down.
 pub fn no_node_accepts(given: Given<'_>, warnings: &mut Vec<String>) -> Option<Checked> {
     let mut reasons = placement::Reasons::new();
     for node in given.observed.live.nodes.found()? {
-        *reasons.entry(placement::closed(given.desired, node)?).or_default() += 1;
+        *reasons.entry(placement::rejection_reason(given.desired, node)?).or_default() += 1;
     }
     let help = "check `[placement]`, or bring a node back first: a member that restarts would stay down";
-    (!reasons.is_empty()).then(|| no_node(given, "a member", &reasons, help, true, warnings))
+    (!reasons.is_empty()).then(|| report_no_node(given, "a member", &reasons, help, true, warnings))
 }
 
-/// A restarted member goes where its volume is, which may be a place that the stack no
-/// longer wants.
+/// Reports if a restarted member's volume ties it to a node that no longer accepts the stack's pods.
 pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<Checked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let Known { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
-    let why = placement::closed(desired, node)?;
+    let why = placement::rejection_reason(desired, node)?;
     let volume = match &live.volumes {
-        Lookup::Found(all) => placement::holding(desired, live, all, ordinal)?,
+        Lookup::Found(all) => placement::stranded_volume(desired, live, all, ordinal)?,
         Lookup::Absent => return None,
         Lookup::Failed(reason) => return Some(unchecked(Check::VOLUMES, reason)),
     };
     let can_follow = volume.reaches_new_nodes();
     if can_follow && desired.stack.placement.autoscaler {
-        return Some(unchecked(Check::NODES, waits(member)));
+        return Some(unchecked(Check::NODES, autoscaler_detail(member)));
     }
-    let on = &node.name;
-    let reason = format!("{member} would not start again: its volume is on {on}, which is {why}");
+    let node_name = &node.name;
+    let reason = format!("{member} would not start again: its volume is on {node_name}, which is {why}");
     let help = format!(
-        "make {on} accept pods again, or first use {}, which deletes the \
+        "make {node_name} accept pods again, or first use {}, which deletes the \
          member's data and lets it rejoin on another node",
         Command::replace(member)
     );
     Some(blocked(member, reason, &help, can_follow))
 }
 
-/// Blocks the plan, unless an autoscaler is expected and `a_node_helps`.
-fn no_node(
+/// Blocks the plan, unless an autoscaler is expected and `new_node_helps`.
+fn report_no_node(
     given: Given<'_>,
-    whom: &str,
+    subject: &str,
     reasons: &placement::Reasons,
     help: &str,
-    a_node_helps: bool,
+    new_node_helps: bool,
     warnings: &mut Vec<String>,
 ) -> Checked {
     let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
     let why = why.join("; ");
-    if a_node_helps && given.desired.stack.placement.autoscaler {
+    if new_node_helps && given.desired.stack.placement.autoscaler {
         warnings.push(format!(
-            "no node can run {whom} now ({why}): it stays down until the autoscaler adds one, and `apply` waits for that"
+            "no node can run {subject} now ({why}): it stays down until the autoscaler adds one, and `apply` waits for that"
         ));
-        return unchecked(Check::NODES, waits(whom));
+        return unchecked(Check::NODES, autoscaler_detail(subject));
     }
-    blocked(whom, format!("no node could run {whom} again: {why}"), help, a_node_helps)
+    blocked(subject, format!("no node could run {subject} again: {why}"), help, new_node_helps)
 }
 
-fn waits(whom: &str) -> String {
-    format!("the autoscaler has to add a node for {whom}")
+fn autoscaler_detail(subject: &str) -> String {
+    format!("the autoscaler has to add a node for {subject}")
 }
 
-fn blocked(whom: &str, reason: String, help: &str, a_node_helps: bool) -> Checked {
-    let help = if a_node_helps { format!("{help}. {AUTOSCALER}") } else { help.to_owned() };
-    let check = Check::new(Check::NODES, Outcome::Fail, format!("no node can run {whom}"));
+fn blocked(subject: &str, reason: String, help: &str, new_node_helps: bool) -> Checked {
+    let help = if new_node_helps { format!("{help}. {AUTOSCALER_HELP}") } else { help.to_owned() };
+    let check = Check::new(Check::NODES, Outcome::Fail, format!("no node can run {subject}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))
 }

@@ -12,7 +12,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{
     GuardContext,
-    proofs::{Need, wait_of},
+    proofs::{Need, required_wait},
 };
 use crate::{
     value::repair::Repair,
@@ -22,17 +22,17 @@ use crate::{
 const HOUR: SignedDuration = SignedDuration::from_hours(1);
 
 /// The time between attempts at a repair that keeps failing and has no breaker.
-const SLOWED: SignedDuration = SignedDuration::from_mins(5);
+const REPEATED_FAILURE_DELAY: SignedDuration = SignedDuration::from_mins(5);
 
 /// The maximum number of defragmentations per day, and of replica count resets per hour.
-const OFTEN: usize = 3;
+const MAX_REPEATS: usize = 3;
 
 /// Why a repair is not made.
 pub enum Limited {
     /// The repair's breaker is open.
-    Stopped,
+    BreakerOpen,
     /// The repair has reached a limit, so its breaker has to be opened, with this reason.
-    UsedUp(String),
+    Exceeded(String),
     /// The last attempt was too recent. The repair waits until this time, for this reason.
     Until(Timestamp, String),
 }
@@ -46,7 +46,7 @@ pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
     let Need { repair, subject, identity, .. } = need;
     let is_same_repair = |earlier: &Counted| earlier.repair == *repair && earlier.identity == *identity;
     let is_new = match identity.as_str() {
-        _ if need.is_free => false,
+        _ if need.is_exempt_from_limits => false,
         "" => context.journal.unfinished().is_none_or(|run| !run.intended.repairs.contains_key(repair)),
         _ => !context.journal.guard.within(DAY, context.now).any(is_same_repair),
     };
@@ -65,7 +65,7 @@ pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
 pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Option<Limited> {
     let GuardContext { journal, now, .. } = context;
     if journal.guard.breakers.contains_key(&repair) {
-        return Some(Limited::Stopped);
+        return Some(Limited::BreakerOpen);
     }
     let new: Vec<Counted> = needs.iter().filter_map(|need| counted(context, need)).collect();
     let wait_after = |last: Timestamp, time: SignedDuration, why: &str| {
@@ -74,7 +74,8 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
     };
     let after_failure = || {
         let failures = journal.guard.failures.get(&repair)?;
-        let time = if failures.count >= FAILURES { SLOWED } else { wait_of(context, repair) };
+        let time =
+            if failures.count >= FAILURES { REPEATED_FAILURE_DELAY } else { required_wait(context, repair) };
         wait_after(failures.at, time, "its last run has failed")
     };
     let too_soon = || {
@@ -88,19 +89,19 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
         let last = journal.guard.within(HOUR, now).filter(is_alike).map(|entry| entry.at).max()?;
         wait_after(last, HOUR, "the guard does that at most once an hour")
     };
-    used_up(context, repair, &new).map(Limited::UsedUp).or_else(too_soon).or_else(after_failure)
+    exceeded_limit(context, repair, &new).map(Limited::Exceeded).or_else(too_soon).or_else(after_failure)
 }
 
 /// Returns the reason to open the breaker if counting the entries in `new` would exceed a limit. `space` and
 /// `history` share a limit, and so do all repairs that delete PVCs.
-fn used_up(
+fn exceeded_limit(
     GuardContext { desired, journal, now, .. }: GuardContext<'_>,
     repair: Repair,
     new: &[Counted],
 ) -> Option<String> {
-    let exceeds = |time: SignedDuration, most: usize, is_limited: &dyn Fn(&Counted) -> bool| {
+    let exceeds = |time: SignedDuration, limit: usize, is_limited: &dyn Fn(&Counted) -> bool| {
         let more = new.iter().filter(|entry| is_limited(entry)).count();
-        more > 0 && journal.guard.within(time, now).filter(|entry| is_limited(entry)).count() + more > most
+        more > 0 && journal.guard.within(time, now).filter(|entry| is_limited(entry)).count() + more > limit
     };
     let lost_again = new.iter().find(|lost| {
         journal
@@ -108,18 +109,18 @@ fn used_up(
             .within(DAY, now)
             .any(|earlier| earlier.repair == repair && earlier.subject == lost.subject)
     });
-    let most = desired.stack.guard.as_ref()?.max_replacements;
-    let gives_up_a_claim = |entry: &Counted| entry.repair.deletes_claims(false) && !entry.subject.is_empty();
+    let limit = desired.stack.guard.as_ref()?.max_replacements;
+    let deletes_pvc = |entry: &Counted| entry.repair.deletes_claims(false) && !entry.subject.is_empty();
     if repair == Repair::LostVolume
         && let Some(Counted { subject, .. }) = lost_again
     {
         Some(format!("{subject} has lost its volume twice within a day"))
-    } else if exceeds(DAY, usize::try_from(most).unwrap_or(usize::MAX), &gives_up_a_claim) {
-        Some(format!("it would give up more PVCs within a day than `guard.max_replacements`, {most}"))
-    } else if exceeds(DAY, OFTEN, &|entry| entry.repair.defragments()) {
-        Some(format!("the database is full again, after {OFTEN} repairs within a day"))
-    } else if exceeds(HOUR, OFTEN, &|entry| entry.repair == Repair::Replicas) {
-        Some(format!("the replicas were changed again, after {OFTEN} repairs within an hour"))
+    } else if exceeds(DAY, usize::try_from(limit).unwrap_or(usize::MAX), &deletes_pvc) {
+        Some(format!("it would give up more PVCs within a day than `guard.max_replacements`, {limit}"))
+    } else if exceeds(DAY, MAX_REPEATS, &|entry| entry.repair.defragments()) {
+        Some(format!("the database is full again, after {MAX_REPEATS} repairs within a day"))
+    } else if exceeds(HOUR, MAX_REPEATS, &|entry| entry.repair == Repair::Replicas) {
+        Some(format!("the replicas were changed again, after {MAX_REPEATS} repairs within an hour"))
     } else {
         None
     }

@@ -89,7 +89,7 @@ impl Notice {
     pub(super) fn needed(context: GuardContext<'_>, need: &Need) -> Self {
         let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
         let who = match (may_repair, need.wait.as_secs()) {
-            (false, _) if context.is_named(need.repair) => {
+            (false, _) if context.lists_repair(need.repair) => {
                 "The guard only reports it, because of `guard.mode`".to_owned()
             }
             (false, _) => "The guard only reports it, because `guard.repairs` does not name it".to_owned(),
@@ -141,7 +141,7 @@ impl Notice {
         let message = if obstacle.is_of_access {
             obstacle.text.clone()
         } else {
-            format!("{}. {STATUS}", obstacle.text)
+            format!("{}. {STATUS_HINT}", obstacle.text)
         };
         Notice { reason: Reason::RepairBlocked, repair, message, obstacle: Some(obstacle) }
     }
@@ -182,4 +182,4 @@ pub(crate) fn describe_obstacle(desired: &Desired, obstacle: &Obstacle) -> Strin
 
 /// Notices refer to `status` instead of suggesting a fix, because `status` considers all faults together and
 /// validates its advice by planning it.
-const STATUS: &str = "`etcdctl-stack status FILE` says what to do";
+const STATUS_HINT: &str = "`etcdctl-stack status FILE` says what to do";

@@ -38,7 +38,7 @@ mod size;
 pub use size::{has_old_claim, scaled_during};
 
 /// A percentage of the quota. A full database with less than this in use only needs to be defragmented.
-const MOSTLY_FREE: u64 = 80;
+const MAX_USED_PERCENT: u64 = 80;
 
 /// A repair that is proven to be needed, for one subject.
 #[derive(Clone, Debug)]
@@ -63,9 +63,9 @@ pub struct Need {
     pub recreate: Option<usize>,
     /// The ordinal and ID of the member, if its proof may be too old to justify deleting its PVC. Once such a need
     /// is due, the guard recreates the pod to get a fresh proof.
-    pub aged: Option<(usize, Id)>,
+    pub stale_proof: Option<(usize, Id)>,
     /// Whether the repair is exempt from being counted against the limits.
-    pub is_free: bool,
+    pub is_exempt_from_limits: bool,
 }
 
 /// A fault that the guard cannot repair and only reports.
@@ -91,18 +91,18 @@ impl Need {
             pod: None,
             proof,
             command: Command::apply(Intent::default()),
-            wait: wait_of(context, repair),
+            wait: required_wait(context, repair),
             obstacle: None,
             recreate: None,
-            aged: None,
-            is_free: false,
+            stale_proof: None,
+            is_exempt_from_limits: false,
         }
     }
 
     /// Reduces the need to recreating a member's pod. `why` is appended to the proof.
     pub fn recreating(self, ordinal: usize, why: &str) -> Self {
         let (proof, wait) = (format!("{}; {why}", self.proof), SignedDuration::ZERO);
-        Need { proof, wait, recreate: Some(ordinal), aged: None, is_free: true, ..self }
+        Need { proof, wait, recreate: Some(ordinal), stale_proof: None, is_exempt_from_limits: true, ..self }
     }
 
     /// Returns the key that identifies the need in `Waits`. It is stable across observations.
@@ -121,14 +121,14 @@ impl Need {
 
 /// Returns how long a fault must last before it is repaired. This is also the delay before retrying a failed
 /// repair.
-pub fn wait_of(context: GuardContext<'_>, repair: Repair) -> SignedDuration {
-    let most = match repair {
+pub fn required_wait(context: GuardContext<'_>, repair: Repair) -> SignedDuration {
+    let limit = match repair {
         Repair::LostPod | Repair::Certificates | Repair::Sizes => 0,
         Repair::Replicas => 30,
         Repair::Space => 60,
         Repair::LostVolume | Repair::LostNode | Repair::History => u32::MAX,
     };
-    wait_capped_at(context, most)
+    wait_capped_at(context, limit)
 }
 
 /// Returns `guard.wait`, capped at `seconds`.
@@ -174,12 +174,13 @@ fn full_database(context: GuardContext<'_>) -> Option<Need> {
     let used =
         context.roster.reading?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
     let quota = context.desired.stack.etcd.quota;
-    let is_mostly_free = u64::try_from(used).ok()?.saturating_mul(100) < quota.saturating_mul(MOSTLY_FREE);
+    let is_mostly_free =
+        u64::try_from(used).ok()?.saturating_mul(100) < quota.saturating_mul(MAX_USED_PERCENT);
     let (repair, than) =
         if is_mostly_free { (Repair::Space, "less than") } else { (Repair::History, "at least") };
-    let proof = format!("etcd has raised NOSPACE, and {than} {MOSTLY_FREE}% of the quota is in use");
+    let proof = format!("etcd has raised NOSPACE, and {than} {MAX_USED_PERCENT}% of the quota is in use");
     Some(Need {
-        obstacle: too_frail(context, None),
+        obstacle: health_obstacle(context, None),
         command: Command::maintain(),
         ..Need::new(context, repair, proof)
     })
@@ -189,19 +190,19 @@ fn full_database(context: GuardContext<'_>) -> Option<Need> {
 ///
 /// That requires a quorum and at least three voters, all healthy. `except` is the member to be replaced, which
 /// counts as a voter but need not be healthy.
-fn too_frail(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<String> {
+fn health_obstacle(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<String> {
     let is_other = |known: &&Known<'_>| except.is_none_or(|except| except.ordinal != known.ordinal);
     let others = || context.roster.members().filter(is_other).filter(|known| known.is_voter());
-    let sick = || others().find(|known| context.roster.ailment(known).is_some());
-    no_quorum(context).or_else(|| sick().map(|known| format!("{} is not healthy", known.name))).or_else(
-        || {
+    let unhealthy = || others().find(|known| context.roster.ailment(known).is_some());
+    quorum_obstacle(context)
+        .or_else(|| unhealthy().map(|known| format!("{} is not healthy", known.name)))
+        .or_else(|| {
             (others().count() + usize::from(except.is_some()) < 3)
                 .then(|| "there are fewer than three voters".to_owned())
-        },
-    )
+        })
 }
 
-fn no_quorum(context: GuardContext<'_>) -> Option<String> {
+fn quorum_obstacle(context: GuardContext<'_>) -> Option<String> {
     (!context.roster.has_quorum()).then(|| "there is no quorum".to_owned())
 }
 
@@ -219,17 +220,17 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     };
     let (live, mut concerns) = (&observed.live, Vec::new());
     let unreached = |known: &Known<'_>| members::unreached(context, known);
-    let of_all = |key: &str, message: String| Concern {
+    let cluster_concern = |key: &str, message: String| Concern {
         unreached: roster.members().filter_map(unreached).collect(),
         ..concern(key.to_owned(), message)
     };
     match &observed.members {
         Members::Failed(why) => {
-            concerns.push(of_all("members", format!("no member answers the guard: {why}")))
+            concerns.push(cluster_concern("members", format!("no member answers the guard: {why}")))
         }
         _ if !roster.has_quorum() => {
             let message = "there is no quorum, and the guard replaces no member without one";
-            concerns.push(of_all("quorum", message.to_owned()));
+            concerns.push(cluster_concern("quorum", message.to_owned()));
         }
         _ => concerns.extend(members::unproven(context).map(|(known, message)| Concern {
             unreached: Vec::from_iter(unreached(known)),

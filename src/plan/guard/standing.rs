@@ -52,7 +52,7 @@ impl Inactive {
 /// Returns the reason that the guard must not act and an optional message for the user, or `None` if it may act.
 ///
 /// A pause is checked last. A paused guard still collects proofs, which would be wrong in any of the other cases.
-pub fn stands_down(
+pub fn inactive_reason(
     GuardContext { desired, observed, journal, now, .. }: GuardContext<'_>,
 ) -> Option<(Inactive, Option<String>)> {
     let (live, names) = (&observed.live, &desired.names);

@@ -33,7 +33,7 @@ pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Optio
         .or_else(|| {
             forbidden_step().map(|step| format!("only a person may approve this step: {}", step.title))
         })
-        .or_else(|| room_is_unknown(context, scope, plan))
+        .or_else(|| unchecked_placement(context, scope, plan))
         .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| why_no_steps(context).to_owned()))
 }
 
@@ -48,7 +48,7 @@ fn why_no_steps(context: GuardContext<'_>) -> &'static str {
 
 /// Rejects a plan that replaces a member if the nodes or volumes could not be checked. Removing a member cannot be
 /// undone, so we must know that its replacement can be scheduled.
-fn room_is_unknown(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
+fn unchecked_placement(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
     if !scope.any(Repair::replaces) || crate::plan::removed(&plan.steps).next().is_none() {
         return None;
     }

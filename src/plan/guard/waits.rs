@@ -20,7 +20,7 @@ use super::{
 use crate::{value::member::Id, world::roster::Known};
 
 /// How long etcd's exit in a new pod remains recent enough to justify deleting the PVC.
-const FRESH: SignedDuration = SignedDuration::from_mins(1);
+const PROOF_MAX_AGE: SignedDuration = SignedDuration::from_mins(1);
 
 /// How long a new pod may take to start etcd. Attaching a volume to another node takes minutes.
 const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(15);
@@ -72,7 +72,7 @@ impl Waits {
             return false;
         };
         let failed_at = *retry.failed_at.get_or_insert(now);
-        now.duration_since(failed_at) < FRESH && now.duration_since(retry.asked_at) < STARTS_WITHIN
+        now.duration_since(failed_at) < PROOF_MAX_AGE && now.duration_since(retry.asked_at) < STARTS_WITHIN
     }
 
     /// Drops the waits of faults that have cleared, so that a recurring fault starts a new wait. Also forgets the
@@ -80,7 +80,12 @@ impl Waits {
     ///
     /// The wait for a lost volume is kept while the member is down in the same pod. A crash-looping pod briefly
     /// shows no exit during each restart, which must not reset the wait.
-    pub(super) fn keep_only(&mut self, context: GuardContext<'_>, needs: &[Need], concerns: &[Concern]) {
+    pub(super) fn forget_cleared_faults(
+        &mut self,
+        context: GuardContext<'_>,
+        needs: &[Need],
+        concerns: &[Concern],
+    ) {
         let is_down = |known: &&Known<'_>| known.listed.is_some() && known.answer().is_none();
         let down: Vec<&Known<'_>> = context.roster.members().filter(is_down).collect();
         let is_still_down = |member: &Id| down.iter().any(|known| known.id() == Some(*member));

@@ -3,8 +3,8 @@
 //! This module has the rules for PVCs that block a repair, for alarms, and for limits that the stack file sets. It
 //! also decides which members to replace, and whether maintenance frees enough space.
 //!
-//! For example, a database has reached its quota of 2 GiB. If 1 GiB of the file is in use, `has_free_space` is
-//! true, and `--maintain` is advised. If 1.9 GiB is in use, maintenance is not sure to help, and `in_stack_file`
+//! For example, a database has reached its quota of 2 GiB. If 1 GiB of the file is in use, `maintenance_frees_space` is
+//! true, and `--maintain` is advised. If 1.9 GiB is in use, maintenance is not sure to help, and `raise_limits`
 //! advises a larger `etcd.quota`.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,7 +31,7 @@ use crate::{
 
 /// Advises deleting the PVCs of stranded members, on the condition that no node will ever reach their data again.
 /// Returns `None` if no member is stranded.
-pub fn stranded_volumes(given: Given<'_>) -> Option<Advice> {
+pub fn delete_stranded_pvcs(given: Given<'_>) -> Option<Advice> {
     let stranded: Vec<&Known<'_>> = given.roster.members().filter(|known| known.is_stranded()).collect();
     let step = delete(
         given,
@@ -59,7 +59,7 @@ pub fn unless_reachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
 ///
 /// Returns `None` if there are no such PVCs. Also returns `None` if no other PVC may hold the data, because an
 /// unidentified PVC could then be the last copy.
-pub fn doubtful_claims(given: Given<'_>) -> Option<Advice> {
+pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
     given.roster.members().find(|known| known.may_hold_data())?;
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
     let claims = claims_of(doubtful);
@@ -82,7 +82,7 @@ pub fn kubectl(command: &[&str], names: &[&str], purpose: String) -> Option<Reme
 }
 
 /// Returns the members whose PVC is terminating and will disappear with their pod.
-fn keeping_their_claims(given: Given<'_>) -> Vec<&str> {
+fn members_with_terminating_pvcs(given: Given<'_>) -> Vec<&str> {
     let keeping = given.roster.members().filter(|known| known.pod.is_some() && known.claim_is_terminating());
     keeping.map(|known| known.name.as_str()).collect()
 }
@@ -90,8 +90,8 @@ fn keeping_their_claims(given: Given<'_>) -> Vec<&str> {
 /// Advises a backup, and then deleting the pods, if every voter's PVC is being deleted. Such a cluster serves, but
 /// its members can neither restart nor be replaced. Returns `None` if fewer PVCs are being deleted than there are
 /// voters.
-pub fn only_kept_by_pods(given: Given<'_>) -> Option<Advice> {
-    let pods = keeping_their_claims(given);
+pub fn all_pvcs_terminating(given: Given<'_>) -> Option<Advice> {
+    let pods = members_with_terminating_pvcs(given);
     if pods.len() < given.roster.voters() {
         return None;
     }
@@ -103,10 +103,10 @@ pub fn only_kept_by_pods(given: Given<'_>) -> Option<Advice> {
 
 /// Advises deleting the pods that hold a terminating PVC, because an interrupted restore does not stop them itself.
 /// That deletes their data, so this returns `None` while the restore still has a snapshot to save.
-pub fn holding_up_a_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_saved = given.observed.live.has_snapshot || !plain_plan.steps.iter().any(Step::saves_snapshot);
     let purpose = "lets the restore go on, and deletes the data on a PVC that someone has deleted";
-    if is_saved { delete(given, "pod", &keeping_their_claims(given), purpose) } else { None }
+    if is_saved { delete(given, "pod", &members_with_terminating_pvcs(given), purpose) } else { None }
 }
 
 /// Advises aborting a snapshot that a member is sending while the NOSPACE alarm is raised. The open transaction of
@@ -164,7 +164,7 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
 ///
 /// A value is not raised again if the stack file already gives more than the member has. So a pod only counts if it
 /// has the current template and the plan keeps that template, and a volume only if it has the wanted size.
-pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed, roster, .. } = given;
     let (stack, key) = (&desired.stack, desired.names.stateful_set());
     let revision = observed.live.object(&key).and_then(|set| current_revision(&observed.live, set));
@@ -173,7 +173,7 @@ pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     // A plan that is blocked by a field of the StatefulSet lists no change for that object.
     let mut contested = plain_plan.blocked.iter().filter_map(edits::contested);
     let template_changes = fields.any(|field| field.path.starts_with("spec.template"))
-        || contested.any(|owned| edits::is_of_resources(&owned));
+        || contested.any(|owned| edits::is_resources_field(&owned));
     let down = || roster.members().filter(|known| known.answer().is_none());
     let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
     let as_wanted = || down().filter(|known| known.pod.iter().any(keeps_its_template));
@@ -197,8 +197,8 @@ pub fn in_stack_file(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         why.push(format!("the volume of {} is full", known.name));
     }
     if let Some((size, _)) = full_database(given)
-        && !has_free_space(given)
-        && only_kept_by_pods(given).is_none()
+        && !maintenance_frees_space(given)
+        && all_pvcs_terminating(given).is_none()
     {
         let (quota, volume) = stack.more_quota(size);
         set.insert("etcd.quota", quota);
@@ -222,7 +222,7 @@ fn full_database(given: Given<'_>) -> Option<(u64, u64)> {
 }
 
 /// Returns true if the database is full, and maintenance is sure to free a quarter of the quota.
-pub fn has_free_space(given: Given<'_>) -> bool {
+pub fn maintenance_frees_space(given: Given<'_>) -> bool {
     full_database(given).is_some_and(|(_, used)| used < given.desired.stack.etcd.quota / 4 * 3)
 }
 

@@ -20,7 +20,7 @@ use crate::{
 
 /// Advises restoring a backup when the members have no data that the backups lack. Offers a choice if
 /// `way_back::judge` finds no clear best backup. Returns `None` if there is no backup.
-pub fn going_back(given: Given<'_>) -> Option<Remedy> {
+pub fn restore_backup(given: Given<'_>) -> Option<Remedy> {
     let judge = way_back::judge(given.desired, &given.observed.live);
     let (first, volumes) = (judge.choices.first()?, caveats::unread_volumes(given));
     let Some(why) = judge.question() else { return Some(restore(given, first, &volumes)) };
@@ -32,9 +32,10 @@ pub fn going_back(given: Given<'_>) -> Option<Remedy> {
 /// `apply` would start the former. Both commands take back the foreign fields that would block them.
 ///
 /// Returns `None` if the members serve or would start with every write, or if neither command could be applied.
-pub fn between_folders(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn choose_data_directory(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let gap = served::gap(given.desired, given.observed)?;
-    let back = gap.way_back.and_then(|intent| if_applicable(given, plain_plan, intent, RETURNS));
+    let back =
+        gap.way_back.and_then(|intent| if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
     let onward =
         if_applicable(given, plain_plan, Intent::default(), "starts the data that the members point at");
     let what = format!(
@@ -45,7 +46,7 @@ pub fn between_folders(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     (!choices.is_empty()).then_some(Remedy::Choose { what, choices })
 }
 
-const RETURNS: &str = "returns to the data that the members had before";
+const RESTORE_PREVIOUS_PURPOSE: &str = "returns to the data that the members had before";
 
 /// Advises this intent together with a `--take` for each foreign field that blocks the plain plan. Returns `None`
 /// if its plan is blocked anyway.
@@ -61,7 +62,7 @@ pub fn without_restored_data(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
     let reason = nothing_to_start::reason(given)
         .filter(|reason| plain_plan.blocked.iter().any(|blocked| blocked.reason == reason.reason))?;
     let back = previous::intent(given.desired, &given.observed.live);
-    back.and_then(|intent| if_applicable(given, plain_plan, intent, RETURNS))
+    back.and_then(|intent| if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE))
         .or_else(|| Some(Remedy::ByHand { what: describe(&reason) }))
 }
 
@@ -81,14 +82,16 @@ pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str
             "a backup may have writes that the members lack{unread}{}",
             caveats::unread_volumes(given)
         ),
-        choices: backups.chain([planned.advise(&format!("{purpose}{}", left_out(given)))]).collect(),
+        choices: backups
+            .chain([planned.advise(&format!("{purpose}{}", missing_writes_caveat(given)))])
+            .collect(),
     }
     .into()
 }
 
 /// Returns a caveat about the writes that backups may have and the members lack. Empty if the backups were read and
 /// have no such writes.
-pub fn left_out(given: Given<'_>) -> String {
+pub fn missing_writes_caveat(given: Given<'_>) -> String {
     let unread = given
         .observed
         .live

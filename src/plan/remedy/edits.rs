@@ -27,20 +27,20 @@ pub fn moved_member(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Optio
 }
 
 /// The fields that control how a Service routes to the members.
-const ROUTING: [&str; 3] = ["spec.selector", "spec.ports", "spec.publishNotReadyAddresses"];
+const ROUTING_FIELDS: [&str; 3] = ["spec.selector", "spec.ports", "spec.publishNotReadyAddresses"];
 
-const CUTS_OFF: &str = "keep clients from the members";
+const BLOCKS_CLIENTS: &str = "keep clients from the members";
 
 /// Advises taking back foreign fields if any of them affects a Service's routing.
 pub fn service_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let routes = |owned: &Owned| {
-        owned.kind == Kind::Service && ROUTING.iter().any(|field| owned.field.starts_with(field))
+        owned.kind == Kind::Service && ROUTING_FIELDS.iter().any(|field| owned.field.starts_with(field))
     };
-    take_all(given, plain_plan, routes, CUTS_OFF)
+    take_all(given, plain_plan, routes, BLOCKS_CLIENTS)
 }
 
 /// The parts of a pod template that decide where etcd listens, and which handshakes it accepts.
-const SERVING: [&str; 8] =
+const SERVING_FIELDS: [&str; 8] =
     [".args", ".command", ".env", ".image", ".ports", ".volume", ".hostNetwork", ".metadata.labels"];
 
 /// Advises taking back foreign fields if any of them could explain a failure.
@@ -58,12 +58,12 @@ pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         Kind::NetworkPolicy => network.has_failed_probe && owned.field.starts_with("spec."),
         _ => {
             let affects_serving = is_in_pod_template(owned)
-                && SERVING.iter().any(|part| owned.field.contains(part))
+                && SERVING_FIELDS.iter().any(|part| owned.field.contains(part))
                 || owned.kind == Kind::Secret && owned.field.starts_with("data.");
             affects_serving && (network.has_failed_probe || has_rejections)
         }
     };
-    take_all(given, plain_plan, affects_clients, CUTS_OFF)
+    take_all(given, plain_plan, affects_clients, BLOCKS_CLIENTS)
 }
 
 /// Advises taking back an edit of the members' resources, if it has lowered the memory limit and a member has run
@@ -80,7 +80,7 @@ pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remed
     if memory_limit(&given.desired.stateful_set).is_some_and(|wanted| wanted <= live_limit) {
         return None;
     }
-    take_all(given, plain_plan, is_of_resources, "leave the members too little memory")
+    take_all(given, plain_plan, is_resources_field, "leave the members too little memory")
 }
 
 fn memory_limit(stateful_set: &Object) -> Option<Quantity> {
@@ -93,7 +93,7 @@ pub fn template_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy
 }
 
 /// Returns true if the field is a request or a limit of the members' pods.
-pub fn is_of_resources(owned: &Owned) -> bool {
+pub fn is_resources_field(owned: &Owned) -> bool {
     is_in_pod_template(owned) && owned.field.contains(".resources")
 }
 
@@ -103,7 +103,7 @@ fn is_in_pod_template(owned: &Owned) -> bool {
 
 /// Returns the fields that others have added to the pods' spec or to the NetworkPolicy since the last apply. Most
 /// of them do not block a plan, so a plain `apply` would keep them.
-fn added_lately(given: Given<'_>, plain_plan: &Plan) -> Vec<Owned> {
+fn added_since_last_apply(given: Given<'_>, plain_plan: &Plan) -> Vec<Owned> {
     let last_run = given.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
     let Some(applied_at) = last_run.and_then(|run| run.finished_at) else { return Vec::new() };
     let takes_effect = |added: &Owned| match added.kind {
@@ -127,7 +127,7 @@ fn take_all(
     effect: &str,
 ) -> Option<Remedy> {
     let mut take = blocking_fields(plain_plan);
-    take.extend(added_lately(given, plain_plan).into_iter().filter(&is_suspect));
+    take.extend(added_since_last_apply(given, plain_plan).into_iter().filter(&is_suspect));
     let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
     let purpose = format!(
         "undoes what {} has changed in {kind}/{name}, which may {effect}. Stop that program first, or it may do \

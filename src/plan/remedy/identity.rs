@@ -29,7 +29,7 @@ pub fn mixups(given: Given<'_>) -> Option<Advice> {
             pods.join(" and "),
             pods.join(" "),
         );
-        let step = Remedy::ByHand { what: do_without(given, &mixed_up) };
+        let step = Remedy::ByHand { what: fallback_without_volumes(given, &mixed_up) };
         Some(Advice::by_hand_or(what, "the right volume cannot be brought back", step))
     })
 }
@@ -65,11 +65,11 @@ fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Op
 /// Says what to do if the members cannot get their own volumes back: replace them if the cluster has a quorum, and
 /// recover otherwise. A replacement deletes the PVCs, so the text first says how to retain their volumes. If the
 /// plan is blocked, the text suggests an alternative.
-fn do_without(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
+fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
     let (intent, what) = if given.roster.has_quorum() {
         let replace =
             mixed_up.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
-        let maintain = causes::has_free_space(given);
+        let maintain = causes::maintenance_frees_space(given);
         let space = if maintain { ". To free space, it also deletes the old values of keys" } else { "" };
         let what = format!(
             "rebuilds {} from the other members, and deletes the PVC{space}",
@@ -79,7 +79,7 @@ fn do_without(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
     } else {
         let what = format!(
             "continues with the data that members still have on their own volumes{}",
-            choices::left_out(given)
+            choices::missing_writes_caveat(given)
         );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };

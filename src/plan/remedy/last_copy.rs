@@ -20,11 +20,11 @@ use crate::{
 
 /// Advises how to preserve the data. Returns `None` if the cluster has a quorum, or if none of the three cases in
 /// the module comment applies.
-pub fn to_keep(given: Given<'_>) -> Option<Advice> {
+pub fn preserve_data(given: Given<'_>) -> Option<Advice> {
     if given.roster.has_quorum() {
         return None;
     }
-    on_held_claims(given)
+    retain_terminating_volumes(given)
         .map(Advice::from)
         .or_else(|| in_pods(given))
         .or_else(|| on_full_volumes(given).map(Advice::from))
@@ -32,7 +32,7 @@ pub fn to_keep(given: Given<'_>) -> Option<Advice> {
 
 /// Advises retaining the volumes of PVCs that may hold the data, are being deleted, and are kept only by a
 /// finalizer because their pods are gone or terminating. Returns `None` if there is no such PVC.
-fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let going = roster.members().filter(|known| known.may_hold_data() && known.claim_is_terminating());
     let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
     let held: Vec<&Claim> =
@@ -67,9 +67,9 @@ fn in_pods(given: Given<'_>) -> Option<Advice> {
     }
     let refusal = recover.plan.blocked.first().cloned();
     let remedy = match given.roster.newest_voter() {
-        None => choices::going_back(given).or(Some(Remedy::ByHand { what: reason.help? })),
+        None => choices::restore_backup(given).or(Some(Remedy::ByHand { what: reason.help? })),
         Some(_) if recover.plan.blocked.iter().any(|reason| reason.is(Code::SnapshotIsNewer)) => {
-            choices::going_back(given)
+            choices::restore_backup(given)
         }
         Some(Known { name, .. }) if let Some(refusal) = refusal => Some(Remedy::Save {
             member: name.clone(),

@@ -29,7 +29,7 @@ use crate::{
 /// Deleting a Node object does not stop etcd. So `Advice::remedy` is only `kubectl delete node` if some member
 /// responds, and the unresponsive voters are neither a majority nor needed for the current quorum. Otherwise, etcd
 /// may still be serving on those nodes, and the advice is to bring the kubelet or the node back.
-pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Advice> {
+pub fn not_ready(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
     let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
     let node_list = nodes.join(" and ");
@@ -66,7 +66,7 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Advice> {
 ///
 /// The scheduler reports that no other node can reach the local volume. That looks like a lost node, but the data
 /// still exists.
-pub fn closed(given: Given<'_>) -> Option<Advice> {
+pub fn unschedulable(given: Given<'_>) -> Option<Advice> {
     given
         .roster
         .members()
@@ -95,7 +95,7 @@ fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>
     let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
     let what = format!(
         "get the pod of {name} onto {place} with its volume{}: {}",
-        how_to_open(node, trouble),
+        scheduling_hint(node, trouble),
         inert(trouble.essence())
     );
     let step = match node {
@@ -112,7 +112,7 @@ fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>
 }
 
 /// Says what would make the node accept the pod, as a clause that begins with a comma. Empty if that is not known.
-fn how_to_open(node: Option<&Node>, trouble: &Trouble) -> String {
+fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> String {
     let message = trouble.essence();
     match node {
         Some(Node { schedulable: false, name, .. }) => format!(", with `kubectl uncordon {name}`"),

@@ -4,11 +4,11 @@
 //! discard data, and finally faults whose cause is less certain.
 //!
 //! For example, the node of `orders-1` is cordoned, so its pod is Pending and its volume is out of reach. Both
-//! `nodes::closed` and `repair` have advice. The first says to uncordon the node. The second would delete the PVC.
+//! `nodes::unschedulable` and `repair` have advice. The first says to uncordon the node. The second would delete the PVC.
 
 use self::Rule::{Conditional, Plain};
 use super::{
-    Advice, Remedy, causes, choices, edits, from_a_backup, identity, last_copy, nodes, path, repair,
+    Advice, Remedy, adopt_restored_stack, causes, choices, edits, identity, last_copy, nodes, path, repair,
     surroundings, template, unexplained, without_quorum,
 };
 use crate::plan::{
@@ -38,25 +38,25 @@ const RULES: &[Rule] = &[
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
     Conditional(mixed_up_volume),
     // Any later advice that starts the members would serve the older data.
-    Plain(|given, plan| unless_restoring(given, || choices::between_folders(given, plan))),
+    Plain(|given, plan| unless_restoring(given, || choices::choose_data_directory(given, plan))),
     // The advice to remove a finalizer would delete the last copy of the data.
-    Conditional(|given, _| unless_restoring(given, || last_copy::to_keep(given))),
+    Conditional(|given, _| unless_restoring(given, || last_copy::preserve_data(given))),
     // The later rules need a cluster, and the plain plan would create an empty one.
     Plain(vanished_stack),
     // A stray endpoint receives clients' writes, and a member that is missing from the Services would appear
     // broken.
-    Conditional(path::to_the_members),
+    Conditional(path::fix_service_routing),
     // A certificate trust mismatch prevents this tool from diagnosing anything else.
     Plain(surroundings::misfit),
     // etcd may still be running on a NotReady node, so its member must not be replaced or treated as lost.
-    Conditional(|given, _| nodes::silent(given)),
+    Conditional(|given, _| nodes::not_ready(given)),
     // PVCs that Velero has restored are not the recorded ones, and `repair` would replace members that have data.
-    Conditional(|given, _| from_a_backup(given)),
+    Conditional(|given, _| adopt_restored_stack(given)),
     // A finalizer, or an API server that refuses the pod, would stop a new member just as it stops the old one.
     Conditional(|given, _| surroundings::hold(given)),
     Plain(surroundings::refused_pod),
     // The repairs would mistake a cordoned node for a lost one, and delete its PVC.
-    Conditional(|given, _| nodes::closed(given)),
+    Conditional(|given, _| nodes::unschedulable(given)),
     // An alarm for an unlisted member prevents the member removal that `repair` would advise.
     Conditional(|given, _| causes::inherited_alarm(given)),
     // A suspended backup fills the database, which would be blamed on the stack file's quota.
@@ -66,7 +66,7 @@ const RULES: &[Rule] = &[
     // A limit that someone has lowered would be blamed on the stack file.
     Plain(edits::resources_taken_back),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
-    Plain(causes::in_stack_file),
+    Plain(causes::raise_limits),
     // This abandons the current cluster, so all fixable causes come first. It precedes `repair` because replacing a
     // member needs a quorum.
     Conditional(without_quorum),
@@ -75,10 +75,10 @@ const RULES: &[Rule] = &[
     // An edited NetworkPolicy or pod template looks like a network partition.
     Plain(edits::taken_back),
     // `between_members` matches the same fault, but cannot name the fields of the template that have caused it.
-    Plain(template::of_mute_members),
+    Plain(template::revert_if_dialing_fails),
     // A confirmed peer connection failure is more specific than the advice for unexplained faults.
     Conditional(|given, _| Some(unexplained::or_recover(given, path::between_members(given)?))),
-    Conditional(unexplained::way_out),
+    Conditional(unexplained::generic_advice),
     // This rule assumes healthy members, so it comes last.
     Plain(path::outside_the_stack),
 ];
@@ -123,6 +123,6 @@ fn mixed_up_volume(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 fn vanished_stack(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     unless_restoring(given, || {
         vanished::snapshot(given.desired, &given.observed.live)?;
-        choices::going_back(given)
+        choices::restore_backup(given)
     })
 }

@@ -18,10 +18,10 @@ use crate::{
 
 /// Advises a fix if the Services miss a member or route to a non-member. Edits to a Service are undone first,
 /// because they may be the cause of the other mismatches.
-pub fn to_the_members(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { desired, observed, roster, now, .. } = given;
     let undo = |mismatch: Mismatch<'_>| match mismatch {
-        Mismatch::Stranger(endpoint) => without_stranger(given, endpoint),
+        Mismatch::Stranger(endpoint) => remove_stray_endpoint(given, endpoint),
         Mismatch::Unlabelled(pod) => kubectl(
             &["-n", &desired.names.namespace, "label", "pod", &pod.name, "--overwrite"],
             &Vec::from_iter(pod.missing_labels.iter().map(String::as_str)),
@@ -37,14 +37,17 @@ pub fn to_the_members(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let apply_helps = plain_plan.is_applicable()
         && plain_plan.changes.iter().any(|change| change.key.kind == Kind::Service);
     edits::service_taken_back(given, plain_plan)
-        .or_else(|| (!mismatches.is_empty() && !apply_helps).then(|| services::patched(given))?)
+        .or_else(|| (!mismatches.is_empty() && !apply_helps).then(|| services::restore_selection(given))?)
         .map(Advice::from)
         .or_else(|| mismatches.into_iter().find_map(undo))
 }
 
 /// Advises deleting an EndpointSlice that someone has added, or taking a stray pod out of the selector. Returns
 /// `None` for an address that Kubernetes itself should have dropped.
-fn without_stranger(Given { desired, observed, .. }: Given<'_>, endpoint: Endpoint<'_>) -> Option<Advice> {
+fn remove_stray_endpoint(
+    Given { desired, observed, .. }: Given<'_>,
+    endpoint: Endpoint<'_>,
+) -> Option<Advice> {
     let names = &desired.names;
     if !endpoint.is_selected() {
         let purpose = "keeps clients away from its addresses";

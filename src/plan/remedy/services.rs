@@ -16,7 +16,7 @@ use crate::{
 
 /// Advises patching the first of the stack's Services whose pod selection differs from the last run's. A change of
 /// the stack file is left to `apply`, which makes it together with the pods' labels.
-pub fn patched(Given { desired, observed, .. }: Given<'_>) -> Option<Remedy> {
+pub fn restore_selection(Given { desired, observed, .. }: Given<'_>) -> Option<Remedy> {
     let run = observed.live.journal.found()?.run.as_ref()?;
     let applied = settle(&desired::desired(&applied_stack(&run.stack)?), &observed.live);
     [applied.peer_service, applied.client_service].iter().find_map(|wanted| {

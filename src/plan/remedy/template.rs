@@ -24,15 +24,16 @@ use crate::{
 ///
 /// If the plain plan restarts all affected members, the advice is to apply it. Otherwise, it is to revert the stack
 /// file. Returns `None` unless the affected voters share one template and all other voters share another.
-pub fn of_mute_members(
+pub fn revert_if_dialing_fails(
     given @ Given { desired, roster, .. }: Given<'_>,
     plain_plan: &Plan,
 ) -> Option<Remedy> {
     let cuts = links::cuts(roster.reading?);
-    let is_mute = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
-    let (names, fields) = set_apart(given.observed, roster, is_mute)?;
+    let cannot_dial = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
+    let (names, fields) = template_difference(given.observed, roster, cannot_dial)?;
     let stops = stops::all(&desired.names, plain_plan);
-    let stays = |known: &Known<'_>| is_mute(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
+    let stays =
+        |known: &Known<'_>| cannot_dial(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
     if !roster.members().any(stays) {
         let purpose = format!("restarts {names} with the pod template of the stack file");
         return Some(PlannedAdvice::with(given, Intent::default()).advise(&purpose));
@@ -49,20 +50,20 @@ pub fn of_mute_members(
 ///
 /// The difference need not be the cause. A member that is down restarts first, so it may be alone on the new
 /// template even if its fault is unrelated.
-pub fn of_the_unwell(observed: &Observed, roster: &Roster<'_>) -> Option<String> {
-    let (names, fields) = set_apart(observed, roster, |known| roster.ailment(known).is_some())?;
+pub fn describe_difference(observed: &Observed, roster: &Roster<'_>) -> Option<String> {
+    let (names, fields) = template_difference(observed, roster, |known| roster.ailment(known).is_some())?;
     Some(format!("the pod of {names} differs from the others in {fields}"))
 }
 
 /// Returns the names of the voters that match the predicate, and up to five fields in which their pod template
 /// differs. Returns `None` unless those voters share one template and all other voters share another.
-fn set_apart(
+fn template_difference(
     observed: &Observed,
     roster: &Roster<'_>,
-    is_unwell: impl Fn(&Known<'_>) -> bool,
+    is_unhealthy: impl Fn(&Known<'_>) -> bool,
 ) -> Option<(String, String)> {
     let voters = roster.members().filter(|known| known.is_voter());
-    let (unwell, well): (Vec<_>, Vec<_>) = voters.partition(|known| is_unwell(known));
+    let (unhealthy, healthy): (Vec<_>, Vec<_>) = voters.partition(|known| is_unhealthy(known));
     let template = |group: &[&Known<'_>]| -> Option<&Revision> {
         let has = |known: &Known<'_>, revision: &Revision| {
             known.pod.is_some_and(|pod| pod.revision.as_ref() == Some(&revision.name))
@@ -75,8 +76,8 @@ fn set_apart(
             .iter()
             .find(|revision| group.iter().all(|known| has(known, revision)))
     };
-    let fields = differences(&template(&well)?.template, &template(&unwell)?.template);
+    let fields = differences(&template(&healthy)?.template, &template(&unhealthy)?.template);
     let fields = fields.into_iter().take(5).map(|field| backquoted(&field.path));
-    let names: Vec<&str> = unwell.iter().map(|known| known.name.as_str()).collect();
+    let names: Vec<&str> = unhealthy.iter().map(|known| known.name.as_str()).collect();
     Some((names.join(" and "), fields.reduce(|list, path| format!("{list}, {path}"))?))
 }

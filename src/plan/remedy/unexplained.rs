@@ -21,19 +21,19 @@ use crate::{
     world::{observed::Pod, roster::Known, rules::causes::Cause},
 };
 
-const SHOWN: &str = "fix what is shown above";
+const GENERIC_FIX: &str = "fix what is shown above";
 
 const UNFIXABLE: &str = "the fault cannot be fixed";
 
 /// How long a repair may take to bring members back. The kubelet retries a failed mount about every two minutes.
-const TAKES_EFFECT: SignedDuration = SignedDuration::from_mins(3);
+const REPAIR_GRACE_PERIOD: SignedDuration = SignedDuration::from_mins(3);
 
 /// Advises on stuck members, or on a cluster without a quorum, if no more specific rule does.
 ///
 /// Returns `None` while members may only be starting, and before the bootstrap. Also `None` if a plain `apply` has
 /// something to try, unless that `apply` would only resume a run and wait in vain for a member that is down for a
 /// known cause.
-pub fn way_out(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.stays_unready(given.now));
     let is_stuck =
         |known: &&Known<'_>| known.shown_cause().is_some() || known.evidence().is_some() && has_waited(known);
@@ -111,7 +111,7 @@ fn advice_with_quorum(
                     .map(|word| (*word).to_owned())
                     .collect(),
                 purpose: format!(
-                    "starts {} again, with the data. If that does not help, {SHOWN}{}",
+                    "starts {} again, with the data. If that does not help, {GENERIC_FIX}{}",
                     pods.join(" and "),
                     runtime.unwrap_or_default()
                 ),
@@ -123,12 +123,12 @@ fn advice_with_quorum(
     let is_elsewhere =
         known.pod.is_some_and(Pod::runs) && cure.is_some() || down().any(|member| member.is_hindered());
     let may_help = is_down(known) && !is_elsewhere;
-    let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
+    let mut what = cure.unwrap_or_else(|| format!("{GENERIC_FIX} for {}", known.name));
     what += &new_pods_offer(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
     let planned = PlannedAdvice::with(
         given,
-        Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() },
+        Intent { replace, maintain: causes::maintenance_frees_space(given), ..Intent::default() },
     );
     if !may_help || !planned.plan.is_applicable() {
         return Some(Remedy::ByHand { what }.into());
@@ -159,7 +159,7 @@ fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advic
         (None, Some(at)) => {
             format!("wait, because the change at {} may not have reached the pods yet", stalled::time(at))
         }
-        _ => format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(SHOWN)),
+        _ => format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(GENERIC_FIX)),
     };
     // Without a known cure, `Advice::remedy` is the recovery command itself, for programs that read that field.
     let combine = if cure.is_none() { Advice::conditional } else { Advice::by_hand_or };
@@ -167,7 +167,7 @@ fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advic
 }
 
 /// Returns when the stack was last applied, or one of its Secrets written, if that was after a member went down and
-/// less than `TAKES_EFFECT` ago.
+/// less than `REPAIR_GRACE_PERIOD` ago.
 fn recent_repair(Given { observed, roster, now, .. }: Given<'_>) -> Option<Timestamp> {
     let live = &observed.live;
     let down_since = roster.members().filter_map(|known| known.pod?.unready_since).min()?;
@@ -177,7 +177,7 @@ fn recent_repair(Given { observed, roster, now, .. }: Given<'_>) -> Option<Times
         .secrets
         .keys()
         .filter_map(|key| field::last_manager(&live.object(key)?.body)?.time?.parse().ok());
-    written.chain(applied).max().filter(|at| *at > down_since && now < *at + TAKES_EFFECT)
+    written.chain(applied).max().filter(|at| *at > down_since && now < *at + REPAIR_GRACE_PERIOD)
 }
 
 /// Adds a recovery as the last resort to a `fix` that may not work. `from` is the earliest time at which a recovery
@@ -197,12 +197,12 @@ fn with_recovery(
             Intent { restore: Some(Restore::Survivors), ..Intent::default() },
         )
     };
-    let repaired_by = recent_repair(given).map(|at| at + TAKES_EFFECT);
+    let repaired_by = recent_repair(given).map(|at| at + REPAIR_GRACE_PERIOD);
     let recovery = plan_at(given.now);
     if recovery.plan.is_applicable() && repaired_by.is_none() {
         let purpose = format!(
             "continues with the newest database that the members have, as a new cluster{}",
-            choices::left_out(given)
+            choices::missing_writes_caveat(given)
         );
         return combine(fix, UNFIXABLE, recovery.advise(&purpose));
     }

@@ -11,7 +11,7 @@
 //! `waits` describes the last check before its PVC is deleted. If `orders-1` is only unresponsive, there is no
 //! need, and `unproven` reports the member.
 
-use super::{GuardContext, Need, Waits, no_quorum, too_frail};
+use super::{GuardContext, Need, Waits, health_obstacle, quorum_obstacle};
 use crate::{
     plan::{Command, data::lost_in_pods},
     value::{
@@ -38,12 +38,17 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     let ((repair, proof), subject) = (proof(context, known)?, known.name.clone());
     if repair == Repair::LostPod {
         let need = Need::new(context, repair, proof);
-        return Some(Need { subject, obstacle: no_quorum(context), is_free: true, ..need });
+        return Some(Need {
+            subject,
+            obstacle: quorum_obstacle(context),
+            is_exempt_from_limits: true,
+            ..need
+        });
     }
     let claim = known.claim.filter(|claim| !claim.terminating && !context.desired.names.data_in_pods);
     let (id, command) =
         (known.id()?, Command::replace(&subject).losing(claim.map(|claim| claim.name.clone())));
-    let obstacle = too_frail(context, Some(known));
+    let obstacle = health_obstacle(context, Some(known));
     let need =
         Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(context, repair, proof) };
     if repair == Repair::LostNode {
@@ -62,7 +67,7 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     if waits.is_fresh(id, pod, context.now) {
         return Some(Need { wait: Default::default(), ..need });
     }
-    Some(Need { aged: Some((known.ordinal, id)), ..need })
+    Some(Need { stale_proof: Some((known.ordinal, id)), ..need })
 }
 
 /// Returns the members that are unhealthy without a proof that their data is lost, each with a message for the

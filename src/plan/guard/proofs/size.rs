@@ -10,7 +10,7 @@
 //! has an old PVC from an earlier shrink, deleting that PVC is a separate need, and counts against
 //! `guard.max_replacements`.
 
-use super::{GuardContext, Need, no_quorum, too_frail};
+use super::{GuardContext, Need, health_obstacle, quorum_obstacle};
 use crate::{
     plan::{
         Command, Intent, Plan, Precondition,
@@ -54,12 +54,12 @@ pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
     let Some(size) = journal.guard.size.filter(|size| *size != wanted) else { return Vec::new() };
     let need = Need::new(context, Repair::Sizes, format!("{scaled}, and the cluster has {size} members"));
     if wanted < size {
-        return vec![Need { obstacle: no_quorum(context), is_free: true, ..need }];
+        return vec![Need { obstacle: quorum_obstacle(context), is_exempt_from_limits: true, ..need }];
     }
     // A learner that never starts would keep every other member from being replaced.
     let not_ready = joining(context).find(|known| !can_join(context, known));
     let obstacle = not_ready.map(|known| format!("the pod of {} has not started yet", known.name));
-    let growth = Need { obstacle: too_frail(context, None).or(obstacle), ..need.clone() };
+    let growth = Need { obstacle: health_obstacle(context, None).or(obstacle), ..need.clone() };
     [growth].into_iter().chain(old_claims(context, &need)).collect()
 }
 
@@ -69,12 +69,12 @@ fn joining<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a Known<'a>>
 }
 
 /// Returns a `sizes` need for each PVC that a scale-up would delete, so that each PVC is counted against the limit.
-/// The wait and the command are copied from `like`.
-fn old_claims(context: GuardContext<'_>, like: &Need) -> Vec<Need> {
+/// The wait and the command are copied from `base`.
+fn old_claims(context: GuardContext<'_>, base: &Need) -> Vec<Need> {
     let need_for_claim = |known: &Known<'_>| {
         let (subject, claim) = (known.name.clone(), known.claim?);
         let proof = format!("PVC `{}` has the data of a former member", claim.name);
-        Some(Need { repair: Repair::Sizes, subject, identity: claim.uid.clone(), proof, ..like.clone() })
+        Some(Need { repair: Repair::Sizes, subject, identity: claim.uid.clone(), proof, ..base.clone() })
     };
     joining(context).filter(|known| has_old_claim(context, known)).filter_map(need_for_claim).collect()
 }
