@@ -98,7 +98,8 @@ impl<'a> Inputs<'a> {
 }
 
 pub fn apply(inputs: &Inputs<'_>, object: &Object, fill: Vec<Fill>) -> Action {
-    let (key, take) = (&object.key, field_owner::taken(inputs.live, inputs.intended, &object.key));
+    let key = &object.key;
+    let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
     Action::Apply { object: object.clone(), expects: expects(inputs, key), fill, take }
 }
 
@@ -138,7 +139,7 @@ pub fn sized(inputs: &Inputs<'_>, is_recreation_pending: bool, replicas: usize) 
 pub fn stateful_set(inputs: &Inputs<'_>, is_recreation_pending: bool) -> Object {
     let wanted = &inputs.desired.stateful_set;
     let is_new = inputs.recreated.contains_key(&wanted.key) && !is_recreation_pending;
-    let live = inputs.live.object(&wanted.key).filter(|_| !is_new);
+    let live = if is_new { None } else { inputs.live.object(&wanted.key) };
     live.map_or_else(|| wanted.clone(), |live| immutable::with_kept(wanted, live))
 }
 
@@ -153,7 +154,9 @@ pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let token_fill = if joins_first_member { Fill::LiveToken } else { Fill::NewToken };
     let window = with_token(desired::window(stack, names, window), inputs.live.object(&names.bootstrap()));
     let mut fill = if desired::token(&window).is_some() { Vec::new() } else { vec![token_fill] };
-    fill.extend(inputs.folder.is_none().then_some(Fill::DataFolder));
+    if inputs.folder.is_none() {
+        fill.push(Fill::DataFolder);
+    }
     apply(inputs, &in_folder(window, names, inputs.folder.as_deref()), fill)
 }
 
@@ -169,7 +172,8 @@ pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {
 
 /// Restarts a member by deleting its pod.
 pub fn restart_pod(inputs: &Inputs<'_>, ordinal: usize, why: RestartReason, hand_over: Vec<usize>) -> Action {
-    let (name, pod_uid) = (inputs.desired.names.member(ordinal), pod_uid(inputs, ordinal));
+    let name = inputs.desired.names.member(ordinal);
+    let pod_uid = pod_uid(inputs, ordinal);
     Action::Restart { ordinal, name, pod_uid, why, hand_over }
 }
 

@@ -58,7 +58,8 @@ pub fn checks(
     recreated: &BTreeMap<ObjectKey, Recreated>,
     warnings: &mut Vec<String>,
 ) -> (Vec<Check>, Vec<Blocked>) {
-    let (Given { desired, observed, .. }, moves) = (given, &members.moves);
+    let Given { desired, observed, .. } = given;
+    let moves = &members.moves;
     let stateful_set = desired.names.stateful_set();
     let creating = observed.live.objects.get(&stateful_set).is_some_and(Lookup::is_absent);
     let growing =
@@ -69,7 +70,8 @@ pub fn checks(
     }
     results.extend(check_placement(given, members, growing, warnings));
     if !namespace_goes(desired, &observed.live) {
-        let (pod, claim) = (next_pod(desired, &observed.live), next_claim(desired, &observed.live));
+        let pod = next_pod(desired, &observed.live);
+        let claim = next_claim(desired, &observed.live);
         let adds_members = creating || claim.is_some();
         let dry_runs = Check::DRY_RUNS.into_iter().zip([pod, claim]);
         results
@@ -100,15 +102,17 @@ fn check_placement(
     let mut results = Vec::new();
     if growing {
         let check = check_node_count(given);
-        warnings.extend(
-            (check.outcome == Outcome::Fail).then(|| format!("{}: {SHARE_NODES_HELP}", check.detail)),
-        );
+        if check.outcome == Outcome::Fail {
+            warnings.push(format!("{}: {SHARE_NODES_HELP}", check.detail));
+        }
         results.push((check, None));
     }
     if (growing || !replaced.is_empty())
         && let Some(check) = check_volume_count(given)
     {
-        warnings.extend((check.outcome == Outcome::Fail).then(|| check.detail.clone()));
+        if check.outcome == Outcome::Fail {
+            warnings.push(check.detail.clone());
+        }
         results.push((check, None));
     }
     if !restarted.is_empty() {
@@ -215,10 +219,8 @@ fn check_volume_count(given: Given<'_>) -> Option<Check> {
         Lookup::Failed(reason) => return Some(Check::new(NAME, Outcome::Unchecked, reason)),
     };
     let claims = observed.live.claims.found().map_or(0, Vec::len);
-    let (new, free) = (
-        usize::from(desired.stack.members).saturating_sub(claims),
-        placement::free_volumes(desired, volumes),
-    );
+    let new = usize::from(desired.stack.members).saturating_sub(claims);
+    let free = placement::free_volumes(desired, volumes);
     let suitable = count(free, "suitable free volume");
     if free < new {
         let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));

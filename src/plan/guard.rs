@@ -104,7 +104,8 @@ struct GuardContext<'a> {
 /// call.
 pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Timestamp) -> Decision {
     let mut decision = Decision::default();
-    let (roster, no_journal) = (&Roster::of(&desired.names, observed), Journal::default());
+    let roster = &Roster::of(&desired.names, observed);
+    let no_journal = Journal::default();
     let journal = observed.live.journal.found().unwrap_or(&no_journal);
     let context = GuardContext { desired, observed, roster, journal, now };
     if let Some((why, message)) = standing::inactive_reason(context) {
@@ -113,11 +114,13 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
         // A user's run can look like a fault, so reset the waits. Only a paused guard continues to collect and
         // report proofs.
         if why != Inactive::Paused {
-            (*waits, decision.is_calm) = (Waits::default(), why != Inactive::Unreadable);
+            *waits = Waits::default();
+            decision.is_calm = why != Inactive::Unreadable;
             return decision;
         }
     }
-    let (needs, concerns) = (proofs::needs(context, waits), proofs::concerns(context));
+    let needs = proofs::needs(context, waits);
+    let concerns = proofs::concerns(context);
     let mut begun = journal.unfinished().map(|run| run.intended.repairs.clone()).unwrap_or_default();
     waits.forget_cleared_faults(context, &needs, &concerns);
     decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
@@ -128,7 +131,9 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
         .extend(journal.guard.breakers.iter().map(|(repair, open)| Notice::breaker(*repair, open)));
     for concern in &concerns {
         let is_due = decision.is_due(waits.until(&concern.key, concern.wait, now), now);
-        decision.notices.extend(is_due.then(|| Notice::unproven(concern)));
+        if is_due {
+            decision.notices.insert(Notice::unproven(concern));
+        }
     }
     let due = decision.due_needs(context, waits, &needs, &mut begun);
     if decision.inactive.is_none() && decision.task.is_none() {

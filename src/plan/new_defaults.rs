@@ -68,8 +68,8 @@ pub fn waiting(desired: &Desired) -> Option<String> {
 /// not: raising a limit requires new pods, and those need a quorum to copy the data from.
 pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
     let stack = &desired.stack;
-    let (size, restart) =
-        (stack.storage.size, format!("{}, which replaces one member at a time", Command::restart()));
+    let size = stack.storage.size;
+    let restart = format!("{}, which replaces one member at a time", Command::restart());
     let cause = |new_default: &NewDefault| match new_default {
         NewDefault::NodeDisk => Some(format!("the kubelet evicts them all once their log outgrows {size}")),
         NewDefault::LogSize if stack.storage.is_in_memory() && stack.log_can_fill_the_disk() => {

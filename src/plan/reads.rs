@@ -145,7 +145,8 @@ pub(crate) fn due(
     observed: &Observed,
     intent: &Intent,
 ) -> Reads {
-    let (live, names) = (&observed.live, &desired.names);
+    let live = &observed.live;
+    let names = &desired.names;
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
         Passwords | Kinds | LimitRanges | GuardView => Milestone::File,
@@ -214,11 +215,19 @@ pub(crate) fn lacking(
         (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
     ]);
     let has_applications = !desired.application_namespaces().is_empty();
-    reads.extend((has_applications && applications::are_due(plan, intent)).then_some(Policies));
-    reads.extend(check::ambient::has_policy_in_ambient_mode(desired, &observed.live).then_some(Policies));
-    reads.extend(check::guard::approves_limited_repair(desired, &observed.live).then_some(Volumes));
+    if has_applications && applications::are_due(plan, intent) {
+        reads.insert(Policies);
+    }
+    if check::ambient::has_policy_in_ambient_mode(desired, &observed.live) {
+        reads.insert(Policies);
+    }
+    if check::guard::approves_limited_repair(desired, &observed.live) {
+        reads.insert(Volumes);
+    }
     let stops = stops::wanted(desired, observed, plan);
-    reads.extend(stops.links.then_some(Vitals));
+    if stops.links {
+        reads.insert(Vitals);
+    }
     reads.extend(stops.pod.map(Successor));
     reads.extend(deletes(plan).into_iter().map(PermissionToDelete));
     &reads - done

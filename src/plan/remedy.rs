@@ -133,7 +133,8 @@ pub(crate) fn advice(
     plain_plan: &Plan,
     now: Timestamp,
 ) -> Option<Advice> {
-    let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
+    let live = &observed.live;
+    let roster = &Roster::of(&desired.names, observed);
     let is_busy = live.lease.found().is_some_and(|holder| holder.holds_at(now));
     let is_ending = live.journal.found().and_then(|journal| journal.unfinished()?.intended.end).is_some();
     if is_busy
@@ -144,7 +145,8 @@ pub(crate) fn advice(
     {
         return None;
     }
-    let (recorded, intended) = (plain_plan.recorded, &plain_plan.intended);
+    let recorded = plain_plan.recorded;
+    let intended = &plain_plan.intended;
     let given = Given {
         bootstrapped: recorded.is_some(),
         recorded,
@@ -157,7 +159,8 @@ pub(crate) fn advice(
 /// cluster has a quorum. The PVCs are not the recorded ones, but the members have their data, so only the voters
 /// that cannot start again are replaced.
 fn adopt_restored_stack(given: Given<'_>) -> Option<Advice> {
-    let (desired, live) = (given.desired, &given.observed.live);
+    let desired = given.desired;
+    let live = &given.observed.live;
     let is_due = restored::has_objects(desired, live) || restored::has_claims(desired, live);
     let purpose =
         "takes the stack back from the backup tool that has restored it, with the data that it has now";
@@ -209,7 +212,8 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
                 let newest = if desired.stack.continuous().is_some() { "@end" } else { "latest" };
                 let intent =
                     Intent { restore: Some(Restore::unread(newest.to_owned())), ..Intent::default() };
-                let (look, caveats) = (super::Command::plan(intent), caveats::unread_volumes(given));
+                let look = super::Command::plan(intent);
+                let caveats = caveats::unread_volumes(given);
                 let what = match desired.stack.backup {
                     Some(_) => {
                         format!("find a snapshot with {look}: no member or its PVC has any data{caveats}")
@@ -239,7 +243,8 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 /// Returns `None` if none of these is needed, or if the cluster has no quorum and no added flag brings its members
 /// back.
 fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let (replace, maintain) = (causes::to_replace(given), causes::maintenance_frees_space(given));
+    let replace = causes::to_replace(given);
+    let maintain = causes::maintenance_frees_space(given);
     // A pending restore gives every member new data, and cannot be combined with either repair.
     let is_restoring = restore::pending(given.desired, &given.observed.live, given.intended).is_some();
     if is_restoring && (maintain || !replace.is_empty()) {
@@ -279,7 +284,7 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
             .iter()
             .any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
         return causes::all_pvcs_terminating(given)
-            .or_else(|| is_unhealthy.then(other_fault)?)
+            .or_else(|| if is_unhealthy { other_fault() } else { None })
             .or_else(|| Some(planned.into_advice(&purpose)));
     }
     // Members may have to come back before any can be replaced.
@@ -325,7 +330,8 @@ impl PlannedAdvice {
             intent.take.extend(bootstrap.into_iter().flat_map(folder_editors));
         }
         loop {
-            let (before, plan) = (intent.clone(), plan(given.desired, given.observed, &intent, given.now));
+            let before = intent.clone();
+            let plan = plan(given.desired, given.observed, &intent, given.now);
             // Only a lost CA is given up. If a CA merely differs from a certificate, the CA may be the right one.
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));
             intent.take.extend(plan.blocked.iter().filter_map::<Owned, _>(causes::scaled_by));
@@ -369,7 +375,8 @@ impl PlannedAdvice {
             .into();
         }
         let flags = [intent.flags(), needed(&plan).flags()].concat();
-        let (others, authority) = (caveats::other_losses(&intent, &plan), caveats::authority(&intent));
+        let others = caveats::other_losses(&intent, &plan);
+        let authority = caveats::authority(&intent);
         let purpose = format!("{purpose}{rollback}{others}{authority}");
         if full_members.is_empty() {
             return Remedy::Apply { flags, purpose }.into();

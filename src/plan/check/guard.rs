@@ -37,7 +37,8 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     });
     let breakers = live.journal.found().into_iter().flat_map(|journal| &journal.guard.breakers);
     let breakers = breakers.map(|(repair, breaker)| {
-        let (at, reason) = (time(breaker.at), inert(&breaker.reason));
+        let at = time(breaker.at);
+        let reason = inert(&breaker.reason);
         format!("the guard has stopped `{repair}` at {at}, because {reason}; {resume} allows it again")
     });
     pause
@@ -75,7 +76,8 @@ pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
 fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String> {
     let repairs: Vec<String> =
         repairs_with_a_view(&desired.stack).map(|repair| format!("`{repair}`")).collect();
-    let (repairs, grant) = (repairs.join(" or "), how_to_grant(&desired.names));
+    let repairs = repairs.join(" or ");
+    let grant = how_to_grant(&desired.names);
     match &live.guard_view {
         ClusterView::Lacks(lacks) => Some(format!(
             "the guard cannot repair {repairs}, because it may not list {}. {grant}",
@@ -111,7 +113,8 @@ fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<S
         .find(|condition| condition["type"] == "Available" && condition["status"] == "False")?;
     let since: Timestamp = unavailable["lastTransitionTime"].as_str()?.parse().ok()?;
     (now.duration_since(since) > STARTS_WITHIN).then(|| {
-        let (namespace, name) = (&desired.names.namespace, &key.name);
+        let namespace = &desired.names.namespace;
+        let name = &key.name;
         format!(
             "the guard repairs nothing: its pod does not run, or it has stood down. \
              `kubectl -n {namespace} logs deployment/{name}` says why"

@@ -65,7 +65,9 @@ fn grant(permission: &Permission, has_guard: bool) -> Grant {
 }
 
 fn help(missing: &[&Permission], has_guard: bool) -> String {
-    let (mut files, mut plan_only_files, mut rest) = (Vec::new(), Vec::new(), "");
+    let mut files = Vec::new();
+    let mut plan_only_files = Vec::new();
+    let mut rest = "";
     for grant in distinct(missing.iter().map(|permission| grant(permission, has_guard))) {
         match grant {
             Grant::Basic(file) => {

@@ -186,7 +186,8 @@ fn selects_members(desired: &Desired, selector: &Value) -> bool {
 /// <https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/>
 fn tolerates(toleration: &Value, taint: &Value) -> bool {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let (key, effect) = (text(&toleration["key"]), text(&toleration["effect"]));
+    let key = text(&toleration["key"]);
+    let effect = text(&toleration["effect"]);
     let exists = toleration["operator"] == "Exists";
     (effect.is_empty() || taint["effect"] == *effect)
         && (taint["key"] == *key || (key.is_empty() && exists))

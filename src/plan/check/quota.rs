@@ -55,7 +55,8 @@ fn replacement_storage(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
     let members = given.roster.members().filter(|known| given.intended.replace.contains_key(&known.name));
     let changes = members.filter_map(|known| {
         let old = known.claim?;
-        let (class, size) = (storage.class.clone().or_else(|| old.class.clone()), old.requested?);
+        let class = storage.class.clone().or_else(|| old.class.clone());
+        let size = old.requested?;
         (class != old.class || size != storage.size)
             .then(|| [(class, storage.size), (old.class.clone(), Quantity::ZERO - size)])
     });

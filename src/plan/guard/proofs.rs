@@ -101,7 +101,8 @@ impl Need {
 
     /// Reduces the need to recreating a member's pod. `why` is appended to the proof.
     pub fn recreating(self, ordinal: usize, why: &str) -> Self {
-        let (proof, wait) = (format!("{}; {why}", self.proof), SignedDuration::ZERO);
+        let proof = format!("{}; {why}", self.proof);
+        let wait = SignedDuration::ZERO;
         Need { proof, wait, recreate: Some(ordinal), stale_proof: None, is_exempt_from_limits: true, ..self }
     }
 
@@ -218,7 +219,8 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
         is_of_access: false,
         unreached: Vec::new(),
     };
-    let (live, mut concerns) = (&observed.live, Vec::new());
+    let live = &observed.live;
+    let mut concerns = Vec::new();
     let unreached = |known: &Known<'_>| members::unreached(context, known);
     let cluster_concern = |key: &str, message: String| Concern {
         unreached: roster.members().filter_map(unreached).collect(),
@@ -242,15 +244,13 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     concerns.extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} is left to a person"))));
     for (key, trouble) in bindings::states(desired, live) {
         let Some(trouble) = trouble else { continue };
-        concerns.push(
-            match bindings::grant_for_guard(desired, &key).filter(|_| trouble.contains("forbidden")) {
-                Some(grant) => {
-                    let message = format!("the guard may not renew `{key}`. To allow that, run {grant}");
-                    Concern { is_of_access: true, ..concern(key.to_string(), message) }
-                }
-                None => concern(key.to_string(), trouble),
-            },
-        );
+        concerns.push(match bindings::grant_for_guard(desired, &key) {
+            Some(grant) if trouble.contains("forbidden") => {
+                let message = format!("the guard may not renew `{key}`. To allow that, run {grant}");
+                Concern { is_of_access: true, ..concern(key.to_string(), message) }
+            }
+            _ => concern(key.to_string(), trouble),
+        });
     }
     let renewed = due_leaves(desired, live, now);
     for (key, facts) in expiring(desired, live, now).filter(|(key, _)| !renewed.contains_key(key)) {

@@ -55,7 +55,8 @@ impl Inactive {
 pub fn inactive_reason(
     GuardContext { desired, observed, journal, now, .. }: GuardContext<'_>,
 ) -> Option<(Inactive, Option<String>)> {
-    let (live, names) = (&observed.live, &desired.names);
+    let live = &observed.live;
+    let names = &desired.names;
     let needed = [names.stateful_set(), names.bootstrap()];
     let objects = needed.iter().filter_map(|key| Unread::of(format!("`{key}`"), live.objects.get(key)?));
     if let Some(unread) =
@@ -68,7 +69,8 @@ pub fn inactive_reason(
         {
             return Some((Inactive::RunInProgress, None));
         }
-        let (done, total) = (run.steps.done, run.steps.all);
+        let done = run.steps.done;
+        let total = run.steps.all;
         let message = format!(
             "a person's run has stopped after {done} of {total} steps, and nothing is repaired until it is finished. \
              `etcdctl-stack apply FILE` resumes it"

@@ -60,7 +60,9 @@ pub fn unless_reachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
 /// Returns `None` if there are no such PVCs. Also returns `None` if no other PVC may hold the data, because an
 /// unidentified PVC could then be the last copy.
 pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
-    given.roster.members().find(|known| known.may_hold_data())?;
+    if !given.roster.members().any(|known| known.may_hold_data()) {
+        return None;
+    }
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
     let claims = claims_of(doubtful);
     let step = delete(given, "pvc", &claims, "lets the other members start without it")?;
@@ -117,7 +119,8 @@ pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Opti
 /// keeps its quorum meanwhile, and the sender comes back with its data.
 pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
-    let (name, reader) = (known.name.as_str(), "end the program that reads it, such as a suspended `backup`");
+    let name = known.name.as_str();
+    let reader = "end the program that reads it, such as a suspended `backup`";
     let can_be_spared =
         roster.voters() > 2 && roster.members().all(|member| roster.ailment(member).is_none());
     if can_be_spared
@@ -166,7 +169,8 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
 /// has the current template and the plan keeps that template, and a volume only if it has the wanted size.
 pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed, roster, .. } = given;
-    let (stack, key) = (&desired.stack, desired.names.stateful_set());
+    let stack = &desired.stack;
+    let key = desired.names.stateful_set();
     let revision = observed.live.object(&key).and_then(|set| current_revision(&observed.live, set));
     let mut fields =
         plain_plan.changes.iter().filter(|change| change.key == key).flat_map(|change| &change.fields);
@@ -179,11 +183,13 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let as_wanted = || down().filter(|known| known.pod.iter().any(keeps_its_template));
     if let Some(Known { name, .. }) = as_wanted().find(|known| known.may_not_write()) {
         // On storage that honours fsGroup, the kubelet gives a new pod access to the files.
-        let (how, offer) = (Hindrance::VolumeUnwritable.meaning(), new_pods_offer(given));
+        let how = Hindrance::VolumeUnwritable.meaning();
+        let offer = new_pods_offer(given);
         return Some(Remedy::ByHand { what: format!("let {name} write: {how}{offer}") });
     }
     let lacks_memory = as_wanted().find(|known| known.trouble().is_some_and(Trouble::is_of_memory));
-    let (mut set, mut why): (BTreeMap<&str, Quantity>, _) = (BTreeMap::new(), Vec::new());
+    let mut set: BTreeMap<&str, Quantity> = BTreeMap::new();
+    let mut why = Vec::new();
     if let Some((known, limit)) = lacks_memory.zip(stack.more_memory()) {
         set.insert("resources.limits.memory", limit);
         why.push(format!("{} runs out of memory", known.name));

@@ -22,7 +22,8 @@ use crate::{
 /// `way_back::judge` finds no clear best backup. Returns `None` if there is no backup.
 pub fn restore_backup(given: Given<'_>) -> Option<Remedy> {
     let judge = way_back::judge(given.desired, &given.observed.live);
-    let (first, volumes) = (judge.choices.first()?, caveats::unread_volumes(given));
+    let first = judge.choices.first()?;
+    let volumes = caveats::unread_volumes(given);
     let Some(why) = judge.question() else { return Some(restore(given, first, &volumes)) };
     let choices = judge.choices.iter().map(|backup| restore(given, backup, "")).collect();
     Some(Remedy::Choose { what: why + &volumes, choices })
@@ -69,7 +70,8 @@ pub fn without_restored_data(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
 /// Advises `planned`, which continues with the members' data. If a backup may have writes that the members lack, or
 /// the backups could not be read, the advice is a choice that lists each such backup first and `planned` last.
 pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Advice {
-    let (beyond, unread) = (way_back::beyond_members(given), given.observed.live.snapshots.unread.as_ref());
+    let beyond = way_back::beyond_members(given);
+    let unread = given.observed.live.snapshots.unread.as_ref();
     if beyond.is_empty() && unread.is_none() {
         return planned.into_advice(purpose);
     }

@@ -21,7 +21,10 @@ use crate::{
 /// Advises restoring the peer URL of a member whose address in etcd's member list does not match its pod. The text
 /// comes from the reason that blocks the plain plan. Returns `None` without a quorum.
 pub fn moved_member(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    roster.members().find_map(|known| roster.moved(known)).filter(|_| roster.has_quorum())?;
+    let has_moved_member = roster.members().any(|known| roster.moved(known).is_some());
+    if !has_moved_member || !roster.has_quorum() {
+        return None;
+    }
     let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::ForeignMember))?;
     Some(Remedy::ByHand { what: describe(reason) })
 }
@@ -168,6 +171,7 @@ fn added_alongside(plain_plan: &Plan, taken: &[Owned]) -> Vec<Owned> {
 /// Returns the foreign field that `reason` refers to, if any, in the form that `--take` needs.
 pub fn contested(reason: &Blocked) -> Option<Owned> {
     let contested = reason.contested.as_ref()?;
-    let (kind, name) = (contested.object.kind, contested.object.name.clone());
+    let kind = contested.object.kind;
+    let name = contested.object.name.clone();
     Some(Owned { kind, name, field: contested.field.clone(), manager: contested.manager.clone() })
 }

@@ -20,9 +20,12 @@ pub fn mixups(given: Given<'_>) -> Option<Advice> {
     let mut mixed_up: Vec<&Known<'_>> =
         given.roster.members().filter(|known| known.mixup().is_some()).collect();
     mixed_up.sort_by_key(|known| !known.is_foreign());
-    mixed_up.first()?;
+    if mixed_up.is_empty() {
+        return None;
+    }
     stop(given, &mixed_up).map(Advice::from).or_else(|| {
-        let (pods, namespace) = (names(&mixed_up), &given.desired.names.namespace);
+        let pods = names(&mixed_up);
+        let namespace = &given.desired.names.namespace;
         let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
         let what = format!(
             "give {} {whose} own volume back, and only then run `kubectl -n {namespace} delete pod {}`",
@@ -84,8 +87,8 @@ fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };
     let PlannedAdvice { intent, plan, .. } = PlannedAdvice::with(given, intent);
-    let volumes =
-        mixed_up.iter().filter(|_| intent.restore.is_none()).filter_map(|known| known.claim?.volume.clone());
+    let replaced: &[&Known<'_>] = if intent.restore.is_none() { mixed_up } else { &[] };
+    let volumes = replaced.iter().filter_map(|known| known.claim?.volume.clone());
     let keep = volumes.reduce(|list, volume| format!("{list} {volume}")).map(|volumes| {
         format!(r#"keep what is on the volume with `kubectl patch pv {volumes} -p '{{"spec":{{"persistentVolumeReclaimPolicy":"Retain"}}}}'`. Then "#)
     });
@@ -98,7 +101,9 @@ fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String
         && let Some(known) = mixed_up.iter().find(|known| known.listed.is_none())
         && let Some(claim) = known.claim
     {
-        let (namespace, claim, pod) = (&given.desired.names.namespace, &claim.name, &known.name);
+        let namespace = &given.desired.names.namespace;
+        let claim = &claim.name;
+        let pod = &known.name;
         return format!(
             "{keep}`kubectl -n {namespace} delete pvc/{claim} pod/{pod}` deletes the PVC of {pod}, which is no longer a member"
         );

@@ -38,7 +38,9 @@ fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy>
     let held: Vec<&Claim> =
         stopped.filter_map(|known| known.claim).filter(|claim| !claim.finalizers.is_empty()).collect();
     let volumes: Vec<&str> = held.iter().filter_map(|claim| claim.volume.as_deref()).collect();
-    volumes.first()?;
+    if volumes.is_empty() {
+        return None;
+    }
     let keep = ["-p", r#"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#];
     Some(Remedy::Kubectl {
         arguments: ["patch", "pv"].into_iter().chain(volumes).chain(keep).map(str::to_owned).collect(),

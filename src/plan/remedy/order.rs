@@ -92,7 +92,7 @@ pub(super) fn first(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 
 /// Skips a rule during an unfinished restore, which has already chosen the data to continue with.
 fn unless_restoring<T>(given: Given<'_>, advice: impl FnOnce() -> Option<T>) -> Option<T> {
-    given.intended.restore.is_none().then(advice)?
+    if given.intended.restore.is_none() { advice() } else { None }
 }
 
 fn unfinished_move(given: Given<'_>, _: &Plan) -> Option<Remedy> {
@@ -117,7 +117,7 @@ fn mixed_up_volume(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { roster, intended, .. } = given;
     let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();
     let blocks = plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster));
-    (is_at_rest || blocks).then(|| identity::mixups(given))?
+    if is_at_rest || blocks { identity::mixups(given) } else { None }
 }
 
 fn vanished_stack(given: Given<'_>, _: &Plan) -> Option<Remedy> {

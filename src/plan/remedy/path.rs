@@ -37,7 +37,9 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
     let apply_helps = plain_plan.is_applicable()
         && plain_plan.changes.iter().any(|change| change.key.kind == Kind::Service);
     edits::service_taken_back(given, plain_plan)
-        .or_else(|| (!mismatches.is_empty() && !apply_helps).then(|| services::restore_selection(given))?)
+        .or_else(
+            || if mismatches.is_empty() || apply_helps { None } else { services::restore_selection(given) },
+        )
         .map(Advice::from)
         .or_else(|| mismatches.into_iter().find_map(undo))
 }

@@ -22,7 +22,8 @@ pub fn restore_selection(Given { desired, observed, .. }: Given<'_>) -> Option<R
     [applied.peer_service, applied.client_service].iter().find_map(|wanted| {
         let live = observed.live.object(&wanted.key).filter(|live| live.label(STACK_LABEL).is_some())?;
         let patch = json!({ "spec": patch(&live.body["spec"], &wanted.body["spec"])? }).to_string();
-        let (namespace, name) = (&desired.names.namespace, &wanted.key.name);
+        let namespace = &desired.names.namespace;
+        let name = &wanted.key.name;
         let purpose =
             format!("lets Service {name} choose its pods as it did after the last apply. No member restarts");
         kubectl(&["-n", namespace, "patch", "service", name, "--type=merge", "-p"], &[&patch], purpose)

@@ -68,7 +68,9 @@ fn template_difference(
         let has = |known: &Known<'_>, revision: &Revision| {
             known.pod.is_some_and(|pod| pod.revision.as_ref() == Some(&revision.name))
         };
-        group.first()?;
+        if group.is_empty() {
+            return None;
+        }
         observed
             .live
             .revisions

@@ -35,7 +35,8 @@ pub fn lost(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
 /// delete a PVC, so they require the other voters to be healthy. A lost volume must also show in more than one pod,
 /// because a failed mount looks empty too.
 fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
-    let ((repair, proof), subject) = (proof(context, known)?, known.name.clone());
+    let (repair, proof) = proof(context, known)?;
+    let subject = known.name.clone();
     if repair == Repair::LostPod {
         let need = Need::new(context, repair, proof);
         return Some(Need {
@@ -46,8 +47,8 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
         });
     }
     let claim = known.claim.filter(|claim| !claim.terminating && !context.desired.names.data_in_pods);
-    let (id, command) =
-        (known.id()?, Command::replace(&subject).losing(claim.map(|claim| claim.name.clone())));
+    let id = known.id()?;
+    let command = Command::replace(&subject).losing(claim.map(|claim| claim.name.clone()));
     let obstacle = health_obstacle(context, Some(known));
     let need =
         Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(context, repair, proof) };
@@ -55,7 +56,8 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
         return Some(need);
     }
     let pod = &known.pod?.uid;
-    let (need, is_second_pod) = (Need { pod: Some(pod.clone()), ..need }, waits.is_second_pod(id, pod));
+    let need = Need { pod: Some(pod.clone()), ..need };
+    let is_second_pod = waits.is_second_pod(id, pod);
     // The recorded PVC is gone already, so no data is deleted, and the proof needs no second pod.
     if known.has_another_claim() {
         return Some(need);
@@ -107,7 +109,9 @@ pub fn unreached(context: GuardContext<'_>, known: &Known<'_>) -> Option<Unreach
         Members::Failed(why) => why,
         _ => known.status?.as_ref().err()?,
     };
-    may_be_filtered(error).then_some(())?;
+    if !may_be_filtered(error) {
+        return None;
+    }
     Some(Unreached {
         member: known.name.clone(),
         address: (pod.ip?, pod.client_port?).into(),
@@ -121,7 +125,9 @@ fn proof(
     GuardContext { desired, roster, .. }: GuardContext<'_>,
     known: &Known<'_>,
 ) -> Option<(Repair, String)> {
-    let (name, wanted, in_pods) = (&known.name, desired.stack.members.into(), desired.names.data_in_pods);
+    let name = &known.name;
+    let wanted = desired.stack.members.into();
+    let in_pods = desired.names.data_in_pods;
     let can_be_replaced = if in_pods {
         lost_in_pods::lost(roster, wanted).any(|(lost, _)| lost.ordinal == known.ordinal)
     } else {

@@ -40,7 +40,8 @@ pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
         [need].into_iter().chain(claims).collect()
     };
     let Some(scaler) = scalers(set).into_iter().next() else { return set_back(scaled, None) };
-    let (scaled_to, wanted) = (replicas(set), desired.stack.members);
+    let scaled_to = replicas(set);
+    let wanted = desired.stack.members;
     if scaled_to != usize::from(wanted) {
         let (why, take) = match desired.stack.sizes() {
             None => (format!("but the cluster has {wanted} members"), Some(scaler)),
@@ -72,7 +73,8 @@ fn joining<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a Known<'a>>
 /// The wait and the command are copied from `base`.
 fn old_claims(context: GuardContext<'_>, base: &Need) -> Vec<Need> {
     let need_for_claim = |known: &Known<'_>| {
-        let (subject, claim) = (known.name.clone(), known.claim?);
+        let subject = known.name.clone();
+        let claim = known.claim?;
         let proof = format!("PVC `{}` has the data of a former member", claim.name);
         Some(Need { repair: Repair::Sizes, subject, identity: claim.uid.clone(), proof, ..base.clone() })
     };
