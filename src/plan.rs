@@ -253,13 +253,13 @@ pub enum Verb {
     Release,
 }
 
-/// How certain a predicted object is.
+/// Whether a dry run has confirmed the result of a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Confidence {
-    /// The API server was asked what it would store.
+    /// A server-side dry run has confirmed the result.
     Verified,
-    /// The API server could not be asked yet: this is what will be sent.
+    /// No dry run was possible yet, so the result shows the object as it will be sent.
     Predicted,
 }
 

@@ -11,12 +11,12 @@ use serde::{Deserialize, Serialize};
 use super::{Check, Confidence, Intent, Outcome, Plan, model::blocked::NOBODY_ASKED, plan};
 use crate::{desired::Desired, world::observed::Observed};
 
-/// What a plan was made from, if no cluster was asked.
+/// The recording that an offline plan was made from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Against {
-    /// The recording, as the user named it.
+    /// The path of the recording, as given by the user.
     pub file: String,
-    /// When the apply before the recording ended; the recording itself has no time.
+    /// When the last apply before the recording finished. The recording itself has no timestamp.
     #[schemars(with = "Option<String>")]
     pub applied_at: Option<Timestamp>,
 }

@@ -30,7 +30,7 @@ pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Stri
         let has_new_disk = observed.live.object(&job.key).map(disk) != Some(disk(job));
         if job.key == desired.names.backup() && has_new_disk && message.contains(DISK) {
             let help = "set `backup.disk` to an amount that the namespace allows. A backup needs twice the database \
-                        and 150Mi";
+                        size plus 150Mi";
             blocked.push(Blocked::because(Code::PodRefused, reason, help));
         } else if let Lookup::Failed(why) = &observed.live.limit_ranges
             && limit_range::demands_more(message)

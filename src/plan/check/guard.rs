@@ -30,7 +30,7 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     let resume = "`etcdctl-stack guard resume FILE`";
     let pause = live.paused(now).map(|pause| {
         format!(
-            "the guard is paused until {}, by {}: {resume} ends that",
+            "the guard is paused until {}, by {}: {resume} ends the pause",
             time(pause.until),
             inert(&pause.by)
         )

@@ -70,13 +70,16 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
     let new: Vec<Counted> = needs.iter().filter_map(|need| counted(context, need)).collect();
     let wait_after = |last: Timestamp, time: SignedDuration, why: &str| {
         let until = last.saturating_add(time).ok().filter(|until| *until > now)?;
-        Some(Limited::Until(until, format!("{why}; it waits until {}", until.strftime("%H:%M:%S UTC"))))
+        Some(Limited::Until(
+            until,
+            format!("{why}; the guard waits until {}", until.strftime("%H:%M:%S UTC")),
+        ))
     };
     let after_failure = || {
         let failures = journal.guard.failures.get(&repair)?;
         let time =
             if failures.count >= FAILURES { REPEATED_FAILURE_DELAY } else { required_wait(context, repair) };
-        wait_after(failures.at, time, "its last run has failed")
+        wait_after(failures.at, time, "the last attempt at this repair failed")
     };
     let too_soon = || {
         // An entry without a subject applies to the whole cluster: here, a defragmentation or a scale-up.

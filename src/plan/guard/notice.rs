@@ -94,7 +94,7 @@ impl Notice {
             }
             (false, _) => "The guard only reports it, because `guard.repairs` does not name it".to_owned(),
             (true, 0) => "The guard repairs it".to_owned(),
-            (true, seconds) => format!("The guard repairs it if that lasts for {seconds} s"),
+            (true, seconds) => format!("The guard repairs the fault if it persists for {seconds} s"),
         };
         let reason = if may_repair && need.repair == Repair::Replicas {
             Reason::ScaleRefused
@@ -107,7 +107,7 @@ impl Notice {
     /// Reports that `repair` is not possible, because the guard's test of the backup bucket failed.
     pub(crate) fn without_bucket(repair: Repair, why: &str, names: &Names) -> Self {
         let text = format!(
-            "the guard cannot store the snapshot that comes before it deletes data: {}. {}",
+            "the guard cannot store the snapshot that it must take before deleting data: {}. {}",
             why.trim_end_matches('.'),
             bucket_help(names)
         );
@@ -121,7 +121,7 @@ impl Notice {
     pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {
         let message = match needs.iter().find(|need| need.repair == repair) {
             Some(need) => format!("{repair}: {}, but {why}", need.proof),
-            None => format!("{repair}: it is unfinished, but {why}"),
+            None => format!("{repair}: the repair is unfinished, but {why}"),
         };
         Notice::of(Some(repair), Obstacle { text: message, is_of_access: false, unreached: Vec::new() })
     }

@@ -84,6 +84,6 @@ pub fn inactive_reason(
     let pause = live.paused(now)?;
     let until = pause.until.strftime("%Y-%m-%d %H:%M UTC");
     let message =
-        format!("{} has paused it until {until}. `etcdctl-stack guard resume FILE` ends that", pause.by);
+        format!("{} has paused it until {until}. `etcdctl-stack guard resume FILE` ends the pause", pause.by);
     Some((Inactive::Paused, Some(message)))
 }

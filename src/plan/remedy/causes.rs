@@ -67,8 +67,8 @@ pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
     let claims = claims_of(doubtful);
     let step = delete(given, "pvc", &claims, "lets the other members start without it")?;
     let look =
-        format!("find out what is on PVC {}: it is not the one that its member had", claims.join(" and "));
-    Some(Advice::conditional(look, "that PVC is empty, as one is that was recreated", step))
+        format!("find out what is on PVC {}: it is not the member's original PVC", claims.join(" and "));
+    Some(Advice::conditional(look, "that PVC is empty, for example because it was recreated", step))
 }
 
 /// Advises `kubectl delete` for these objects in the stack's namespace. Returns `None` if `names` is empty.
@@ -107,7 +107,7 @@ pub fn all_pvcs_terminating(given: Given<'_>) -> Option<Advice> {
 /// That deletes their data, so this returns `None` while the restore still has a snapshot to save.
 pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_saved = given.observed.live.has_snapshot || !plain_plan.steps.iter().any(Step::saves_snapshot);
-    let purpose = "lets the restore go on, and deletes the data on a PVC that someone has deleted";
+    let purpose = "lets the restore continue, and deletes the data on a PVC that is already terminating";
     if is_saved { delete(given, "pod", &members_with_terminating_pvcs(given), purpose) } else { None }
 }
 
@@ -150,9 +150,9 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
 /// block writes to its source, and disarming that would let both clusters accept writes. So the user must decide.
 pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
-    let look = "find out whether this stack has been moved into another one, because the CORRUPT alarm is about no member, \
-                as the fence of a move is. After a move, this is the old copy: destroy it, and do not disarm. An \
-                unfinished move has to be finished or abandoned";
+    let look = "find out whether this stack has been moved into another one. The CORRUPT alarm names none of \
+                its members, and a move raises such an alarm to block writes. After a move, this is the old \
+                cluster: destroy it, and do not disarm the alarm. An unfinished move has to be finished or abandoned";
     let disarm = "run `etcdctl-stack connect FILE -- etcdctl alarm disarm`, or restore an earlier snapshot";
     let step = Remedy::ByHand { what: disarm.to_owned() };
     let has_inherited_alarm = roster.reading?.alarms.iter().any(is_inherited);

@@ -31,7 +31,7 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     let claims = claims_of(roster.members().filter(is_unread)).join(", ");
     if !claims.is_empty() {
         return format!(
-            ". Nobody has read {claims}, which may have been bound to an old volume with newer data"
+            ". This tool has not read {claims}, which may have been bound to an old volume with newer data"
         );
     }
     let is_any_gone = roster.members().any(|known| !known.may_hold_data());

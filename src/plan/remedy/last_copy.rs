@@ -45,8 +45,9 @@ fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy>
     Some(Remedy::Kubectl {
         arguments: ["patch", "pv"].into_iter().chain(volumes).chain(keep).map(str::to_owned).collect(),
         purpose: format!(
-            "keeps the volumes of {}. They still have the data, but are being deleted, and only the finalizer `{}` holds \
-             that up. Do not remove it before this; afterwards, see \"A finalizer holds a pod or a PVC\" in \
+            "keeps the volumes of {}. They still have the data, but are being deleted, and only the finalizer `{}` \
+             prevents that. Run this command before you remove the finalizer, then see \
+             \"A finalizer holds a pod or a PVC\" in \
              docs/runbooks.md",
             held.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().join(", "),
             held[0].finalizers.join("`, `"),

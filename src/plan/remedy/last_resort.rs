@@ -30,7 +30,7 @@ pub fn last_resort(plain_plan: &Plan, rollback_caveat: &str, holder: Option<&str
         }
         _ if needed.data_loss.is_empty() && needed.delete.is_empty() => {
             let purpose = format!(
-                "shows how the cluster differs from the stack file, and asks before it changes that{rollback_caveat}"
+                "shows how the cluster differs from the stack file, and asks before changing anything{rollback_caveat}"
             );
             return Remedy::Apply { flags: needed.flags(), purpose };
         }

@@ -56,7 +56,9 @@ fn remove_stray_endpoint(
         let slice = endpoint.slice?["metadata"]["name"].as_str()?;
         let step =
             kubectl(&["-n", &names.namespace, "delete", "endpointslice"], &[slice], purpose.to_owned())?;
-        let ask = format!("find out who has added EndpointSlice {slice}, and stop any program that keeps it");
+        let ask = format!(
+            "find out who has added EndpointSlice {slice}, and stop any controller that maintains it"
+        );
         return Some(Advice::conditional(ask, "nobody meant to add that EndpointSlice", step));
     }
     // A pod without this stack's labels is only selected after an edit of the Service, and may be another stack's member.
@@ -64,8 +66,8 @@ fn remove_stray_endpoint(
         |name: &&str| observed.live.pod(name).is_some_and(|pod| pod.missing_labels.is_empty());
     let pod = endpoint.pod.filter(|pod| names.ordinal_named(pod).is_none()).filter(poses_as_member)?;
     let label = names.inherited.labels.keys().next().map_or(crate::desired::STACK_LABEL, String::as_str);
-    let purpose = "keeps new connections away from that pod. Open ones stay until it ends, and what clients wrote \
-                   to it is only there";
+    let purpose = "keeps new connections away from that pod. Existing connections stay open until the pod \
+                stops, and anything that clients wrote to it exists only there";
     kubectl(&["-n", &names.namespace, "label", "pod", pod], &[&format!("{label}-")], purpose.to_owned())
         .map(Advice::from)
 }
@@ -86,11 +88,11 @@ pub fn outside_the_stack(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> 
         |mismatch: &Mismatch<'_>| matches!(mismatch, Mismatch::Stranger(_) | Mismatch::LeftOut(..));
     let what = if let Some(unreached) = roster.unreached_by_guard(&observed.live, now).first() {
         format!(
-            "open the way from other pods to {} at {}: check firewalls, NetworkPolicies and the routes to its node{}",
+            "allow traffic from other pods to {} at {}: check firewalls, NetworkPolicies and the routes to its node{}",
             unreached.member,
             unreached.address,
             probes::command(desired)
-                .map(|command| format!(". `{command}` tries it from a new pod"))
+                .map(|command| format!(". `{command}` tests the connection from a new pod"))
                 .unwrap_or_default()
         )
     } else if roster.mismatches(&desired.names, &observed.live, now).iter().any(is_outdated) {
@@ -99,6 +101,6 @@ pub fn outside_the_stack(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> 
     } else {
         return None;
     };
-    let what = format!("{what}. No restart or replacement of a member mends that");
+    let what = format!("{what}. Restarting or replacing a member will not fix this");
     plain_plan.is_empty().then_some(Remedy::ByHand { what })
 }

@@ -25,7 +25,7 @@ pub fn restore_selection(Given { desired, observed, .. }: Given<'_>) -> Option<R
         let namespace = &desired.names.namespace;
         let name = &wanted.key.name;
         let purpose =
-            format!("lets Service {name} choose its pods as it did after the last apply. No member restarts");
+            format!("makes Service {name} select the same pods as after the last apply. No member restarts");
         kubectl(&["-n", namespace, "patch", "service", name, "--type=merge", "-p"], &[&patch], purpose)
     })
 }

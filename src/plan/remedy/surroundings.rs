@@ -33,7 +33,7 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
         purpose: "removes the finalizer".to_owned(),
     };
     let check = format!("check the program that owns the finalizer, which may only be down: {hold}");
-    Some(Advice::conditional(check, "its program will not let go", step))
+    Some(Advice::conditional(check, "that program will never remove the finalizer", step))
 }
 
 /// Advises fixing whatever makes the API server refuse a member's pod. Returns `None` if no pod is refused, or if

@@ -101,7 +101,7 @@ fn advice_with_quorum(
         let silent =
             down().filter(|known| known.evidence().is_some_and(|evidence| evidence.log_ends.is_some()));
         let runtime = silent.filter_map(|known| known.pod?.node.as_ref()).next().map(|node| {
-            format!(". If the pod does not end, check the container runtime of {node}: etcd hangs when nobody reads its log")
+            format!(". If the pod does not terminate, check the container runtime of {node}: etcd hangs when nobody reads its log")
         });
         return Some(
             Remedy::Kubectl {
