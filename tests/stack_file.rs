@@ -337,7 +337,7 @@ fn what_would_lock_an_application_out_or_offer_it_too_much_is_reported() {
         ),
         (
             "annotations.'reflector.v1.k8s.emberstack.com/reflection-allowed' = 'true'".to_owned(),
-            "offers the CAs",
+            "lets the CAs",
         ),
         (
             "[auth]\nenabled = true\nusers = [{ name = 'a', password_secret = 'p' }]".to_owned(),

@@ -341,6 +341,6 @@ fn soak_one_stack_moves_into_another() {
     new.is_settled(3);
     // Its members run, but never become Ready.
     old.tool("apply", &["--auto-approve", "--step-timeout=25s"]).expect(5);
-    old.sees(&["it is the old copy: destroy it, and do not disarm"]);
+    old.sees(&["this is the old cluster: destroy it, and do not disarm"]);
     shown(old.tool("destroy", &["--auto-approve", "--abandon", "--skip-snapshot"])).expect(0);
 }

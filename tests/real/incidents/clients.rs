@@ -202,7 +202,7 @@ fn soak_status_shows_that_the_guard_cannot_reach_a_healthy_member() {
     let address =
         format!("{}:2379", place.get("pod", "s-1")["status"]["podIP"].as_str().expect("an address"));
     let failed = format!("connection: the guard gets no answer from s-1 at {address}");
-    let status = place.sees(&[&failed, "likely: the pod network to node-", "Next: open the way"]);
+    let status = place.sees(&[&failed, "likely: the pod network to node-", "Next: allow traffic"]);
     says(
         &place.kubectl(&["events", "--for", "statefulset/s"]),
         &[&format!("does not answer the guard at {address}")],
