@@ -1,4 +1,4 @@
-//! Restoring, recovering, and the end of a stack.
+//! Tests of plans that restore, recover, move or delete a stack's data.
 
 pub mod ending;
 pub mod kept;

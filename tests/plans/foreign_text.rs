@@ -1,7 +1,9 @@
-//! Text that someone else has chosen stays text.
+//! Untrusted text must not inject commands or arguments into the commands that `plan` and `status`
+//! suggest.
 //!
-//! Each world is printed twice: with a harmless word in every place that others control, and with random shell syntax
-//! there. bash splits the commands of both outputs. They must have the same arguments, apart from that word.
+//! Each test prints its output with a harmless word in every untrusted field, and again with random
+//! shell syntax in those fields. bash splits the commands in both outputs into arguments, which must
+//! differ only in that word.
 
 use std::process::Command;
 

@@ -1,4 +1,5 @@
-//! What a guard decides from one observation after another. `tests/interrupted/guard/` carries its tasks out.
+//! The guard's decisions over a series of observations. The tests in `tests/interrupted/guard/` also
+//! execute the resulting tasks.
 
 use etcdctl_stack::{
     plan::{

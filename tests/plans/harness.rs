@@ -1,4 +1,4 @@
-//! What the tests of plans share.
+//! Fixtures and helpers shared by the plan tests.
 
 pub mod edits;
 pub mod faults;

@@ -1,4 +1,5 @@
-//! Ring 0: worlds with one thing changed, and the resulting plan.
+//! Planner tests that need no cluster. A typical test changes one thing in an in-memory `World` and
+//! checks the resulting plan.
 
 mod data;
 mod foreign_text;

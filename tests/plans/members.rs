@@ -1,4 +1,5 @@
-//! Members that join, leave, restart and are upgraded.
+//! Tests of plans that add, remove, restart and upgrade members, and of what `status` reports about
+//! members.
 
 pub mod attention;
 pub mod budgets;

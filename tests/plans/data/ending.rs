@@ -1,5 +1,5 @@
-//! Stacks that are destroyed or released: what is deleted and in which order, what is
-//! kept, and what blocks the plan.
+//! Plans that destroy or release a stack: what they delete and in which order, what they keep, and what
+//! blocks them.
 
 use etcdctl_stack::{
     desired::STACK_LABEL,

@@ -1,5 +1,6 @@
-//! What a destroy must keep: volumes, whatever would delete them, a snapshot with all
-//! data, authorities that volumes need, and Secrets that nothing recreates.
+//! `destroy` must not lose anything by accident. These tests cover PVCs that Kubernetes would delete,
+//! writes made after the last snapshot, CAs that kept volumes need, and Secrets that `apply` cannot
+//! create again.
 
 use etcdctl_stack::{
     plan::{Cost, Intent, Plan, Precondition},

@@ -1,4 +1,5 @@
-//! Keys that are put back: what an approval covers, what blocks it, and what is stored.
+//! Plans that restore the keys under a prefix (`--restore` with `--prefix`): what an approval covers,
+//! what blocks the plan, and whether the stored formats can still be read.
 
 use etcdctl_stack::{
     output::plan_file::Saved,

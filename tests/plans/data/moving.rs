@@ -1,4 +1,7 @@
-//! Plans of moves: what would fail or surprise after the fence is said before it.
+//! Plans that move an existing cluster (the source) into a new stack.
+//!
+//! A move fences the source, which means that it raises a CORRUPT alarm to block writes. The plan must
+//! report problems before that happens.
 
 use etcdctl_stack::{
     desired::Shows,

@@ -1,4 +1,5 @@
-//! `cluster.data_folder`, which keeps members off the volumes of others.
+//! Tests that `cluster.data_folder` cannot change on an existing stack. The setting keeps a member from
+//! using the data on another member's volume.
 
 use crate::harness::worlds::{World, stack, stops};
 

@@ -1,4 +1,4 @@
-//! How far a pod with a snapshot has got, according to its status.
+//! How the progress of a pod that restores or reads a snapshot is derived from the pod's status.
 
 use etcdctl_stack::{
     value::object::{Kind, Object, ObjectKey},

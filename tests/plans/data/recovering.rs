@@ -1,4 +1,5 @@
-//! `--recover`: a cluster that has lost most of its volumes continues with what is left.
+//! Plans for a cluster that has lost its quorum. `--recover` rebuilds it from the surviving members,
+//! and `--restore` saves their data before it stops them.
 
 use etcdctl_stack::{
     plan::{Plan, Restore, action_hashes, is_left_of},

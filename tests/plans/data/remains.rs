@@ -1,4 +1,5 @@
-//! What is left after an incident: databases on volumes, snapshots, a journal without its authorities.
+//! Plans and advice after a disaster, depending on what has survived: databases on volumes, snapshots,
+//! the change log, or a journal whose CAs are lost.
 
 use etcdctl_stack::{
     output::plan_file::Saved,

@@ -1,4 +1,5 @@
-//! Other data for a cluster: a snapshot, or what it had before the last restore.
+//! Plans that replace a cluster's data, either with a snapshot or with the data from before the last
+//! restore (`--restore previous`).
 
 use etcdctl_stack::{
     desired::{drill_pod, restore_pod, restorer},

@@ -1,6 +1,7 @@
-//! A plan that starts older data than clients last saw says so, whatever was typed.
+//! A plan must warn if it starts members on older data than clients last saw, even without `--restore`.
 //!
-//! The recording is of one member whose restore of `monday.db` was killed before its start. Then came `destroy`.
+//! The tests use a recording of a single-member stack. Its restore of `monday.db` was killed before the
+//! member started, and the stack was then destroyed.
 
 use etcdctl_stack::{
     desired::Desired,

@@ -1,4 +1,5 @@
-//! A snapshot comes into the cluster before the members stop, and its pods ask for their disk.
+//! A restore copies (stages) the snapshot into Kubernetes before it stops the members. These tests
+//! cover staging, and the resources that restore, drill and backup pods request.
 
 use etcdctl_stack::{
     desired::{drill_pod, holder, restore_pod, restorer, with_disk},

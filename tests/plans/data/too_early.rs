@@ -1,4 +1,4 @@
-//! A recovery that could not finish, or could give up too much, does not begin.
+//! `--recover` is blocked if the recovery could not finish, or could discard more data than necessary.
 
 use etcdctl_stack::{plan::Restore, world::observed::Trouble};
 

@@ -1,4 +1,4 @@
-//! What a guard does about a full database, certificates that are due, and changed replicas.
+//! How the guard handles a full database, expiring certificates, and a changed replica count.
 
 use etcdctl_stack::{
     plan::{

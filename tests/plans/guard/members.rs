@@ -1,4 +1,5 @@
-//! What proves to a guard that a member has lost its data, and what it does then.
+//! The evidence that the guard requires before it treats a member's data as lost, and how it replaces
+//! that member.
 
 use etcdctl_stack::{
     plan::guard::{Reason, Task},

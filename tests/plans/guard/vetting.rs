@@ -1,4 +1,5 @@
-//! Plans that a person could apply, and a guard may not.
+//! The checks that the guard makes on a repair plan before applying it. They are stricter than the
+//! checks for a user.
 
 use etcdctl_stack::{
     value::repair::Repair,

@@ -1,4 +1,4 @@
-//! Fields that another manager sets.
+//! Helpers that edit objects as another field manager would.
 
 use etcdctl_stack::value::object::ObjectKey;
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Members that die, and volumes that are lost.
+//! Helpers that simulate crashed members and lost volumes.
 
 use etcdctl_stack::world::observed::Trouble;
 

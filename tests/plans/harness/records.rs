@@ -1,4 +1,4 @@
-//! Runs and snapshots, as a journal or an intent names them.
+//! Sample runs and snapshots to put in a `Journal` or an `Intent`.
 
 use etcdctl_stack::{
     plan::Restore,

@@ -1,4 +1,5 @@
-//! Every plan of these tests, as users and programs read it.
+//! Helpers that render a plan and check that its text and JSON output agree, and tests of pull request
+//! comments.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
-//! A cluster that matches its stack file, and the plan for it after a test has changed
-//! one thing.
+//! The `World` fixture, which pairs a stack file with an observed cluster. A typical test starts with a
+//! cluster that matches its stack file, changes one thing, and checks the plan.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! What `status` says although all members are healthy.
+//! Problems that `status` reports even though all members are healthy.
 
 use etcdctl_stack::{
     report::status::{self, ClusterStatus, State},

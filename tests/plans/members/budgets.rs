@@ -1,4 +1,5 @@
-//! The disruption budget follows the voters that etcd has, not those that the stack file wants.
+//! The PodDisruptionBudget (PDB) follows etcd's current voters, rather than the member count in the
+//! stack file.
 
 use etcdctl_stack::{
     plan::{Action, Plan},

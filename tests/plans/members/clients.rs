@@ -1,4 +1,4 @@
-//! What `status` says when the members are healthy, and their clients are slowed down.
+//! What `status` reports when healthy members may be slow to serve clients.
 
 use etcdctl_stack::report::status::{self, State};
 

@@ -1,4 +1,4 @@
-//! What is said about members that do not serve, and what is advised.
+//! How `status` diagnoses unavailable members from logs, events and metrics, and which fix it suggests.
 
 use etcdctl_stack::{
     output::render::{self, Style},

@@ -1,4 +1,4 @@
-//! Before anything is recorded: how a cluster is bootstrapped, and what must not exist.
+//! Plans that bootstrap a new cluster, and the conditions that block a bootstrap.
 
 use etcdctl_stack::{
     plan::{Intent, plan},

@@ -1,4 +1,4 @@
-//! Volumes that grow, and file systems that wait for a restart.
+//! Volume expansion when a file system can only be resized by restarting its pod.
 
 use etcdctl_stack::plan::{Action, Plan};
 

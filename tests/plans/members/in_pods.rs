@@ -1,4 +1,4 @@
-//! Members that keep their data in their pods, and lose it with them.
+//! Plans for members without PVCs, which lose their data when their pods are deleted.
 
 use etcdctl_stack::{
     plan::{Precondition, Restore, Verb, plan, remedy, settle},

@@ -1,4 +1,5 @@
-//! Members that are removed: in which order, with which permissions, and what blocks it.
+//! Plans that remove or replace members: the order of the steps, the allowances they require, and what
+//! blocks them.
 
 use etcdctl_stack::{
     plan::{Action, Cost, Plan, Precondition, Tally, Wait, action_hashes, is_left_of, removed, resumes},

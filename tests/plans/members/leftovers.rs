@@ -1,5 +1,5 @@
-//! What was deleted, left behind or reported too late: worlds that an earlier apply
-//! created and someone has changed since.
+//! Plans for an existing stack after an object was deleted, the bootstrap ConfigMap was left unsealed,
+//! or `cluster.token` was changed.
 
 use etcdctl_stack::{
     desired::{Window, window},

@@ -1,5 +1,5 @@
-//! Members that have lost their data: the plan says so and suggests what helps, but does
-//! none of it unless requested.
+//! Plans for members that have lost their data. The plan reports the loss and suggests a fix, but only
+//! applies the fix on request.
 
 use etcdctl_stack::value::member::Role;
 

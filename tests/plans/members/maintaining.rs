@@ -1,4 +1,4 @@
-//! Databases that are compacted and defragmented, and clusters that hibernate.
+//! Plans that compact and defragment the database (`--maintain`), or hibernate and wake a cluster.
 
 use etcdctl_stack::{
     output::render::{self, About, Detail, Style, View},

@@ -1,5 +1,5 @@
-//! Manual changes: pods that were scaled down or up, a bootstrap window that was edited,
-//! and unknown members.
+//! Plans after manual changes: a scaled StatefulSet, an edited bootstrap ConfigMap, or a member added
+//! directly to etcd.
 
 use etcdctl_stack::{
     plan::{Action, Tally},

@@ -1,5 +1,5 @@
-//! Three healthy members with one thing changed, and the one reason why membership does
-//! not change.
+//! Checks on etcd's membership. Most tests introduce one fault into a healthy three-member cluster, and
+//! expect the plan to be blocked for exactly one reason.
 
 use etcdctl_stack::{
     desired::CLUSTER_ID,

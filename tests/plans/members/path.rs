@@ -1,4 +1,5 @@
-//! The links that `status` checks on the clients' way to the members.
+//! How `status` checks each stage of the network path from clients to members (such as the Service, its
+//! endpoints and TLS), and which fix it suggests.
 
 use etcdctl_stack::{
     output::render::{self, Style},

@@ -1,4 +1,5 @@
-//! A pod template that is restored: who restarts for it, and who already has it.
+//! Plans that revert an edited pod template. A member is not restarted if its ControllerRevision shows
+//! that it already runs the desired template.
 
 use etcdctl_stack::world::observed::{Lookup, Revision};
 use serde_json::json;

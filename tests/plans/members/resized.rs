@@ -1,4 +1,5 @@
-//! Changes to objects that come from membership steps are shown like any others.
+//! Membership steps also change Kubernetes objects. The plan must show and count those changes like any
+//! others.
 
 use etcdctl_stack::{
     output::render::{self, About, Hint},

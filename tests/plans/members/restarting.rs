@@ -1,4 +1,5 @@
-//! What a change of the pod template costs, and in which order members restart for it.
+//! Plans that restart members: what triggers a restart, the order of restarts, their downtime, and what
+//! blocks them.
 
 use etcdctl_stack::{
     plan::{Action, Cost, Precondition, RestartReason, Tally, Wait},

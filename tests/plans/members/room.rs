@@ -1,4 +1,5 @@
-//! A member is only removed if a replacement could start.
+//! Scheduling checks. A member is only replaced or restarted if its new pod could get a node and a
+//! volume.
 
 use etcdctl_stack::{
     plan::Outcome,

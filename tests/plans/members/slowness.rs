@@ -1,4 +1,5 @@
-//! What `status` makes of the members' metrics.
+//! How `status` uses metrics and logs to report slow disks, slow peer connections, memory pressure and
+//! frequent leader elections.
 
 use etcdctl_stack::{
     report::status::{self, ClusterStatus},

@@ -1,4 +1,5 @@
-//! Whether a member can come back, and the others can carry on without it: in plans and in `status`.
+//! The checks in `plan` and `status` that a stopped member could start again, and that the other
+//! members could keep a quorum without it.
 
 use etcdctl_stack::{
     output::plan_file::Saved,

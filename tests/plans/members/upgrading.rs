@@ -1,4 +1,5 @@
-//! Another minor version of etcd: what comes before and after the restarts, and what stops it.
+//! Plans that upgrade or downgrade etcd by a minor version: the steps before and after the rolling
+//! restart, and what blocks the change.
 
 use etcdctl_stack::{
     plan::{Ending, Precondition, settle},

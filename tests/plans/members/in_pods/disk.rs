@@ -1,4 +1,5 @@
-//! Data on the node's disk: no limit may get all members evicted.
+//! Members that keep their data in an `emptyDir` on the node's disk. A low ephemeral storage limit
+//! could get all of them evicted, which would lose the data.
 
 use etcdctl_stack::{plan::settle, world::observed::Proposal};
 use serde_json::{Value, json};

@@ -1,4 +1,5 @@
-//! Plans that stop all members, whose local volumes an autoscaler would delete with the empty nodes.
+//! Plans that stop all members on local volumes. An autoscaler may then delete the empty nodes, and the
+//! data with them.
 
 use etcdctl_stack::{
     plan::{Ending, Outcome, Plan, needed},
