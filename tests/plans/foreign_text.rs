@@ -176,31 +176,31 @@ fn stays_text(world_with: fn(&str) -> World, expected: &str) {
 }
 
 #[test]
-fn a_log_adds_no_command() {
+fn member_logs_cannot_inject_suggested_commands() {
     stays_text(logs, "exit code 1: harmless");
 }
 
 #[test]
-fn a_certificate_adds_no_command() {
+fn certificate_names_cannot_inject_suggested_commands() {
     stays_text(certificates, "[harmless]");
 }
 
 #[test]
-fn a_field_manager_is_one_argument() {
+fn field_manager_is_quoted_as_one_shell_argument() {
     stays_text(field_managers, "orders.toml --take Service/orders:spec.selector@harmless");
 }
 
 #[test]
-fn a_user_name_is_one_argument() {
+fn etcd_user_name_is_quoted_as_one_shell_argument() {
     stays_text(users_and_roles, "user delete harmless");
 }
 
 #[test]
-fn a_name_from_a_chart_is_one_argument() {
+fn name_from_a_helm_chart_is_quoted_as_one_shell_argument() {
     stays_text(charts, "harmless=false");
 }
 
 #[test]
-fn the_guard_and_the_journal_add_no_command() {
+fn guard_and_journal_text_cannot_inject_suggested_commands() {
     stays_text(guard_and_journal, "blocked: harmless");
 }

@@ -99,14 +99,14 @@ fn wiped(guard: &str) -> Guard {
 }
 
 #[test]
-fn a_healthy_cluster_needs_nothing() {
+fn guard_does_nothing_for_a_healthy_cluster() {
     let decision = Guard::with(LOST_VOLUME).decides(0);
     assert!(decision.is_calm && decision.task.is_none() && decision.inactive.is_none(), "{decision:?}");
     assert_eq!((decision.notices, decision.again_at), ([].into(), None));
 }
 
 #[test]
-fn the_guard_stands_down_for_people_and_for_what_it_cannot_read() {
+fn guard_is_inactive_during_runs_and_pauses_or_without_a_readable_cluster() {
     let interrupted = |world: &mut World| world.journal().run = Some(run(Intended::default(), None));
     let running = |world: &mut World| {
         interrupted(world);
@@ -128,7 +128,7 @@ fn the_guard_stands_down_for_people_and_for_what_it_cannot_read() {
 }
 
 #[test]
-fn a_repair_that_is_not_allowed_is_only_reported() {
+fn guard_only_reports_repairs_that_are_not_enabled() {
     wiped("repairs = [\"certificates\"]").only_says(
         0,
         Reason::RepairNeeded,

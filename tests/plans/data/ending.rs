@@ -57,7 +57,7 @@ pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
 }
 
 #[test]
-fn clients_are_disconnected_before_the_snapshot_and_members_stop_after_it() {
+fn destroy_disconnects_clients_then_saves_a_snapshot_then_stops_members() {
     let plan = destroyed(World::founded(), &[]).plan();
     assert!(plan.is_applicable() && plan.complete, "{:?}", plan.blocked);
     assert_eq!(
@@ -95,7 +95,7 @@ fn clients_are_disconnected_before_the_snapshot_and_members_stop_after_it() {
 }
 
 #[test]
-fn what_holds_data_or_trust_goes_by_name_and_needs_its_permission() {
+fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
     let all = with_claims(&["Secret/orders-client-ca", "Secret/orders-peer-ca"]);
     let plan = destroyed(World::founded(), &named(&all)).plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
@@ -120,7 +120,7 @@ fn what_holds_data_or_trust_goes_by_name_and_needs_its_permission() {
 }
 
 #[test]
-fn the_file_may_say_that_claims_go_and_then_only_those_with_this_clusters_data() {
+fn on_destroy_delete_only_deletes_pvcs_with_this_clusters_data() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let other = etcdctl_stack::world::observed::Claim { cluster_id: None, ..world.claims()[0].clone() };
     world.claims().push(etcdctl_stack::world::observed::Claim {
@@ -137,7 +137,7 @@ fn the_file_may_say_that_claims_go_and_then_only_those_with_this_clusters_data()
 }
 
 #[test]
-fn nothing_that_does_not_exist_can_be_named() {
+fn delete_flag_rejects_unknown_objects_but_accepts_missing_member_pvcs() {
     let plan = destroyed(World::founded(), &["Secret/payments-ca"]).plan();
     assert_eq!(reasons(&plan), [("plan::no_such_object", "there is no `Secret/payments-ca` to delete")]);
     let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-1"]).plan();
@@ -147,7 +147,7 @@ fn nothing_that_does_not_exist_can_be_named() {
 }
 
 #[test]
-fn what_is_not_surely_the_stacks_is_left_alone() {
+fn destroy_does_not_delete_recreated_objects_or_those_of_another_stack() {
     let mut world = destroyed(World::founded(), &[]);
     let names = world.desired.names.clone();
     world.body(&names.budget())["metadata"]["labels"][STACK_LABEL] = json!("payments");
@@ -166,7 +166,7 @@ fn what_is_not_surely_the_stacks_is_left_alone() {
 }
 
 #[test]
-fn fields_that_others_set_keep_nothing_alive() {
+fn foreign_fields_do_not_block_destroy() {
     let mut world = destroyed(World::founded(), &[]);
     let set = world.desired.names.stateful_set();
     world.body(&set)["metadata"]["managedFields"] =
@@ -175,7 +175,7 @@ fn fields_that_others_set_keep_nothing_alive() {
 }
 
 #[test]
-fn without_a_journal_the_labels_of_named_objects_do() {
+fn destroy_without_a_journal_identifies_objects_by_their_labels() {
     let mut world = destroyed(World::founded(), &[]);
     world.live.journal = Lookup::Absent;
     let plan = world.plan();
@@ -195,7 +195,7 @@ fn silent(more: &str, delete: &[&str]) -> World {
 }
 
 #[test]
-fn data_goes_without_a_snapshot_only_when_somebody_says_so() {
+fn deleting_the_data_of_unreachable_members_requires_skip_snapshot() {
     let plan = silent("", &[]).plan();
     assert!(plan.is_applicable() && !titles(&plan)[0].contains("snapshot"));
     assert_eq!(
@@ -215,7 +215,7 @@ fn data_goes_without_a_snapshot_only_when_somebody_says_so() {
 
 /// A member that answers without a quorum may not answer again after it has stopped.
 #[test]
-fn what_is_left_of_a_lost_quorum_is_not_stopped_unsaved() {
+fn destroy_without_quorum_is_blocked_and_suggests_saving_the_last_member() {
     let mut world = destroyed(World::founded(), &[]);
     let reading = world.reading();
     reading.linearizable = false;
@@ -235,7 +235,7 @@ fn what_is_left_of_a_lost_quorum_is_not_stopped_unsaved() {
 
 /// Clients are disconnected by a restart.
 #[test]
-fn members_without_a_node_are_not_restarted_to_save_their_data() {
+fn destroy_only_restarts_members_for_a_snapshot_if_a_quorum_is_schedulable() {
     let cordoned = |nodes: usize, file: &str| {
         let mut world = destroyed(World::wanting(file), &[]);
         let Lookup::Found(all) = &mut world.live.nodes else { panic!("nodes were read") };
@@ -264,7 +264,7 @@ fn members_without_a_node_are_not_restarted_to_save_their_data() {
 }
 
 #[test]
-fn a_member_without_its_claim_is_not_restarted_to_save_the_data() {
+fn destroy_does_not_restart_members_for_a_snapshot_if_a_pvc_was_recreated() {
     let plan = |file: &str| {
         let mut world = destroyed(World::wanting(file), &[]);
         (world.claims()[1].uid, world.claims()[1].cluster_id) = ("new".into(), None);
@@ -278,7 +278,7 @@ fn a_member_without_its_claim_is_not_restarted_to_save_the_data() {
 }
 
 #[test]
-fn a_plan_says_that_it_deletes_data_without_a_snapshot() {
+fn destroy_warns_when_it_deletes_data_without_a_snapshot() {
     let warns = |file: &str| {
         let mut world = destroyed(World::wanting(file), &[]);
         world.intent.skip_snapshot = true;
@@ -288,7 +288,7 @@ fn a_plan_says_that_it_deletes_data_without_a_snapshot() {
 }
 
 #[test]
-fn only_a_cluster_that_is_there_is_shut_down() {
+fn destroying_a_stopped_cluster_does_not_count_as_a_shutdown() {
     let mut world = destroyed(World::founded(), &[]);
     assert!(world.plan().shuts_down());
     world.delete(&world.desired.names.stateful_set());
@@ -298,7 +298,7 @@ fn only_a_cluster_that_is_there_is_shut_down() {
 }
 
 #[test]
-fn members_are_not_restarted_from_a_template_that_none_of_them_runs() {
+fn data_deletion_is_blocked_if_no_responding_member_runs_the_current_template() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     world.pods()[..2].iter_mut().for_each(|pod| pod.revision = Some("older".to_owned()));
     assert_eq!(world.plan().blocked, []);
@@ -310,7 +310,7 @@ fn members_are_not_restarted_from_a_template_that_none_of_them_runs() {
 
 /// A snapshot that was saved on a CI runner is gone with that runner.
 #[test]
-fn data_is_deleted_only_where_its_snapshot_is() {
+fn deleting_the_data_of_a_stopped_cluster_requires_its_snapshot_on_this_machine() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let plan = world.plan();
     let mut run = begun(Ending::Destroy, &plan, saved());
@@ -347,7 +347,7 @@ fn data_is_deleted_only_where_its_snapshot_is() {
 
 /// Someone only deleted the pods, and clients may have connected since.
 #[test]
-fn a_snapshot_is_old_once_clients_reached_the_members_again() {
+fn destroy_does_not_reuse_a_snapshot_if_clients_may_have_written_since() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let plan = world.plan();
     world.journal().run = Some(begun(Ending::Destroy, &plan, saved()));
@@ -362,7 +362,7 @@ fn a_snapshot_is_old_once_clients_reached_the_members_again() {
 /// Whoever scaled it to zero may have let clients in before that, and so may whoever
 /// restored an older StatefulSet.
 #[test]
-fn a_snapshot_counts_only_while_the_stateful_set_is_gone() {
+fn destroy_reuses_a_snapshot_only_after_the_stateful_set_is_deleted() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let plan = world.plan();
     let [Action::Apply { object, .. }, _] = plan.steps[1].actions.as_slice() else { panic!("{plan:?}") };
@@ -382,7 +382,7 @@ fn a_snapshot_counts_only_while_the_stateful_set_is_gone() {
 /// A quota or a full node may have kept the pod away, and it would come back
 /// from the old template.
 #[test]
-fn a_member_without_a_pod_is_disconnected_too() {
+fn restart_that_disconnects_clients_includes_members_without_a_pod() {
     let mut world = destroyed(World::founded(), &[]);
     world.pods().remove(1);
     let plan = world.plan();
@@ -392,7 +392,7 @@ fn a_member_without_a_pod_is_disconnected_too() {
 
 /// The foreign field stays until the end, but our own apply does not include it.
 #[test]
-fn clients_are_disconnected_whatever_others_have_added_to_the_pods() {
+fn template_that_disconnects_clients_omits_foreign_environment_variables() {
     let mut world = destroyed(World::founded(), &[]);
     adds_env(&mut world, "TZ", "(not shown)");
     let plan = world.plan();
@@ -403,14 +403,14 @@ fn clients_are_disconnected_whatever_others_have_added_to_the_pods() {
 }
 
 #[test]
-fn data_goes_only_while_all_members_have_the_same() {
+fn destroy_checks_data_consistency_only_if_it_deletes_data() {
     let first = |file: &str| destroyed(World::wanting(file), &[]).plan().steps[0].before.clone();
     assert_eq!((first(DELETES_DATA), first("")), (vec![Precondition::SameData], Vec::new()));
 }
 
 /// The first member serves before its cluster is recorded.
 #[test]
-fn a_cluster_that_nobody_has_recorded_is_saved_too() {
+fn destroy_saves_a_snapshot_even_if_the_cluster_id_was_never_recorded() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let set = world.desired.names.stateful_set();
     let claim_uid = Some(world.claims()[0].uid.clone());
@@ -426,7 +426,7 @@ fn a_cluster_that_nobody_has_recorded_is_saved_too() {
 }
 
 #[test]
-fn what_others_made_does_not_go_along_unseen() {
+fn destroy_is_blocked_if_garbage_collection_would_delete_foreign_objects() {
     let mut world = destroyed(World::founded(), &[]);
     world.live.neighbours.owned = ["PersistentVolumeClaim/backups".to_owned()].into();
     let reason = "Kubernetes would also delete objects that do not belong to this stack, because an object \
@@ -444,7 +444,7 @@ pub fn stop(world: &mut World) {
 }
 
 #[test]
-fn a_run_that_broke_off_goes_on_without_its_flags() {
+fn interrupted_destroy_resumes_without_repeating_its_delete_flags() {
     let all = with_claims(&[]);
     let mut world = destroyed(World::founded(), &named(&all));
     let whole = world.plan();
@@ -464,7 +464,7 @@ fn a_run_that_broke_off_goes_on_without_its_flags() {
 }
 
 #[test]
-fn pods_that_lost_their_stateful_set_are_deleted() {
+fn destroy_deletes_orphaned_pods_and_warns_that_it_saves_no_snapshot() {
     let mut world = destroyed(World::founded(), &[]);
     let set = world.desired.names.stateful_set();
     world.delete(&set);
@@ -480,7 +480,7 @@ fn pods_that_lost_their_stateful_set_are_deleted() {
 }
 
 #[test]
-fn a_plan_of_the_file_stops_at_a_destroy_that_broke_off() {
+fn interrupted_destroy_blocks_apply_and_release_until_it_is_abandoned() {
     let mut world = World::founded();
     let plan = destroyed(World::founded(), &[]).plan();
     world.journal().run = Some(begun(Ending::Destroy, &plan, None));
@@ -502,7 +502,7 @@ fn a_plan_of_the_file_stops_at_a_destroy_that_broke_off() {
 /// The stack file brings the cluster back: certificates first, from the authorities that
 /// were kept, then only the StatefulSet.
 #[test]
-fn after_a_destroy_only_the_stateful_set_is_to_be_made_around_the_claims() {
+fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {
     let mut world = World::founded();
     let goes = destroyed(World::founded(), &[]).plan();
     for change in &goes.changes {
@@ -525,7 +525,7 @@ fn with_namespace(neighbours: Neighbours) -> World {
 }
 
 #[test]
-fn the_namespace_goes_last_and_only_empty_and_only_if_it_was_made() {
+fn namespace_is_deleted_last_and_only_if_empty_and_created_by_the_stack() {
     let plan = with_namespace(Neighbours::default()).plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let last = plan.steps.last().expect("steps");
@@ -574,7 +574,7 @@ fn the_namespace_goes_last_and_only_empty_and_only_if_it_was_made() {
 }
 
 #[test]
-fn neighbours_are_counted_and_do_not_stand_in_the_way() {
+fn unrelated_objects_are_reported_without_blocking_destroy_or_changing_its_digest() {
     let mut world = destroyed(World::founded(), &[]);
     let names = ["a".to_owned(), "b".to_owned()];
     world.live.neighbours.objects = [("Deployment.apps".to_owned(), names.into())].into();
@@ -589,7 +589,7 @@ fn neighbours_are_counted_and_do_not_stand_in_the_way() {
 }
 
 #[test]
-fn a_stack_that_is_not_there_is_destroyed_already() {
+fn destroying_or_releasing_an_absent_stack_has_no_changes() {
     let mut world = destroyed(World::with_namespace(), &[]);
     assert!(world.plan().is_empty());
     world.intent.end = Some(Ending::Release);
@@ -597,7 +597,7 @@ fn a_stack_that_is_not_there_is_destroyed_already() {
 }
 
 #[test]
-fn what_is_asked_for_is_approved() {
+fn destroy_and_its_delete_flags_change_the_plan_digest() {
     let digest = |delete: &[&str]| destroyed(World::founded(), delete).plan().digest;
     let apply = World::founded().plan().digest;
     let (destroy, claim) = (digest(&[]), digest(&["PersistentVolumeClaim/data-orders-0"]));
@@ -605,7 +605,7 @@ fn what_is_asked_for_is_approved() {
 }
 
 #[test]
-fn a_stack_is_handed_over_object_by_object() {
+fn release_keeps_the_stacks_objects_and_deletes_its_journal_and_lock() {
     let mut world = World::founded();
     world.intent.end = Some(Ending::Release);
     let budget = world.desired.names.budget();
@@ -631,13 +631,13 @@ fn a_stack_is_handed_over_object_by_object() {
 }
 
 #[test]
-fn no_return_is_promised_without_data() {
+fn destroy_that_deletes_data_warns_that_the_next_cluster_will_be_empty() {
     let plan = destroyed(World::wanting(DELETES_DATA), &[]).plan();
     assert!(plan.warnings.concat().contains("for a new, empty cluster"), "{:?}", plan.warnings);
 }
 
 #[test]
-fn a_node_that_would_hold_up_the_snapshot_is_named() {
+fn destroy_warns_that_a_member_on_a_not_ready_node_cannot_be_stopped() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
     nodes[2].ready = false;

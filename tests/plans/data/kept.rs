@@ -27,7 +27,7 @@ fn deletes_claims(world: &mut World) {
 }
 
 #[test]
-fn a_stateful_set_that_takes_its_volumes_along_is_not_deleted() {
+fn destroy_is_blocked_if_the_retention_policy_would_delete_pvcs() {
     let mut world = destroyed(World::founded(), &[]);
     deletes_claims(&mut world);
     assert_eq!(
@@ -48,7 +48,7 @@ fn a_stateful_set_that_takes_its_volumes_along_is_not_deleted() {
 }
 
 #[test]
-fn a_claim_that_belongs_to_something_or_is_being_deleted_does_not_stay() {
+fn destroy_is_blocked_if_a_pvc_to_keep_has_an_owner_or_is_terminating() {
     let mut world = destroyed(World::founded(), &[]);
     world.claims()[1].owners = vec!["StatefulSet/orders".to_owned()];
     let told = "deleting the owners of PVCs would delete the PVCs and their data: PersistentVolumeClaim/data-orders-1 belongs to \
@@ -78,7 +78,7 @@ fn with_a_fresh_snapshot(world: &mut World) -> Plan {
 }
 
 #[test]
-fn a_snapshot_counts_only_once_nobody_can_write_any_more() {
+fn resumed_destroy_reuses_its_snapshot_only_after_all_pods_are_gone() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let whole = with_a_fresh_snapshot(&mut world);
     assert_eq!(titles(&world.plan()), titles(&whole), "the members run, and take writes");
@@ -93,7 +93,7 @@ fn a_snapshot_counts_only_once_nobody_can_write_any_more() {
 }
 
 #[test]
-fn an_authority_stays_as_long_as_a_volume_needs_it() {
+fn ca_cannot_be_deleted_while_a_kept_pvc_holds_cluster_data() {
     let plan = destroyed(World::founded(), &["Secret/orders-peer-ca"]).plan();
     assert_eq!(
         reasons(&plan),
@@ -119,7 +119,7 @@ fn title_of<'a>(plan: &'a Plan, secret: &str) -> &'a str {
 }
 
 #[test]
-fn a_secret_that_nobody_makes_again_goes_only_when_somebody_allows_it() {
+fn deleting_a_secret_that_cannot_be_recreated_requires_an_allowance() {
     let (world, key) = with_former_user();
     let plan = destroyed(world, &[]).plan();
     assert_eq!(

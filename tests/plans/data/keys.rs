@@ -40,7 +40,7 @@ fn blocked(plan: &Plan) -> String {
 }
 
 #[test]
-fn an_approval_covers_the_prefix_the_mode_and_both_revisions() {
+fn prefix_restore_digest_covers_the_prefix_the_overwrite_flag_and_both_revisions() {
     let (plan, digest) = (asking("").plan(), |change: fn(&mut World)| {
         let mut world = asking("");
         change(&mut world);
@@ -57,14 +57,14 @@ fn an_approval_covers_the_prefix_the_mode_and_both_revisions() {
 }
 
 #[test]
-fn resetting_a_key_needs_an_allowance() {
+fn prefix_restore_that_overwrites_a_key_requires_the_rollback_allowance() {
     let mut world = asking("");
     (world.intent.overwrite, world.live.keys) = (true, found(&[(Fate::Reset, 10)]));
     assert!(world.plan().needs().rollback);
 }
 
 #[test]
-fn keys_that_do_not_fit_name_the_key_of_the_stack_file() {
+fn prefix_restore_that_exceeds_a_size_limit_names_the_setting_to_raise() {
     let mut world = asking("[etcd]\nquota = \"100Mi\"\nmax_request = \"1Mi\"\n");
     world.live.keys = found(&[(Fate::Create, 1 << 20)]);
     assert!(blocked(&world.plan()).contains("`etcd.max_request` to 2Mi"));
@@ -76,7 +76,7 @@ fn keys_that_do_not_fit_name_the_key_of_the_stack_file() {
 }
 
 #[test]
-fn nothing_is_put_back_without_a_quorum_or_on_an_etcd_that_may_hide_a_delete() {
+fn prefix_restore_is_blocked_without_quorum_or_before_etcd_3_5_18() {
     let mut world = asking("");
     losing(&mut world, &[1, 2]);
     assert!(codes(&world.plan()).contains(&"plan::cannot_restore") && !world.plan().is_applicable());
@@ -86,7 +86,7 @@ fn nothing_is_put_back_without_a_quorum_or_on_an_etcd_that_may_hide_a_delete() {
 }
 
 #[test]
-fn a_run_whose_point_was_compacted_is_sent_to_the_snapshot_that_it_has_saved() {
+fn resumed_prefix_restore_suggests_its_snapshot_if_the_revision_was_compacted() {
     let mut world = asking("");
     world.journal().run = Some(run(world.plan().intended, saved()));
     world.intent = Intent::default();
@@ -96,7 +96,7 @@ fn a_run_whose_point_was_compacted_is_sent_to_the_snapshot_that_it_has_saved() {
 }
 
 #[test]
-fn the_first_formats_with_keys_open_whole() {
+fn first_stored_formats_with_prefix_restores_round_trip() {
     let text = include_str!("../../journals/1.4.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());

@@ -80,7 +80,7 @@ fn step_with(plan: &Plan, is_it: impl Fn(&Action) -> bool) -> usize {
 }
 
 #[test]
-fn everything_slow_comes_before_the_fence_and_no_member_before_the_stop() {
+fn move_prepares_before_blocking_writes_and_starts_members_after_the_source_stops() {
     let plan = moving("").plan();
     let at = |words: &str| titles(&plan).iter().position(|title| title.contains(words)).expect(words);
     let order = [
@@ -97,7 +97,7 @@ fn everything_slow_comes_before_the_fence_and_no_member_before_the_stop() {
 }
 
 #[test]
-fn a_learner_blocks_it_even_if_its_endpoint_is_missing() {
+fn learner_in_the_source_blocks_a_move_even_without_its_endpoint() {
     let mut world = moving("");
     let source = source(&mut world);
     source.endpoints.pop();
@@ -108,7 +108,7 @@ fn a_learner_blocks_it_even_if_its_endpoint_is_missing() {
 }
 
 #[test]
-fn every_missing_member_is_named_with_the_variable_to_paste() {
+fn move_names_members_without_endpoints_and_suggests_etcdctl_endpoints() {
     let mut world = moving("");
     source(&mut world).endpoints.truncate(1);
     source(&mut world).endpoints[0].0 = "a-service:2379".to_owned();
@@ -123,7 +123,7 @@ fn every_missing_member_is_named_with_the_variable_to_paste() {
 }
 
 #[test]
-fn servers_that_share_an_id_but_not_their_data_are_never_told_to_drop_an_endpoint() {
+fn move_from_a_split_source_suggests_snapshots_instead_of_other_endpoints() {
     let mut world = moving("");
     let source = source(&mut world);
     source.members.truncate(1);
@@ -136,7 +136,7 @@ fn servers_that_share_an_id_but_not_their_data_are_never_told_to_drop_an_endpoin
 }
 
 #[test]
-fn clients_that_would_be_refused_are_named_and_auth_is_offered_no_other_mode() {
+fn move_warns_if_the_tls_mode_would_reject_existing_clients() {
     for (file, shows, has_auth, expected) in [
         ("", Shows::Tls, true, Some("also holds for clients with a password")),
         ("", Shows::Plain, true, Some("also holds for clients with a password")),
@@ -158,7 +158,7 @@ fn clients_that_would_be_refused_are_named_and_auth_is_offered_no_other_mode() {
 }
 
 #[test]
-fn a_new_ca_is_mentioned_in_every_attempt_but_only_to_clients_with_tls() {
+fn move_warns_tls_clients_unless_the_source_already_uses_the_new_ca() {
     let says = |world: &World| warning(&world.plan(), "clients need new certificates").is_some();
     assert!(!says(&moving("[tls.client]\nmode = 'off'")));
     let mut world = moving("");
@@ -175,7 +175,7 @@ fn a_new_ca_is_mentioned_in_every_attempt_but_only_to_clients_with_tls() {
 }
 
 #[test]
-fn what_stays_behind_is_named_with_its_key_and_so_is_what_could_not_be_read() {
+fn move_warns_about_higher_source_limits_v2_keys_and_unreadable_settings() {
     type Change = fn(&mut Habits);
     let cases: [(Change, &str); 6] = [
         (|it| it.takes_larger_requests = Some(true), "raise `etcd.max_request`"),
@@ -195,14 +195,14 @@ fn what_stays_behind_is_named_with_its_key_and_so_is_what_could_not_be_read() {
 }
 
 #[test]
-fn a_service_for_clients_outside_needs_an_address_to_advertise() {
+fn move_warns_about_a_load_balancer_without_an_advertised_address() {
     let says = |file: &str| warning(&moving(file).plan(), "`service.advertised_address`").is_some();
     assert!(says("[service]\ntype = 'LoadBalancer'") && !says(""));
     assert!(!says("[service]\ntype = 'LoadBalancer'\nadvertised_address = 'etcd.example.com'"));
 }
 
 #[test]
-fn lost_roles_and_unknown_users_are_named_for_a_move_and_for_a_restore() {
+fn move_and_restore_warn_about_lost_roles_and_missing_users() {
     let file = format!("[[tls.users]]\nname = 'other'\n{READER}");
     let (mut moves, mut restores) = (moving(&file), moving(&file));
     source(&mut moves).auth = with_writer();
@@ -223,7 +223,7 @@ fn lost_roles_and_unknown_users_are_named_for_a_move_and_for_a_restore() {
 }
 
 #[test]
-fn a_user_of_the_source_without_a_password_here_blocks_the_first_plan() {
+fn move_is_blocked_if_the_password_of_an_existing_user_is_missing() {
     let mut world = moving(&format!("{APPLICATION}login = 'password'\n{READER}"));
     world.live.passwords.insert("orders-user-app-generated".to_owned(), Lookup::Absent);
     assert_eq!(reasons(&world.plan()), []);
@@ -232,7 +232,7 @@ fn a_user_of_the_source_without_a_password_here_blocks_the_first_plan() {
 }
 
 #[test]
-fn a_secret_that_the_application_has_is_only_written_once_the_source_has_stopped() {
+fn move_updates_an_existing_application_secret_only_after_the_source_stops() {
     let key = ObjectKey::new(Kind::Secret, "shop", "etcd");
     for exists in [false, true] {
         let mut world = moving(APPLICATION);
@@ -248,7 +248,7 @@ fn a_secret_that_the_application_has_is_only_written_once_the_source_has_stopped
 }
 
 #[test]
-fn a_source_that_is_not_verified_is_warned_of_even_behind_the_fence() {
+fn move_warns_about_skipped_tls_verification_even_without_source_settings() {
     let mut world = moving("");
     (source(&mut world).is_unverified, source(&mut world).habits) = (true, None);
     assert!(warning(&world.plan(), "ETCDCTL_INSECURE_SKIP_TLS_VERIFY").is_some());

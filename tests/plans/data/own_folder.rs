@@ -4,7 +4,7 @@
 use crate::harness::worlds::{World, stack, stops};
 
 #[test]
-fn it_is_never_added_changed_or_removed_whether_or_not_the_journal_knows_it() {
+fn data_folder_setting_is_immutable_with_or_without_a_journal() {
     let (ours, other) = ("[cluster]\ndata_folder = 'ours'\n", "[cluster]\ndata_folder = 'other'\n");
     for (before, after, place) in [
         ("", ours, "in the same place on every volume"),
@@ -27,7 +27,7 @@ fn it_is_never_added_changed_or_removed_whether_or_not_the_journal_knows_it() {
 }
 
 #[test]
-fn the_help_says_whether_to_remove_the_key_or_to_set_it_back() {
+fn blocked_data_folder_change_explains_how_to_revert_the_setting() {
     let ours = "[cluster]\ndata_folder = 'ours'\n";
     for (before, after, advice) in [
         ("", ours, "remove `cluster.data_folder`."),

@@ -7,7 +7,7 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 #[test]
-fn a_restoring_pod_is_followed_by_its_status() {
+fn restore_progress_is_derived_from_the_pod_status() {
     let told = |status: Value| {
         let key = ObjectKey::new(Kind::Pod, "etcd", "orders-restore");
         progress(&Object { key, body: json!({ "status": status }) })
@@ -94,7 +94,7 @@ fn a_restoring_pod_is_followed_by_its_status() {
 }
 
 #[test]
-fn a_full_volume_is_named_with_its_member() {
+fn restore_onto_a_full_volume_names_the_member_pvc_and_directory() {
     let container = |name: &str, volume: &str| {
         let arguments = ["--name=orders-0", "--data-dir=/var/lib/etcd/data-$(POD_UID)"];
         json!({ "name": name, "args": arguments, "volumeMounts": [{ "name": volume }] })
@@ -116,7 +116,7 @@ fn a_full_volume_is_named_with_its_member() {
 }
 
 #[test]
-fn a_pod_does_not_wait_for_a_missing_claim_with_backups() {
+fn restore_pod_waits_for_a_missing_data_pvc_but_reports_a_missing_backup_pvc() {
     let why = "persistentvolumeclaim \"a\" not found";
     let told = |volume: &str| {
         let conditions = json!([{ "type": "PodScheduled", "status": "False", "message": why }]);

@@ -21,7 +21,7 @@ use crate::{
 };
 
 #[test]
-fn a_cluster_that_lost_most_volumes_goes_on_with_what_is_left() {
+fn recover_rebuilds_the_cluster_from_a_snapshot_of_the_last_survivor() {
     let mut world = World::founded();
     losing(&mut world, &[0, 1]);
     let plan = world.plan();
@@ -65,7 +65,7 @@ fn a_restore_without_a_quorum_first_saves_the_members_that_answer() {
 }
 
 #[test]
-fn a_learner_is_not_asked_for_a_snapshot() {
+fn restore_without_quorum_saves_snapshots_of_voters_but_not_learners() {
     let mut world = World::founded();
     (world.reading().linearizable, world.intent.restore) = (false, snapshot());
     world.status("orders-2").role = Role::Learner;
@@ -85,7 +85,7 @@ fn saved_by_a_restore(world: &mut World) -> Plan {
 
 /// Clients may have written since the first snapshot.
 #[test]
-fn a_resumed_restore_saves_again_until_the_members_are_stopped() {
+fn resumed_restore_saves_a_new_snapshot_unless_the_members_are_stopped() {
     for lost in [&[][..], &[1, 2]] {
         let mut world = World::founded();
         losing(&mut world, lost);
@@ -128,7 +128,7 @@ fn a_restore_needs_another_approval_if_the_approved_snapshot_cannot_be_saved() {
 }
 
 #[test]
-fn nothing_is_recovered_while_the_others_may_come_back() {
+fn recover_is_blocked_if_members_may_still_serve_or_all_data_is_lost() {
     let refused = |change: &dyn Fn(&mut World)| {
         let mut world = World::founded();
         change(&mut world);
@@ -176,7 +176,7 @@ fn nothing_is_recovered_while_the_others_may_come_back() {
 }
 
 #[test]
-fn the_volume_of_a_survivor_that_cannot_check_the_password_is_read() {
+fn recover_is_suggested_when_a_survivor_with_password_auth_does_not_respond() {
     let mut world = World::applied(
         "[tls.client]\nmode = \"off\"\n[inherited]\nlabels = { app = \"etcd\" }\nroot_password = \"etcd/password\"\n",
     );
@@ -206,7 +206,7 @@ fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
 }
 
 #[test]
-fn survivors_are_saved_again_only_if_they_have_newer_data() {
+fn resumed_recovery_saves_a_survivor_again_only_if_it_has_newer_data() {
     let mut world = World::founded();
     let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
     let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
@@ -222,7 +222,7 @@ fn survivors_are_saved_again_only_if_they_have_newer_data() {
 }
 
 #[test]
-fn claims_that_were_bound_again_are_not_called_lost() {
+fn rebound_pvcs_are_reported_individually_instead_of_as_total_data_loss() {
     let mut world = World::founded();
     let set = world.desired.names.stateful_set();
     world.body(&set)["spec"]["replicas"] = 0.into();
@@ -233,7 +233,7 @@ fn claims_that_were_bound_again_are_not_called_lost() {
 }
 
 #[test]
-fn a_recovery_reads_the_volume_of_a_survivor_that_cannot_be_asked() {
+fn recover_reads_the_volume_of_an_unreachable_survivor() {
     let mut world = World::founded();
     losing(&mut world, &[0, 1]);
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
@@ -243,7 +243,7 @@ fn a_recovery_reads_the_volume_of_a_survivor_that_cannot_be_asked() {
 }
 
 #[test]
-fn a_survivor_whose_claim_is_being_deleted_has_a_way_out() {
+fn recover_suggests_deleting_the_pod_of_a_survivor_with_a_terminating_pvc() {
     let mut world = World::founded();
     losing(&mut world, &[0, 1]);
     world.claims()[2].terminating = true;
@@ -252,7 +252,7 @@ fn a_survivor_whose_claim_is_being_deleted_has_a_way_out() {
 }
 
 #[test]
-fn the_history_names_a_recovery_and_a_new_version() {
+fn run_summary_mentions_the_recovery_and_the_version_change() {
     let mut world = World::founded();
     losing(&mut world, &[0, 1]);
     world.intent.restore = Some(Restore::Survivors);

@@ -53,7 +53,7 @@ fn advice(world: &World) -> String {
 }
 
 #[test]
-fn volumes_are_read_before_anything_changes_and_before_a_snapshot_is_offered() {
+fn recovery_from_volumes_is_suggested_before_a_snapshot_when_all_members_crash() {
     let mut world = after_a_power_cut();
     has_snapshot(&mut world, CLUSTER, 40);
     assert!(!format!("{:?}", world.plan().blocked).contains("lost"));
@@ -65,7 +65,7 @@ fn volumes_are_read_before_anything_changes_and_before_a_snapshot_is_offered() {
 }
 
 #[test]
-fn a_snapshot_is_offered_once_the_volumes_are_known_to_have_less() {
+fn snapshot_is_suggested_once_volumes_prove_unreadable_or_older() {
     for (revisions, code) in
         [([None; 3], "plan::data_gone"), ([None, Some(39), None], "plan::snapshot_is_newer")]
     {
@@ -78,7 +78,7 @@ fn a_snapshot_is_offered_once_the_volumes_are_known_to_have_less() {
 }
 
 #[test]
-fn no_copy_is_only_said_if_every_place_was_looked_at() {
+fn advice_reports_no_backup_only_after_checking_every_location() {
     let mut world = after_a_power_cut();
     has_read(&mut world, [None; 3]);
     assert!(advice(&world).contains("NoCopy"), "{}", advice(&world));
@@ -89,7 +89,7 @@ fn no_copy_is_only_said_if_every_place_was_looked_at() {
 }
 
 #[test]
-fn a_stack_with_snapshots_is_not_created_empty_without_a_word() {
+fn bootstrapping_an_empty_cluster_warns_if_the_stack_has_snapshots() {
     let mut world = World::with_namespace();
     assert_eq!((world.plan().warnings.len(), advice(&world).as_str()), (0, "None"));
     has_snapshot(&mut world, Id(7), 40);
@@ -100,7 +100,7 @@ fn a_stack_with_snapshots_is_not_created_empty_without_a_word() {
 }
 
 #[test]
-fn a_lost_authority_is_only_given_up_with_permission() {
+fn replacing_a_lost_ca_requires_allow_new_certificates() {
     let mut world = World::founded();
     world.intent.allow_new_certificates = true;
     assert!(world.plan().is_empty(), "it means nothing while the CAs are there");
@@ -117,7 +117,7 @@ fn a_lost_authority_is_only_given_up_with_permission() {
 }
 
 #[test]
-fn nothing_is_called_lost_while_the_claims_cannot_be_read() {
+fn data_is_not_reported_lost_while_pvcs_cannot_be_read() {
     let mut world = after_a_power_cut();
     has_snapshot(&mut world, CLUSTER, 40);
     world.live.claims = Lookup::Failed("too many requests".into());
@@ -126,7 +126,7 @@ fn nothing_is_called_lost_while_the_claims_cannot_be_read() {
 }
 
 #[test]
-fn a_file_is_not_called_the_newest_snapshot_while_the_bucket_is_unread() {
+fn advice_leaves_the_snapshot_choice_to_the_user_if_the_bucket_was_not_listed() {
     let mut world = World::with_namespace();
     world.live.snapshots.unread = Some("the bucket was not listed".into());
     assert!(world.plan().warnings.concat().contains("the bucket was not listed"));
@@ -135,7 +135,7 @@ fn a_file_is_not_called_the_newest_snapshot_while_the_bucket_is_unread() {
 }
 
 #[test]
-fn a_member_whose_node_is_cordoned_keeps_its_data() {
+fn advice_for_a_member_on_a_cordoned_node_is_to_uncordon_it() {
     let mut world = World::founded();
     let message =
         "0/3 nodes are available: 1 node(s) were unschedulable, 2 node(s) had volume node affinity conflict";
@@ -164,7 +164,7 @@ fn a_recovery_reads_the_volumes_of_members_that_someone_else_has_stopped() {
 /// Journals of format 1.1, and recordings and plans of 1.2, added the volumes that were read and the
 /// authorities that are given up.
 #[test]
-fn what_was_stored_amid_a_recovery_opens_whole() {
+fn first_stored_formats_with_recovery_state_can_still_be_read() {
     let journal: Journal = serde_json::from_str(include_str!("../../journals/1.1.json")).unwrap();
     let recording = Recording::read(include_str!("../../recordings/1.2.json")).unwrap();
     let Lookup::Found(recorded) = recording.observed().live.journal else { panic!("it has a journal") };
@@ -179,7 +179,7 @@ fn what_was_stored_amid_a_recovery_opens_whole() {
 }
 
 #[test]
-fn the_end_of_the_change_log_is_advised_unless_a_volume_has_more() {
+fn restoring_the_change_log_is_suggested_unless_a_volume_has_newer_data() {
     let mut world = after_a_power_cut();
     has_snapshot(&mut world, CLUSTER, 40);
     has_snapshot(&mut world, CLUSTER, 90);
@@ -193,7 +193,7 @@ fn the_end_of_the_change_log_is_advised_unless_a_volume_has_more() {
 }
 
 #[test]
-fn the_backup_of_another_cluster_is_offered_beside_a_recovery() {
+fn backup_of_another_cluster_is_offered_as_an_alternative_to_recovery() {
     let mut world = after_a_power_cut();
     has_snapshot(&mut world, Id(7), 40);
     let advice = advice(&world);
@@ -206,7 +206,7 @@ fn the_backup_of_another_cluster_is_offered_beside_a_recovery() {
 }
 
 #[test]
-fn a_restore_jumps_past_the_revisions_of_every_backup() {
+fn restore_bumps_the_revision_past_every_known_backup() {
     let mut world = World::with_namespace();
     world.intent.restore = snapshot();
     has_snapshot(&mut world, Id(7), 2_000_000_125);
@@ -217,7 +217,7 @@ fn a_restore_jumps_past_the_revisions_of_every_backup() {
 }
 
 #[test]
-fn a_stack_is_only_absent_without_a_pvc_that_may_have_data() {
+fn status_reports_a_stack_as_absent_only_if_no_pvc_may_hold_data() {
     let told = |world: &World| {
         let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
         (status.state, status.problems)

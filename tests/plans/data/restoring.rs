@@ -46,7 +46,7 @@ pub fn needs(plan: &Plan, downtime: usize, rollback: bool) {
 }
 
 #[test]
-fn a_running_cluster_is_saved_and_stopped_before_it_gets_a_snapshot() {
+fn restore_saves_and_stops_a_running_cluster_without_deleting_its_data() {
     let mut world = World::founded();
     world.intent.restore = snapshot();
     let plan = world.plan();
@@ -71,7 +71,7 @@ fn a_running_cluster_is_saved_and_stopped_before_it_gets_a_snapshot() {
 }
 
 #[test]
-fn another_file_is_another_plan_but_another_place_for_it_is_not() {
+fn restore_digest_depends_on_the_snapshot_hash_but_not_its_directory() {
     let digest = |path: &str, sha256: &str| {
         let mut world = World::founded();
         world.intent.restore = Some(Restore::Snapshot {
@@ -87,7 +87,7 @@ fn another_file_is_another_plan_but_another_place_for_it_is_not() {
 }
 
 #[test]
-fn a_new_cluster_is_founded_from_a_snapshot_and_needs_no_permission() {
+fn bootstrapping_from_a_snapshot_requires_no_allowance() {
     let mut world = World::with_namespace();
     world.intent.restore = snapshot();
     let plan = world.plan();
@@ -98,7 +98,7 @@ fn a_new_cluster_is_founded_from_a_snapshot_and_needs_no_permission() {
 }
 
 #[test]
-fn a_cluster_without_a_quorum_is_stopped_without_a_snapshot() {
+fn restore_stops_an_unavailable_cluster_without_saving_a_snapshot() {
     let mut world = World::founded();
     world.intent.restore = snapshot();
     world.members = Members::Failed("nobody answers".into());
@@ -109,7 +109,7 @@ fn a_cluster_without_a_quorum_is_stopped_without_a_snapshot() {
 }
 
 #[test]
-fn a_restored_cluster_has_no_changes_and_can_return() {
+fn restored_cluster_has_no_changes_and_supports_restore_previous() {
     let mut world = restored();
     let plan = world.plan();
     assert!(plan.is_empty(), "{:?} {:?}", titles(&plan), plan.blocked);
@@ -131,7 +131,7 @@ fn a_restored_cluster_has_no_changes_and_can_return() {
 }
 
 #[test]
-fn no_revision_is_given_out_again_by_another_restore() {
+fn second_restore_bumps_the_revision_further_than_the_first() {
     let skipped = |mut world: World| {
         world.intent.restore = snapshot();
         let plan = world.plan();
@@ -148,7 +148,7 @@ fn no_revision_is_given_out_again_by_another_restore() {
 }
 
 #[test]
-fn a_return_needs_a_quorum_of_the_earlier_volumes() {
+fn restore_previous_requires_a_quorum_of_the_original_volumes() {
     let mut world = restored();
     world.intent.restore = Some(Restore::Previous);
     let replace = |world: &mut World, ordinal: usize| {
@@ -172,7 +172,7 @@ fn a_return_needs_a_quorum_of_the_earlier_volumes() {
 }
 
 #[test]
-fn data_of_another_version_or_of_other_addresses_is_not_returned_to() {
+fn restore_previous_is_blocked_if_the_minor_version_or_peer_urls_changed() {
     let refused = |change: &dyn Fn(&mut DormantCluster)| {
         let mut world = restored();
         world.intent.restore = Some(Restore::Previous);
@@ -194,7 +194,7 @@ fn data_of_another_version_or_of_other_addresses_is_not_returned_to() {
 
 /// The run was interrupted after members had been sent to the other folder.
 #[test]
-fn repeating_a_return_does_not_undo_it() {
+fn repeating_an_interrupted_restore_previous_does_not_undo_it() {
     let mut world = restored();
     let returning = Restored {
         source: Source::Folder("data-1".into()),
@@ -208,7 +208,7 @@ fn repeating_a_return_does_not_undo_it() {
 }
 
 #[test]
-fn a_snapshot_must_fit_next_to_the_current_data() {
+fn restore_is_blocked_if_the_snapshot_is_too_large() {
     let mut world = World::founded();
     world.intent.restore = Some(Restore::Snapshot {
         path: "large.db".into(),
@@ -232,7 +232,7 @@ fn a_snapshot_must_fit_next_to_the_current_data() {
 }
 
 #[test]
-fn no_member_stops_for_a_snapshot_that_it_could_not_use() {
+fn restore_is_blocked_by_incompatible_snapshot_format_downgrade_or_auth() {
     let table = [
         ("", Some(7), None, false, Some("the data format of etcd 3.7")),
         ("", Some(6), Some(5), true, None),
@@ -266,7 +266,7 @@ fn no_member_stops_for_a_snapshot_that_it_could_not_use() {
 
 /// Its claims are still there, and a restore must not take their data out of reach.
 #[test]
-fn what_a_destroyed_stack_left_is_set_aside_too() {
+fn restore_after_destroy_preserves_the_old_data_directory() {
     let mut world = World::founded();
     for key in [world.desired.names.bootstrap(), world.desired.names.stateful_set()] {
         world.delete(&key);
@@ -282,7 +282,7 @@ fn what_a_destroyed_stack_left_is_set_aside_too() {
 
 /// A member that left the restored cluster has data in its folder.
 #[test]
-fn a_volume_that_was_used_since_the_restore_is_emptied_before_a_member_joins() {
+fn pvc_used_since_the_restore_is_deleted_before_a_new_member_joins() {
     let joins = |was_used: bool| {
         let mut world = restored();
         let uid = world.claims()[2].uid.clone();
@@ -307,7 +307,7 @@ fn a_volume_that_was_used_since_the_restore_is_emptied_before_a_member_joins() {
 }
 
 #[test]
-fn what_cannot_be_restored_says_why() {
+fn restore_is_blocked_by_missing_previous_data_an_upgrade_or_orphaned_pods() {
     let mut never = World::founded();
     never.intent.restore = Some(Restore::Previous);
     assert_eq!(codes(&never.plan()), ["plan::nothing_to_restore"]);
@@ -324,7 +324,7 @@ fn what_cannot_be_restored_says_why() {
 
 /// The journal was deleted after a restore: only the bootstrap list says where the data is.
 #[test]
-fn without_a_journal_members_stay_in_the_folder_that_they_use() {
+fn restored_members_keep_their_data_directory_when_the_journal_is_lost() {
     let mut world = restored();
     world.live.journal = Lookup::Absent;
     let plan = world.plan();
@@ -338,7 +338,7 @@ fn without_a_journal_members_stay_in_the_folder_that_they_use() {
 
 /// It would return to the data from before the restore before that one.
 #[test]
-fn a_restore_that_has_not_taken_effect_is_not_undone() {
+fn restore_previous_is_blocked_while_another_restore_has_not_taken_effect() {
     let mut world = restored();
     let source =
         Source::Snapshot { sha256: "5b".into(), path: "/new.db".into(), contents: Default::default() };
@@ -352,14 +352,14 @@ fn a_restore_that_has_not_taken_effect_is_not_undone() {
 }
 
 #[test]
-fn a_request_that_a_restore_would_drop_is_refused() {
+fn restore_cannot_be_combined_with_maintain() {
     let mut world = World::founded();
     (world.intent.restore, world.intent.maintain) = (snapshot(), true);
     assert_eq!(codes(&world.plan()), ["plan::cannot_restore"]);
 }
 
 #[test]
-fn a_way_back_is_promised_only_while_all_members_have_their_data() {
+fn restore_previous_is_only_offered_if_all_members_have_their_data() {
     let promises = |world: &World| world.plan().warnings.concat().contains("--restore previous");
     let mut world = World::founded();
     world.intent.restore = snapshot();
@@ -372,7 +372,7 @@ fn a_way_back_is_promised_only_while_all_members_have_their_data() {
 }
 
 #[test]
-fn ready_members_that_cannot_be_asked_are_not_taken_for_dead() {
+fn restoring_over_ready_but_unreachable_members_requires_skip_snapshot() {
     let mut world = World::founded();
     (world.intent.restore, world.members) = (snapshot(), Members::Failed("no tunnel".into()));
     assert!(!world.plan().is_applicable());
@@ -381,7 +381,7 @@ fn ready_members_that_cannot_be_asked_are_not_taken_for_dead() {
 }
 
 #[test]
-fn no_return_begins_if_most_volumes_were_deleted() {
+fn restore_previous_is_blocked_if_most_volumes_are_lost() {
     let mut world = restored();
     world.claims()[1].phase = "Lost".into();
     world.claims()[0].phase = "Lost".into();
@@ -390,14 +390,14 @@ fn no_return_begins_if_most_volumes_were_deleted() {
 }
 
 #[test]
-fn a_restore_does_not_change_the_claim_template() {
+fn restore_cannot_be_combined_with_a_storage_size_change() {
     let mut world = World::wanting("[storage]\nsize = \"20Gi\"\n");
     world.intent.restore = snapshot();
     assert!(codes(&world.plan()).contains(&"plan::cannot_restore"));
 }
 
 #[test]
-fn no_restore_begins_with_a_pod_that_cannot_stop() {
+fn restore_is_blocked_by_a_member_on_a_not_ready_node() {
     let mut world = World::founded();
     let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("they were read") };
     nodes[2].ready = false;
@@ -408,7 +408,7 @@ fn no_restore_begins_with_a_pod_that_cannot_stop() {
 }
 
 #[test]
-fn a_resumed_return_is_checked_again() {
+fn resumed_restore_previous_is_blocked_by_volumes_lost_in_the_meantime() {
     let mut world = restored();
     let begun = Restored {
         source: Source::Folder("data".into()),
@@ -422,7 +422,7 @@ fn a_resumed_return_is_checked_again() {
 }
 
 #[test]
-fn no_member_joins_on_a_deleted_volume() {
+fn restore_deletes_a_pvc_whose_volume_is_lost() {
     let mut world = World::founded();
     world.claims()[1].phase = "Lost".into();
     world.intent.restore = snapshot();
@@ -430,7 +430,7 @@ fn no_member_joins_on_a_deleted_volume() {
 }
 
 #[test]
-fn a_rotation_needs_another_plan_after_a_restore() {
+fn ca_rotation_is_deferred_to_the_plan_after_a_restore() {
     let mut world = World::founded();
     world.intent.restore = snapshot();
     world.intent.rotate = [etcdctl_stack::value::certificate::Side::Peer].into();
@@ -438,7 +438,7 @@ fn a_rotation_needs_another_plan_after_a_restore() {
 }
 
 #[test]
-fn a_restore_replaces_no_authority_of_an_adopted_cluster() {
+fn restore_does_not_replace_the_lost_ca_of_an_adopted_cluster() {
     let mut world = World::founded();
     world.journal().founding = None;
     world.delete(&world.desired.names.client_authority());
@@ -447,7 +447,7 @@ fn a_restore_replaces_no_authority_of_an_adopted_cluster() {
 }
 
 #[test]
-fn nobody_is_sent_to_delete_data_that_is_not_saved() {
+fn restore_with_a_terminating_pvc_says_whether_its_data_will_be_saved() {
     let mut world = restored();
     world.claims()[1].terminating = true;
     world.intent.restore = Some(Restore::Previous);
@@ -462,7 +462,7 @@ fn nobody_is_sent_to_delete_data_that_is_not_saved() {
 }
 
 #[test]
-fn a_claim_that_is_being_deleted_is_neither_called_lost_nor_saved() {
+fn terminating_pvc_is_reported_as_neither_lost_nor_saved_with_skip_snapshot() {
     let mut world = restored();
     world.claims()[1].terminating = true;
     (world.intent.restore, world.intent.skip_snapshot) = (snapshot(), true);
@@ -472,7 +472,7 @@ fn a_claim_that_is_being_deleted_is_neither_called_lost_nor_saved() {
 }
 
 #[test]
-fn the_pod_that_restores_has_the_labels_that_policies_look_for() {
+fn restore_pod_inherits_pod_labels_and_sidecar_injection_opt_outs() {
     let marks =
         "[pod]\nlabels.team = \"db\"\nannotations = { 'a.io/inject' = 'false', 'b.io/inject' = 'true' }\n";
     let desired = World::wanting(marks).desired;
@@ -482,7 +482,7 @@ fn the_pod_that_restores_has_the_labels_that_policies_look_for() {
 }
 
 #[test]
-fn no_member_stops_for_a_pod_that_would_be_refused() {
+fn restore_is_blocked_if_admission_would_reject_its_pod() {
     let mut world = World::founded();
     world.intent.restore = snapshot();
     let refused = Proposal::Rejected { message: "denied by a policy".into(), fields: Vec::new() };
@@ -491,7 +491,7 @@ fn no_member_stops_for_a_pod_that_would_be_refused() {
 }
 
 #[test]
-fn members_that_answer_do_not_stop_for_one_without_a_node() {
+fn restore_is_blocked_if_a_member_that_it_needs_is_unscheduled() {
     for (ordinal, quorum, is_blocked) in
         [(0, true, true), (1, true, true), (2, true, false), (0, false, true), (1, false, false)]
     {
@@ -504,7 +504,7 @@ fn members_that_answer_do_not_stop_for_one_without_a_node() {
 }
 
 #[test]
-fn a_drill_may_run_next_to_a_member() {
+fn drill_pod_omits_the_anti_affinity_of_members() {
     let apart = "[[placement.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution]]\n\
                  topologyKey = \"rack\"\nlabelSelector.matchLabels.app = \"etcd\"\n";
     let desired = World::wanting(apart).desired;
@@ -512,7 +512,7 @@ fn a_drill_may_run_next_to_a_member() {
 }
 
 #[test]
-fn a_member_that_cannot_join_after_a_restore_is_replaced_with_its_volume() {
+fn replacing_a_stuck_learner_after_a_restore_deletes_its_pvc() {
     let mut world = restored();
     world.journal().members.remove("orders-2");
     world.claims()[2].cluster_id = Some(Id(0xa1));
@@ -534,7 +534,7 @@ fn a_release_says_that_the_last_restore_can_no_longer_be_undone() {
 }
 
 #[test]
-fn a_restore_names_its_room_and_stops_no_member_if_that_is_known_to_be_missing() {
+fn restore_reports_the_space_it_needs_and_is_blocked_if_a_volume_lacks_it() {
     let with = |free: [Result<u64, &str>; 3]| {
         let mut world = World::founded();
         let (path, sha256) = ("a.db".into(), "5a".into());

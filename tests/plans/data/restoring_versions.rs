@@ -82,7 +82,7 @@ fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
 }
 
 #[test]
-fn a_restore_during_a_stalled_upgrade_or_downgrade_uses_a_version_that_can_read_the_data() {
+fn restore_during_a_stalled_version_change_uses_a_version_that_can_read_the_data() {
     let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"];
     // Columns: previous version, template, members that answer, stack file, expected `old_version`.
     for (before, template, answering, wanted, expected) in [
@@ -120,7 +120,7 @@ fn a_restore_during_a_stalled_upgrade_or_downgrade_uses_a_version_that_can_read_
 }
 
 #[test]
-fn an_approved_restore_stays_the_same_when_a_member_restarts_with_another_version() {
+fn running_restore_stays_approved_when_a_member_restarts_with_another_version() {
     for (runs, later) in [("3.4.35", "3.5.35"), ("3.5.35", "3.5.32")] {
         let mut world = adopted(runs, "3.5.35");
         world.intent.restore = snapshot();
@@ -135,7 +135,7 @@ fn an_approved_restore_stays_the_same_when_a_member_restarts_with_another_versio
 
 /// The upgrade may have got far enough to change the format of the data.
 #[test]
-fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
+fn restore_does_not_downgrade_stopped_members_after_an_unfinished_upgrade() {
     let mut world = world("3.7.3", "3.7.3");
     unfinished_from(&mut world, "3.6.16");
     world.intent.restore = snapshot();

@@ -40,12 +40,12 @@ fn warns(plan: &Plan, parts: &[&str]) {
 }
 
 #[test]
-fn the_first_format_with_a_record_opens_whole() {
+fn first_recording_format_with_a_pvc_record_round_trips() {
     assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING);
 }
 
 #[test]
-fn a_plain_apply_names_both_folders_and_the_way_back_with_or_without_the_journal() {
+fn apply_that_starts_older_data_warns_and_suggests_restore_previous() {
     for has_journal in [true, false] {
         warns(
             &planned(&Intent::default(), has_journal, |_| ()),
@@ -59,7 +59,7 @@ fn a_plain_apply_names_both_folders_and_the_way_back_with_or_without_the_journal
 }
 
 #[test]
-fn that_way_back_is_not_blocked() {
+fn restore_previous_is_allowed_after_a_killed_restore_and_a_destroy() {
     let previous = Intent { restore: Some(Restore::Previous), ..Intent::default() };
     for has_journal in [true, false] {
         let plan = planned(&previous, has_journal, |_| ());
@@ -69,7 +69,7 @@ fn that_way_back_is_not_blocked() {
 }
 
 #[test]
-fn the_journal_of_a_release_without_records_is_enough_to_ask() {
+fn journal_alone_triggers_the_rollback_warning_if_the_pvc_has_no_record() {
     let plan = planned(&Intent::default(), true, |record| *record = Value::Null);
     warns(
         &plan,
@@ -78,7 +78,7 @@ fn the_journal_of_a_release_without_records_is_enough_to_ask() {
 }
 
 #[test]
-fn a_record_that_cannot_be_read_is_unknown_and_not_absent() {
+fn unreadable_pvc_record_requires_the_rollback_allowance() {
     let later = |record: &mut Value| *record = json!(record.as_str().unwrap().replace(":1,", ":2,"));
     warns(&planned(&Intent::default(), true, later), &["may be older", "format 2"]);
     warns(&planned(&Intent::default(), true, |record| *record = json!("{")), &["cannot be read"]);

@@ -41,7 +41,7 @@ fn rejected(message: &str) -> Proposal {
 }
 
 #[test]
-fn the_downtime_is_estimated_from_the_size() {
+fn restore_downtime_is_estimated_from_the_snapshot_size() {
     let stop = |bytes: u64, stop_first: bool| {
         let mut world = restoring(World::founded(), bytes);
         world.intent.stop_first = stop_first;
@@ -59,7 +59,7 @@ fn the_downtime_is_estimated_from_the_size() {
 }
 
 #[test]
-fn the_pod_waits_beside_the_first_member_and_leaves_its_volume_alone_until_then() {
+fn staging_pod_runs_beside_the_first_member_without_touching_its_data_early() {
     let world = restoring(World::founded(), GIB);
     let plan = world.plan();
     let pod = staged(&plan).expect("a pod");
@@ -71,7 +71,7 @@ fn the_pod_waits_beside_the_first_member_and_leaves_its_volume_alone_until_then(
 }
 
 #[test]
-fn a_volume_that_cannot_be_shared_gets_a_second_one_for_the_snapshot() {
+fn snapshot_is_staged_on_an_ephemeral_pvc_if_the_data_volume_is_exclusive() {
     let mut world = restoring(World::founded(), GIB);
     world.claims()[0].is_exclusive = true;
     let plan = world.plan();
@@ -91,7 +91,7 @@ fn a_volume_that_cannot_be_shared_gets_a_second_one_for_the_snapshot() {
 }
 
 #[test]
-fn what_has_no_room_beside_the_members_is_found_before_they_stop() {
+fn rejected_staging_pod_blocks_the_restore_and_suggests_stop_first() {
     let full = "exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3";
     let no_disk = "exceeded quota: team, requested: requests.ephemeral-storage=2Gi";
     let too_large = "maximum ephemeral-storage usage per Container is 1Gi, but limit is 2196Mi";
@@ -110,7 +110,7 @@ fn what_has_no_room_beside_the_members_is_found_before_they_stop() {
 }
 
 #[test]
-fn a_pod_that_takes_the_place_of_a_member_requests_no_more_than_it() {
+fn restore_pod_requests_the_same_resources_as_a_member() {
     let desired = World::founded().desired;
     let spec = restore_pod(&desired.stack, &desired.names, 0).body["spec"].clone();
     for (name, of_member) in &desired.stack.resources.requests {
@@ -124,14 +124,14 @@ fn a_pod_that_takes_the_place_of_a_member_requests_no_more_than_it() {
 }
 
 #[test]
-fn a_drill_asks_for_two_copies_and_little_more() {
+fn drill_pod_requests_about_twice_the_snapshot_size_in_disk() {
     let desired = World::founded().desired;
     let pod = with_disk(drill_pod(&desired.stack, &desired.names, "1"), GIB);
     assert!((2 * GIB..=22 * GIB / 10).contains(&disk(&pod.body["spec"])));
 }
 
 #[test]
-fn the_pods_of_the_cron_job_may_use_enough_for_a_full_database() {
+fn backup_cron_job_disk_limit_fits_a_full_database_by_default() {
     let scheduled = |more: &str| {
         let backup = "[backup]\nbucket = \"az://backups\"\nschedule = \"@daily\"\nimage = \"tool:1\"\n";
         World::wanting(&format!("{backup}{more}"))

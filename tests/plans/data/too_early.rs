@@ -28,7 +28,7 @@ fn strand(world: &mut World, ordinal: usize) {
 }
 
 #[test]
-fn only_the_first_volume_has_to_be_within_reach_because_it_takes_the_data() {
+fn recover_only_requires_the_first_members_volume_to_be_reachable() {
     let mut world = recovering([1, 2]);
     strand(&mut world, 0);
     assert_eq!(reasons(&world.plan()), [("plan::cannot_recover", "the volume of orders-0 is out of reach")]);
@@ -38,7 +38,7 @@ fn only_the_first_volume_has_to_be_within_reach_because_it_takes_the_data() {
 }
 
 #[test]
-fn a_journal_with_fewer_members_than_a_quorum_does_not_say_what_is_lost() {
+fn recover_is_blocked_if_the_journal_records_fewer_members_than_a_quorum() {
     let mut world = recovering([0, 1]);
     world.journal().members.retain(|name, _| name == "orders-0");
     let reason = "the journal does not record enough of the members";

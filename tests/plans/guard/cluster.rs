@@ -37,13 +37,13 @@ fn scale(world: &mut World, replicas: usize) {
 }
 
 #[test]
-fn history_is_only_deleted_from_four_fifths_of_the_quota_on() {
+fn guard_compacts_history_only_when_80_percent_of_the_quota_is_in_use() {
     assert_eq!(full((800 << 20) - 1).decides(0).needed, [Repair::Space].into());
     assert_eq!(full(800 << 20).decides(0).needed, [Repair::History].into());
 }
 
 #[test]
-fn space_is_made_after_a_minute_without_deleting_history() {
+fn guard_defragments_a_minute_after_nospace_without_compacting() {
     let mut guard = full(100 << 20);
     assert!(guard.steps(0).is_empty() && guard.steps(59).is_empty());
     let steps = guard.steps(60);
@@ -51,7 +51,7 @@ fn space_is_made_after_a_minute_without_deleting_history() {
 }
 
 #[test]
-fn a_leaf_that_is_due_is_renewed_at_once_and_alone() {
+fn guard_immediately_renews_only_the_expiring_certificate() {
     let mut guard = Guard::with("repairs = [\"certificates\"]");
     let key = guard.world.desired.names.server_secret();
     guard.world.certificate(&key).not_after = days(3);
@@ -60,7 +60,7 @@ fn a_leaf_that_is_due_is_renewed_at_once_and_alone() {
 }
 
 #[test]
-fn a_users_leaf_is_renewed_together_with_the_secret_that_its_application_mounts() {
+fn guard_updates_the_application_secret_when_it_renews_a_user_certificate() {
     let user = "[[tls.users]]\nname = 'app'\nnamespace = 'shop'\nsecret = 'etcd'";
     let mut guard = Guard::with(&format!("repairs = [\"certificates\"]\n{user}"));
     let desired = &guard.world.desired;
@@ -75,7 +75,7 @@ fn a_users_leaf_is_renewed_together_with_the_secret_that_its_application_mounts(
 }
 
 #[test]
-fn a_size_that_is_not_listed_is_refused() {
+fn guard_refuses_to_scale_to_an_unlisted_size() {
     let mut guard = Guard::with("sizes = [3, 5]");
     guard.world.journal().guard.size = Some(3);
     scale(&mut guard.world, 4);
@@ -87,7 +87,7 @@ fn a_size_that_is_not_listed_is_refused() {
 }
 
 #[test]
-fn a_growth_only_gives_up_claims_that_name_this_cluster() {
+fn guard_only_deletes_pvcs_annotated_with_this_cluster_when_scaling_up() {
     let growing = |cluster: Option<Id>| {
         let mut guard = Guard::with("sizes = [3, 5]");
         let (world, desired) = (&mut guard.world, World::founded().desired);

@@ -52,7 +52,7 @@ fn tied_to(name: &str) -> Guard {
 }
 
 #[test]
-fn a_claim_is_given_up_after_the_wait_and_a_fresh_exit_in_a_third_pod() {
+fn guard_replaces_an_empty_member_after_the_delay_and_a_recent_exit_in_a_third_pod() {
     let mut guard = wiped(LOST_VOLUME);
     assert_eq!(guard.steps(0), [RECREATE]);
     guard.world.pods()[1].uid = "second".into();
@@ -67,14 +67,14 @@ fn a_claim_is_given_up_after_the_wait_and_a_fresh_exit_in_a_third_pod() {
 }
 
 #[test]
-fn a_member_on_another_claim_is_replaced_after_the_wait_alone() {
+fn guard_replaces_a_member_on_a_recreated_pvc_after_the_delay() {
     let mut guard = on_another_claim();
     assert!(guard.steps(0).is_empty() && guard.steps(299).is_empty());
     guard.does(300, REMOVE);
 }
 
 #[test]
-fn an_exit_proves_nothing_if_the_member_may_be_up_or_did_not_choose_to_end() {
+fn guard_ignores_container_exits_that_do_not_prove_data_loss() {
     let answer = World::founded().reading().statuses.clone();
     let cases: [(&str, Change); 8] = [
         ("answers", &|world| world.reading().statuses = answer.clone()),
@@ -94,7 +94,7 @@ fn an_exit_proves_nothing_if_the_member_may_be_up_or_did_not_choose_to_end() {
 }
 
 #[test]
-fn a_member_that_only_stops_answering_is_reported_after_a_minute() {
+fn guard_reports_an_unresponsive_member_after_a_minute() {
     let mut guard = wiped(LOST_VOLUME);
     guard.world.pods()[1].trouble = None;
     assert!(guard.decides(0).notices.is_empty() && guard.decides(59).notices.is_empty());
@@ -102,7 +102,7 @@ fn a_member_that_only_stops_answering_is_reported_after_a_minute() {
 }
 
 #[test]
-fn no_member_is_replaced_unless_two_others_are_healthy_voters() {
+fn guard_replaces_a_member_only_if_two_other_voters_are_healthy() {
     let two_voters = |world: &mut World| {
         world.listed().pop();
         world.reading().statuses.remove("orders-2");
@@ -120,7 +120,7 @@ fn no_member_is_replaced_unless_two_others_are_healthy_voters() {
 }
 
 #[test]
-fn a_volume_is_only_lost_with_a_node_that_is_known_not_to_exist() {
+fn guard_treats_a_local_volume_as_lost_only_if_its_node_is_confirmed_deleted() {
     let mut guard = tied_to("deleted");
     guard.only_says(
         0,
@@ -147,7 +147,7 @@ pub fn in_pods() -> Guard {
 }
 
 #[test]
-fn a_member_without_a_volume_joins_again_as_soon_as_its_new_pod_runs() {
+fn guard_replaces_an_in_memory_member_as_soon_as_its_new_pod_runs() {
     let mut guard = in_pods();
     let world = &mut guard.world;
     dies(world, 1, EMPTY);
@@ -178,7 +178,7 @@ fn a_second_lost_volume_within_a_day_opens_the_breaker() {
 }
 
 #[test]
-fn with_folders_of_their_own_only_a_volume_that_was_created_for_a_new_claim_is_given_up() {
+fn guard_with_data_folder_only_repairs_a_volume_provisioned_for_a_new_pvc() {
     let on = |uid: Option<&str>, volume: &str| {
         let mut guard = wiped(&format!("{LOST_VOLUME}\n[cluster]\ndata_folder = 'ours'"));
         let claim = &mut guard.world.claims()[1];
@@ -212,7 +212,7 @@ fn the_plan_and_the_event_say_why_an_empty_volume_is_not_repaired() {
 }
 
 #[test]
-fn a_volume_that_refuses_to_be_written_is_no_proof_of_loss() {
+fn guard_does_not_treat_an_unwritable_volume_as_lost() {
     for refusal in ["no space left on device", "read-only file system", "permission denied"] {
         let mut guard = Guard::with(LOST_VOLUME);
         dies(&mut guard.world, 1, &format!("failed to read WAL, cannot be repaired: {refusal}"));

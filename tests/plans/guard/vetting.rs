@@ -10,7 +10,7 @@ use super::members::{in_pods, on_another_claim};
 use crate::harness::{records::run, worlds::Change};
 
 #[test]
-fn no_member_is_removed_unless_it_is_known_that_a_new_one_has_room() {
+fn guard_removes_no_member_if_nodes_or_volumes_cannot_be_read() {
     let cases: [Change; 2] = [&|world| world.live.nodes = Lookup::Failed("forbidden".into()), &|world| {
         world.live.volumes = Lookup::Failed("forbidden".into())
     }];
@@ -22,7 +22,7 @@ fn no_member_is_removed_unless_it_is_known_that_a_new_one_has_room() {
 }
 
 #[test]
-fn a_blocked_plan_is_not_carried_out() {
+fn guard_repair_is_blocked_if_the_bootstrap_config_map_was_deleted() {
     let mut guard = on_another_claim();
     let key = guard.world.desired.names.bootstrap();
     guard.world.delete(&key);

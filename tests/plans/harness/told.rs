@@ -80,7 +80,7 @@ fn comment(plan: Plan) -> String {
 }
 
 #[test]
-fn a_comment_mentions_a_snapshot_that_is_saved_without_a_quorum() {
+fn pull_request_comment_mentions_a_snapshot_saved_without_quorum() {
     let mut world = worlds::World::founded();
     losing(&mut world, &[1, 2]);
     world.claims()[1].phase = "Lost".into();
@@ -90,7 +90,7 @@ fn a_comment_mentions_a_snapshot_that_is_saved_without_a_quorum() {
 }
 
 #[test]
-fn a_comment_on_a_new_stack_says_where_data_goes_and_what_the_pods_can_reach() {
+fn pull_request_comment_shows_backup_target_and_pod_access_of_a_new_stack() {
     let desired = worlds::stack(
         r#"
         [pod]

@@ -26,7 +26,7 @@ fn an_interrupted_run_needs_attention_and_one_in_progress_does_not() {
 }
 
 #[test]
-fn deleted_objects_are_named_and_a_cluster_without_its_service_is_unhealthy() {
+fn status_lists_deleted_objects_and_is_unhealthy_without_the_peer_service() {
     let mut world = World::founded();
     let names = world.desired.names.clone();
     let mut finished = run(Intended::default(), None);
@@ -43,7 +43,7 @@ fn deleted_objects_are_named_and_a_cluster_without_its_service_is_unhealthy() {
 }
 
 #[test]
-fn a_member_that_was_killed_for_memory_needs_attention_once_it_is_back() {
+fn oom_killed_member_still_needs_attention_after_it_restarts() {
     let mut world = World::founded();
     world.pods()[1].killed_for_memory = Some(NOW);
     let told = status(&world);
@@ -56,14 +56,14 @@ fn a_member_that_was_killed_for_memory_needs_attention_once_it_is_back() {
 }
 
 #[test]
-fn claims_that_are_being_deleted_need_attention() {
+fn terminating_pvcs_need_attention_in_status() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.terminating = true);
     assert!(status(&world).attention.concat().contains("is being deleted"));
 }
 
 #[test]
-fn the_number_of_watchers_is_shown_beside_a_kill_for_memory() {
+fn status_shows_the_watcher_count_of_an_oom_killed_member() {
     let mut world = World::founded();
     world.pods()[1].killed_for_memory = Some(NOW);
     let vitals = Vitals::of_metrics("etcd_debugging_mvcc_watcher_total 1959");

@@ -29,7 +29,7 @@ fn story(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn a_pod_whose_member_has_left_does_not_count() {
+fn pdb_is_raised_while_the_pod_of_a_removed_member_still_exists() {
     let shrinks = World::of(5, "[cluster]\nmembers = 3\n").plan();
     assert_eq!(story(&shrinks), ["budget 4", "remove orders-4", "remove orders-3", "budget 2"]);
     let mut world = World::founded();
@@ -41,7 +41,7 @@ fn a_pod_whose_member_has_left_does_not_count() {
 }
 
 #[test]
-fn a_missing_budget_is_created_for_the_members_that_are_still_there() {
+fn missing_pdb_is_created_for_the_current_size_before_scaling_down() {
     let mut world = World::of(5, "[cluster]\nmembers = 1\n");
     world.delete(&world.desired.names.budget());
     let story = story(&world.plan());
@@ -49,14 +49,14 @@ fn a_missing_budget_is_created_for_the_members_that_are_still_there() {
 }
 
 #[test]
-fn a_restore_to_fewer_members_lowers_it_after_they_have_stopped() {
+fn restore_to_fewer_members_lowers_the_pdb_after_they_stop() {
     let mut world = World::of(5, "[cluster]\nmembers = 1\n");
     world.intent.restore = snapshot();
     assert_eq!(story(&world.plan()), ["stop", "budget 1"]);
 }
 
 #[test]
-fn it_is_not_lowered_by_a_plan_that_cannot_remove_members() {
+fn pdb_is_not_lowered_by_a_plan_that_cannot_remove_members() {
     let mut world = World::of(3, "[cluster]\nmembers = 1\n");
     let set = world.desired.names.stateful_set();
     world.body(&set)["spec"]["replicas"] = json!(1);
@@ -69,7 +69,7 @@ fn it_is_not_lowered_by_a_plan_that_cannot_remove_members() {
 }
 
 #[test]
-fn a_budget_that_others_also_own_is_not_raised_without_taking_it() {
+fn raising_a_pdb_shared_with_another_field_manager_is_a_conflict() {
     let mut world = World::founded();
     world.body(&world.desired.names.budget())["metadata"]["managedFields"] = json!([{ "manager": "kubectl", "operation": "Apply", "fieldsV1": { "f:spec": { "f:minAvailable": {} } } }]);
     world.intent.replace.insert("orders-1".into());

@@ -46,7 +46,7 @@ fn says(world: &World, words: &[&str], never: &[&str]) {
 }
 
 #[test]
-fn a_cause_is_named_only_if_the_evidence_shows_it() {
+fn status_names_a_cause_only_if_the_logs_support_it() {
     let mut world = World::founded();
     silent(&mut world, 1, 60).log = Some(logged("info", "db file is flocked by another process", None));
     says(
@@ -71,7 +71,7 @@ fn a_cause_is_named_only_if_the_evidence_shows_it() {
 }
 
 #[test]
-fn a_pod_that_waits_for_its_volume_is_not_starting() {
+fn pod_with_a_failed_mount_is_not_reported_as_starting() {
     let mut world = World::founded();
     let message = "initialization failed for volume \"a\" : path \"/disks/a\" does not exist".to_owned();
     silent(&mut world, 1, 5).events.push(Event {
@@ -91,7 +91,7 @@ fn a_pod_that_waits_for_its_volume_is_not_starting() {
 }
 
 #[test]
-fn members_that_never_serve_are_recovered_after_a_while_unless_one_may_be_serving() {
+fn recover_is_offered_after_two_minutes_of_downtime_and_blocked_by_a_ready_pod() {
     let log = logged("warn", "failed to publish", Some("context deadline exceeded"));
     let mut world = all_silent(60, &log);
     says(
@@ -114,7 +114,7 @@ fn members_that_never_serve_are_recovered_after_a_while_unless_one_may_be_servin
 }
 
 #[test]
-fn members_from_another_namespace_are_recovered_at_once() {
+fn recover_is_suggested_immediately_for_data_from_another_namespace() {
     let world = all_silent(
         5,
         &logged("warn", "prober", Some("lookup orders-2.orders-peer.earlier.svc: no such host")),
@@ -123,7 +123,7 @@ fn members_from_another_namespace_are_recovered_at_once() {
 }
 
 #[test]
-fn a_complaint_about_the_network_that_is_not_repeated_is_no_cause() {
+fn stale_dns_error_is_not_reported_as_the_cause() {
     let mut world = World::founded();
     let mut log = logged(
         "warn",
@@ -142,7 +142,7 @@ fn a_complaint_about_the_network_that_is_not_repeated_is_no_cause() {
 }
 
 #[test]
-fn one_failed_lookup_of_one_peer_among_other_lines_is_the_likely_fault() {
+fn failed_peer_lookup_is_the_likely_cause_unless_the_peers_pod_is_new() {
     let mut world = World::founded();
     let mut log = logged("warn", "prober", Some("lookup orders-2.orders-peer.etcd-orders.svc: no such host"));
     log.extend(logged("warn", "gremlins", Some("in the wires")));
@@ -162,7 +162,7 @@ fn crashing<'a>(world: &'a mut World, ordinal: usize, times: i32, words: &str) -
 }
 
 #[test]
-fn a_member_that_keeps_failing_to_join_is_told_to_check_the_network() {
+fn status_suggests_checking_the_network_after_repeated_join_failures() {
     let (mut world, words) = (World::founded(), "cannot fetch cluster info from peer urls");
     let lookup = Some("dial tcp: lookup orders-0.orders-peer.x.svc: i/o timeout");
     crashing(&mut world, 1, 3, words).log = Some(logged("warn", "failed to get cluster response", lookup));
@@ -182,7 +182,7 @@ fn a_member_that_keeps_failing_to_join_is_told_to_check_the_network() {
 }
 
 #[test]
-fn nobody_is_led_to_replace_a_member_whose_volume_only_refuses_to_be_written() {
+fn replace_is_not_suggested_for_a_member_with_an_unwritable_volume() {
     for refusal in ["no space left on device", "read-only file system", "permission denied"] {
         let mut world = World::founded();
         world.classes()[0].expandable = true;
@@ -198,7 +198,7 @@ fn nobody_is_led_to_replace_a_member_whose_volume_only_refuses_to_be_written() {
 }
 
 #[test]
-fn a_member_that_has_exited_since_its_pod_was_read_keeps_its_cause() {
+fn fatal_log_line_gives_the_cause_before_the_pod_status_shows_an_exit() {
     let mut world = World::founded();
     let refusal = Some("open /var/lib/etcd/data: permission denied");
     silent(&mut world, 1, 60).log = Some(logged("fatal", "failed to list data directory", refusal));
@@ -212,7 +212,7 @@ fn a_member_that_has_exited_since_its_pod_was_read_keeps_its_cause() {
 }
 
 #[test]
-fn an_event_has_its_age_and_is_dropped_once_a_change_has_answered_it() {
+fn status_shows_the_age_of_events_and_omits_resolved_ones() {
     let missing = |secret: &str| Event {
         claim: None,
         reason: "FailedMount".into(),
@@ -289,7 +289,7 @@ fn deleting_a_pvc_is_a_last_resort_and_stays_the_remedy_in_json() {
 }
 
 #[test]
-fn no_pvc_is_given_up_while_the_node_of_its_volume_is_ready() {
+fn pvc_deletion_is_not_suggested_while_the_volumes_node_is_ready() {
     let mut world = unschedulable();
     let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": ["node-2"] }] });
     let volume = json!({

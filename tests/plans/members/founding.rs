@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::harness::worlds::{NOW, World, claim, codes, empty, reading, reasons, stack, titles};
 
 #[test]
-fn from_nothing_one_member_founds_and_the_others_join() {
+fn new_cluster_bootstraps_one_member_and_adds_the_rest_as_learners() {
     let desired = stack("[cluster]\nmembers = 2\n");
     let plan = plan(&desired, &empty(&desired), &Intent::default(), NOW);
     assert_eq!(
@@ -35,7 +35,7 @@ fn from_nothing_one_member_founds_and_the_others_join() {
 }
 
 #[test]
-fn the_same_world_gives_the_same_digest_and_another_stack_another() {
+fn plan_digest_depends_on_the_stack_file_but_not_the_time() {
     let desired = stack("");
     let one = plan(&desired, &empty(&desired), &Intent::default(), NOW);
     let later = plan(&desired, &empty(&desired), &Intent::default(), Timestamp::constant(1_800_000_600, 0));
@@ -45,7 +45,7 @@ fn the_same_world_gives_the_same_digest_and_another_stack_another() {
 }
 
 #[test]
-fn the_context_name_is_not_part_of_what_is_approved() {
+fn plan_digest_ignores_the_kubeconfig_context_name() {
     let desired = stack("");
     let mut observed = empty(&desired);
     let here = plan(&desired, &observed, &Intent::default(), NOW).digest;
@@ -68,7 +68,7 @@ fn founding(claim_uid: Option<&str>) -> World {
 }
 
 #[test]
-fn a_claim_that_nobody_recorded_blocks_the_founding() {
+fn unrecorded_pvc_blocks_the_bootstrap() {
     let reason = |claim: &str| {
         format!("PVC `{claim}` exists, but no cluster is recorded, so it is unclear whose data it holds")
     };
@@ -84,7 +84,7 @@ fn a_claim_that_nobody_recorded_blocks_the_founding() {
 }
 
 #[test]
-fn a_founding_goes_on_only_with_the_claim_that_it_began_with() {
+fn resumed_bootstrap_requires_its_original_pvc() {
     let reason = "PVC `data-orders-0` is not the one that the bootstrap began with, and the original \
                   volume may have held the cluster's data";
     // Authorities that a running first member trusts are not recreated either.
@@ -100,7 +100,7 @@ fn a_founding_goes_on_only_with_the_claim_that_it_began_with() {
 }
 
 #[test]
-fn a_cluster_that_nobody_recorded_is_not_adopted() {
+fn unrecorded_cluster_with_several_members_blocks_the_bootstrap() {
     let mut world = World::with_namespace();
     world.members = Members::Read(reading(&world.desired, 2));
     let reason = "etcd lists 2 members, but no cluster is recorded";
@@ -111,7 +111,7 @@ fn a_cluster_that_nobody_recorded_is_not_adopted() {
 }
 
 #[test]
-fn a_namespace_is_made_only_where_the_stack_lets_it() {
+fn missing_namespace_blocks_the_plan_if_create_namespace_is_false() {
     let desired = stack("create_namespace = false\n");
     let reason = "`Namespace/etcd-orders` does not exist, and `create_namespace` is false";
     assert_eq!(
@@ -124,7 +124,7 @@ fn a_namespace_is_made_only_where_the_stack_lets_it() {
 }
 
 #[test]
-fn a_pod_or_claim_that_would_be_refused_stops_before_anything_is_made() {
+fn rejected_pod_or_pvc_dry_run_blocks_the_bootstrap() {
     let desired = stack("");
     for (key, code, reason) in [
         (
@@ -146,7 +146,7 @@ fn a_pod_or_claim_that_would_be_refused_stops_before_anything_is_made() {
 }
 
 #[test]
-fn an_object_of_another_tool_is_not_touched() {
+fn service_managed_by_helm_blocks_the_bootstrap() {
     let mut world = World::with_namespace();
     let mut object = world.desired.client_service.clone();
     object.body["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
@@ -157,7 +157,7 @@ fn an_object_of_another_tool_is_not_touched() {
 }
 
 #[test]
-fn a_missing_storage_class_and_a_namespace_on_its_way_out_both_show() {
+fn missing_storage_class_and_terminating_namespace_are_both_reported() {
     let mut world = World::with_namespace();
     world.desired = stack("[storage]\nclass = \"fast\"\n");
     let key = world.desired.namespace.key.clone();
@@ -187,7 +187,7 @@ fn without_a_default_storage_class_the_stack_must_name_one() {
 }
 
 #[test]
-fn what_could_not_be_read_is_never_taken_for_absent() {
+fn unreadable_journal_is_not_treated_as_absent() {
     let mut world = World::with_namespace();
     world.live.journal = Lookup::Failed("forbidden".into());
     let plan = world.plan();

@@ -27,7 +27,7 @@ fn restarted(plan: &Plan) -> Option<&str> {
 }
 
 #[test]
-fn a_file_system_that_waits_for_a_restart_gets_one_before_more_volumes_grow() {
+fn pending_file_system_resize_restarts_the_member_before_other_volumes_expand() {
     let mut world = larger();
     waits_for_a_restart(&mut world, 1);
     let plan = world.plan();

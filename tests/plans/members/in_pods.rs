@@ -43,13 +43,13 @@ fn lose(world: &mut World, member: &str) {
 }
 
 #[test]
-fn a_healthy_stack_has_no_changes() {
+fn healthy_in_memory_stack_has_no_changes() {
     let plan = founded().plan();
     assert!(plan.is_empty(), "{:?}\n{:?}", titles(&plan), plan.changes);
 }
 
 #[test]
-fn a_member_that_lost_its_pod_gets_a_copy_without_being_asked_for() {
+fn in_memory_member_that_lost_its_pod_is_replaced_without_a_flag() {
     let mut world = founded();
     lose(&mut world, "orders-1");
     let plan = world.plan();
@@ -73,7 +73,7 @@ fn a_member_that_lost_its_pod_gets_a_copy_without_being_asked_for() {
 }
 
 #[test]
-fn another_template_lets_one_member_after_another_join_again_the_leader_last() {
+fn template_change_replaces_in_memory_members_in_turn_with_the_leader_last() {
     let mut world = founded();
     world.desired = settle(&stack(&format!("{MEMORY}[etcd]\nlog_level = \"debug\"\n")), &world.live);
     let plan = world.plan();
@@ -87,7 +87,7 @@ fn another_template_lets_one_member_after_another_join_again_the_leader_last() {
 }
 
 #[test]
-fn an_interrupted_replacement_goes_on() {
+fn interrupted_replacement_of_an_in_memory_member_resumes_by_adding_a_learner() {
     let mut world = founded();
     world.listed().remove(1);
     lose(&mut world, "orders-1");
@@ -97,7 +97,7 @@ fn an_interrupted_replacement_goes_on() {
 }
 
 #[test]
-fn a_quorum_that_lost_its_pods_is_gone_for_good() {
+fn losing_most_in_memory_pods_is_reported_as_data_loss() {
     let lost_two: Change = &|world| {
         ["orders-1", "orders-2"].iter().for_each(|member| lose(world, member));
         world.reading().linearizable = false;
@@ -130,7 +130,7 @@ fn a_quorum_that_lost_its_pods_is_gone_for_good() {
 }
 
 #[test]
-fn members_join_and_leave_without_leaving_anything_behind() {
+fn scaling_an_in_memory_cluster_needs_no_restarts_and_keeps_no_volumes() {
     let mut world = founded();
     world.desired = settle(&stack(&format!("{MEMORY}[cluster]\nmembers = 5\n")), &world.live);
     let plan = world.plan();
@@ -154,7 +154,7 @@ fn members_join_and_leave_without_leaving_anything_behind() {
 }
 
 #[test]
-fn destroying_the_stack_needs_permission_to_delete_the_data() {
+fn destroying_an_in_memory_stack_requires_the_data_loss_allowance() {
     let mut world = founded();
     world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
     let plan = world.plan();
@@ -172,7 +172,7 @@ fn destroying_the_stack_needs_permission_to_delete_the_data() {
 }
 
 #[test]
-fn where_the_data_is_never_changes() {
+fn storage_kind_cannot_change_between_pvcs_and_memory() {
     let mut from_pods = founded();
     from_pods.desired = settle(&stack(""), &from_pods.live);
     for mut world in [from_pods, World::wanting(MEMORY)] {
@@ -186,7 +186,7 @@ fn where_the_data_is_never_changes() {
 }
 
 #[test]
-fn an_edited_file_does_not_make_destroying_look_harmless() {
+fn destroy_is_blocked_if_the_storage_kind_or_pvc_name_was_edited() {
     let mut world = founded();
     world.desired = settle(&stack(""), &world.live);
     world.claims().clear();
@@ -205,7 +205,7 @@ fn an_edited_file_does_not_make_destroying_look_harmless() {
 }
 
 #[test]
-fn the_kind_cannot_change_without_a_stateful_set_either() {
+fn storage_kind_cannot_change_after_the_stateful_set_is_deleted() {
     let mut world = World::wanting(MEMORY);
     claim_pods(&mut world);
     world.delete(&world.desired.names.stateful_set());
@@ -213,7 +213,7 @@ fn the_kind_cannot_change_without_a_stateful_set_either() {
 }
 
 #[test]
-fn a_recovery_gives_up_no_pod_or_backup_that_may_have_more() {
+fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit() {
     let survivor = |change: Change| {
         let mut world = founded();
         ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
@@ -247,7 +247,7 @@ fn a_recovery_gives_up_no_pod_or_backup_that_may_have_more() {
 }
 
 #[test]
-fn a_backup_with_more_replaces_the_survivor_once_both_are_safe() {
+fn restoring_a_newer_backup_saves_the_in_memory_survivor_first() {
     let mut world = founded();
     ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
     world.reading().linearizable = false;

@@ -19,7 +19,7 @@ use crate::harness::{
 const THREE: &str = "[cluster]\nmembers = 3\n";
 
 #[test]
-fn five_shrink_to_three_from_the_highest_down() {
+fn scaling_from_five_to_three_removes_the_highest_ordinal_first() {
     let plan = World::of(5, THREE).plan();
     assert_eq!(
         titles(&plan),
@@ -40,7 +40,7 @@ fn five_shrink_to_three_from_the_highest_down() {
 }
 
 #[test]
-fn a_member_leaves_the_list_before_its_pod_goes() {
+fn member_is_removed_from_etcd_before_its_pod_is_deleted() {
     let world = World::of(5, THREE);
     let plan = world.plan();
     let step = &plan.steps[1];
@@ -61,7 +61,7 @@ fn a_member_leaves_the_list_before_its_pod_goes() {
 }
 
 #[test]
-fn claims_go_with_their_members_only_when_the_file_says_so_and_somebody_allows_it() {
+fn on_scale_down_delete_deletes_pvcs_and_requires_the_data_loss_allowance() {
     let plan = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n").plan();
     let deleted = |title: &&&str| title.starts_with("delete");
     assert_eq!(
@@ -78,7 +78,7 @@ fn claims_go_with_their_members_only_when_the_file_says_so_and_somebody_allows_i
 }
 
 #[test]
-fn a_claim_left_by_an_earlier_member_is_never_used_again() {
+fn scale_up_deletes_the_pvc_of_a_former_member_before_adding_a_learner() {
     let mut world = World::wanting("[cluster]\nmembers = 4\n");
     let old = claim(&world.desired, 3);
     world.claims().push(old.clone());
@@ -99,7 +99,7 @@ fn a_claim_left_by_an_earlier_member_is_never_used_again() {
 }
 
 #[test]
-fn a_removal_that_was_killed_half_way_goes_on_from_either_side() {
+fn interrupted_member_removal_resumes_whether_or_not_the_pod_is_gone() {
     let whole = World::of(5, THREE).plan();
     // Removed, and nothing else.
     let mut world = World::of(5, THREE);
@@ -124,7 +124,7 @@ fn saved_a_snapshot(world: &mut World, plan: &Plan) {
 }
 
 #[test]
-fn a_snapshot_counts_for_what_is_left_of_the_run_that_saved_it_and_for_no_other() {
+fn scale_down_reuses_a_snapshot_only_when_resuming_the_same_run() {
     let saves = |wanted: &str| {
         let mut world = World::of(5, wanted);
         saved_a_snapshot(&mut world, &World::of(5, THREE).plan());
@@ -158,7 +158,7 @@ fn a_follower_is_replaced_by_removing_it_first() {
 }
 
 #[test]
-fn a_replacement_that_was_killed_needs_no_flag_and_replaces_nobody_twice() {
+fn interrupted_replacement_resumes_without_the_flag_and_repeats_no_step() {
     let old = Replaced { id: Some(Id(0xa1)), started: true, claim_uid: Some("claim 1".into()) };
     let intended = Intended { replace: [("orders-1".to_owned(), old)].into(), ..Intended::default() };
     let mut world = World::founded();
@@ -178,7 +178,7 @@ fn a_replacement_that_was_killed_needs_no_flag_and_replaces_nobody_twice() {
 }
 
 #[test]
-fn what_an_unfinished_run_was_asked_for_can_be_given_up() {
+fn abandon_cancels_the_replacement_requested_by_an_unfinished_run() {
     let old = Replaced { id: Some(Id(0xa1)), started: true, claim_uid: Some("claim 1".into()) };
     let intended = Intended { replace: [("orders-1".to_owned(), old)].into(), ..Intended::default() };
     let mut world = World::founded();
@@ -189,7 +189,7 @@ fn what_an_unfinished_run_was_asked_for_can_be_given_up() {
 }
 
 #[test]
-fn a_member_is_not_removed_while_no_node_could_take_the_next_one() {
+fn replace_is_blocked_if_no_node_can_run_the_new_member() {
     let mut world = World::founded();
     world.intent.replace.insert("orders-1".into());
     let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
@@ -198,7 +198,7 @@ fn a_member_is_not_removed_while_no_node_could_take_the_next_one() {
 }
 
 #[test]
-fn a_name_that_no_member_has_and_the_only_member_are_not_replaced() {
+fn replace_rejects_an_unknown_member_the_only_member_and_a_leaving_member() {
     let mut world = World::founded();
     world.intent.replace.insert("orders-3".into());
     assert_eq!(
@@ -214,7 +214,7 @@ fn a_name_that_no_member_has_and_the_only_member_are_not_replaced() {
 }
 
 #[test]
-fn a_dead_member_goes_only_while_the_healthy_ones_are_a_quorum() {
+fn replacing_dead_members_requires_a_quorum_of_healthy_voters() {
     let dead = |members: usize, silent: &[&str]| {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
         world.live.nodes = Lookup::Found((1..=9).map(node).collect());
@@ -240,7 +240,7 @@ fn a_dead_member_goes_only_while_the_healthy_ones_are_a_quorum() {
 }
 
 #[test]
-fn a_voter_that_does_not_keep_up_is_the_one_that_may_go() {
+fn lagging_voter_can_be_replaced_but_blocks_replacing_another() {
     let behind = |replaced: &str| {
         let mut world = World::founded();
         world.status("orders-1").raft_applied_index = 3;
@@ -254,7 +254,7 @@ fn a_voter_that_does_not_keep_up_is_the_one_that_may_go() {
 }
 
 #[test]
-fn members_neither_come_nor_go_while_they_run_two_minor_versions() {
+fn mixed_minor_versions_block_a_scale_down() {
     let mut world = World::of(5, THREE);
     world.status("orders-1").version = "3.7.3".into();
     let reason = "the members run different minor versions of etcd: orders-0 3.6.16, orders-1 3.7.3, \
@@ -263,7 +263,7 @@ fn members_neither_come_nor_go_while_they_run_two_minor_versions() {
 }
 
 #[test]
-fn a_dead_member_that_is_to_leave_goes_before_the_healthy_ones() {
+fn scale_down_removes_a_dead_member_before_healthy_ones() {
     let mut world = World::of(5, THREE);
     world.reading().statuses.insert("orders-3".into(), Err("timed out".into()));
     let plan = world.plan();
@@ -280,7 +280,7 @@ fn a_dead_member_that_is_to_leave_goes_before_the_healthy_ones() {
 }
 
 #[test]
-fn a_member_that_is_to_leave_may_have_lost_its_claim_or_its_place_in_the_list() {
+fn scale_down_tolerates_a_leaving_member_without_a_pvc_or_membership() {
     let mut world = World::of(5, THREE);
     world.claims().remove(3);
     assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
@@ -289,7 +289,7 @@ fn a_member_that_is_to_leave_may_have_lost_its_claim_or_its_place_in_the_list() 
 }
 
 #[test]
-fn what_the_journal_alone_remembers_raises_no_replicas() {
+fn stale_journal_members_do_not_raise_the_replica_count() {
     let mut world = World::of(5, THREE);
     world.listed().truncate(3);
     world.pods().truncate(3);
@@ -312,14 +312,14 @@ fn a_dead_member_is_replaced_although_its_pod_is_of_an_older_template() {
 }
 
 #[test]
-fn who_has_not_joined_yet_is_not_replaced() {
+fn replace_rejects_a_member_that_has_not_joined_yet() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     world.intent.replace.insert("orders-4".into());
     assert_eq!(codes(&world.plan()), ["plan::no_such_member"]);
 }
 
 #[test]
-fn a_claim_of_the_same_name_is_another_approval() {
+fn plan_digest_covers_the_uid_of_a_pvc_to_delete() {
     let with = |uid: &str| {
         let mut world = World::wanting("[cluster]\nmembers = 4\n");
         let mut old = claim(&world.desired, 3);
@@ -331,7 +331,7 @@ fn a_claim_of_the_same_name_is_another_approval() {
 }
 
 #[test]
-fn a_claim_of_which_nobody_knows_is_not_deleted_when_the_stack_shrinks() {
+fn scale_down_does_not_delete_a_pvc_of_unknown_origin() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n");
     let mut foreign = claim(&world.desired, 6);
     foreign.cluster_id = None;
@@ -340,7 +340,7 @@ fn a_claim_of_which_nobody_knows_is_not_deleted_when_the_stack_shrinks() {
 }
 
 #[test]
-fn a_corrupt_member_may_leave_and_another_alarm_says_what_clears_it() {
+fn scale_down_allows_corrupt_on_a_leaving_member_and_explains_blocking_alarms() {
     let mut world = World::of(5, THREE);
     let alarm = |id: u64, name: &str| Alarm { member_id: Id(id), name: name.into() };
     world.reading().alarms = vec![alarm(0xa4, "CORRUPT")];
@@ -358,7 +358,7 @@ fn a_corrupt_member_may_leave_and_another_alarm_says_what_clears_it() {
 }
 
 #[test]
-fn a_corrupt_member_leaves_before_any_other_that_votes() {
+fn corrupt_member_is_removed_before_other_live_voters() {
     let corrupt = |id: u64| vec![Alarm { member_id: Id(id), name: "CORRUPT".into() }];
     let mut shrinks = World::of(5, THREE);
     shrinks.reading().alarms = corrupt(0xa3);
@@ -376,7 +376,7 @@ fn a_corrupt_member_leaves_before_any_other_that_votes() {
 }
 
 #[test]
-fn an_approval_holds_for_the_members_that_it_named_and_for_no_other() {
+fn removal_approval_does_not_cover_a_member_whose_id_changed() {
     let mut world = World::of(5, THREE);
     world.reading().statuses.insert("orders-4".into(), Err("connection refused".into()));
     let plan = world.plan();
@@ -394,7 +394,7 @@ fn an_approval_holds_for_the_members_that_it_named_and_for_no_other() {
 }
 
 #[test]
-fn a_reviewer_hears_that_no_failure_will_be_tolerated() {
+fn scaling_to_one_member_warns_about_downtime_and_lost_redundancy() {
     let warnings = World::wanting("[cluster]\nmembers = 1\n").plan().warnings.concat();
     assert!(
         warnings.contains("every restart means downtime, and one member has the only copy"),
@@ -403,7 +403,7 @@ fn a_reviewer_hears_that_no_failure_will_be_tolerated() {
 }
 
 #[test]
-fn a_last_member_that_was_removed_by_hand_needs_no_flag() {
+fn replace_flag_is_rejected_if_the_highest_member_was_already_removed() {
     let mut world = World::founded();
     world.listed().pop();
     world.intent.replace = ["orders-2".to_owned()].into();

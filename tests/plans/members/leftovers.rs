@@ -9,7 +9,7 @@ use etcdctl_stack::{
 use crate::harness::worlds::{World, reasons, titles};
 
 #[test]
-fn a_token_counts_only_when_the_cluster_is_founded() {
+fn changing_the_cluster_token_after_bootstrap_only_warns() {
     let plan = World::wanting("[cluster]\ntoken = \"late\"\n").plan();
     assert!(plan.is_empty());
     assert_eq!(
@@ -24,7 +24,7 @@ fn a_token_counts_only_when_the_cluster_is_founded() {
 }
 
 #[test]
-fn an_object_that_is_gone_is_made_again() {
+fn deleted_service_pdb_or_bootstrap_config_map_is_created_again() {
     let names = World::founded().desired.names;
     for (key, title) in [
         (names.client_service(), "create Service/etcd-orders/orders"),
@@ -41,7 +41,7 @@ fn an_object_that_is_gone_is_made_again() {
 }
 
 #[test]
-fn a_sealed_bootstrap_that_is_gone_needs_no_old_token() {
+fn deleted_bootstrap_config_map_is_created_with_a_new_token() {
     let mut world = World::founded();
     let key = world.desired.names.bootstrap();
     world.delete(&key);
@@ -53,7 +53,7 @@ fn a_sealed_bootstrap_that_is_gone_needs_no_old_token() {
 }
 
 #[test]
-fn a_window_that_was_left_open_is_sealed() {
+fn unsealed_bootstrap_config_map_is_sealed_by_the_next_plan() {
     let mut world = World::founded();
     let open = Window::Joining { ordinal: 2, members: vec![0, 1, 2] };
     let object = window(&world.desired.stack, &world.desired.names, &open);

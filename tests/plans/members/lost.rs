@@ -11,7 +11,7 @@ use crate::harness::{
 const EMPTY: &str = r#"{"level":"fatal","msg":"discovery failed","error":"couldn't find local name \"orders-1\" in the initial cluster configuration"}"#;
 
 #[test]
-fn a_wiped_volume_is_named_with_the_flag_that_repairs_it() {
+fn wiped_volume_blocks_the_plan_and_suggests_replace() {
     let mut world = World::founded();
     dies(&mut world, 1, EMPTY);
     stops(
@@ -30,7 +30,7 @@ fn a_wiped_volume_is_named_with_the_flag_that_repairs_it() {
 }
 
 #[test]
-fn a_lost_member_that_is_no_longer_wanted_is_simply_removed() {
+fn scale_down_removes_a_member_that_lost_its_data_without_replacing_it() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
     dies(&mut world, 4, EMPTY);
     // On a node that nobody knows, it might still serve.
@@ -40,7 +40,7 @@ fn a_lost_member_that_is_no_longer_wanted_is_simply_removed() {
 }
 
 #[test]
-fn a_member_that_was_scaled_away_helps_one_that_is_lost() {
+fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
     let mut world = World::founded();
     dies(&mut world, 1, EMPTY);
     let set = world.desired.names.stateful_set();
@@ -59,7 +59,7 @@ fn a_member_that_was_scaled_away_helps_one_that_is_lost() {
 }
 
 #[test]
-fn the_data_of_a_single_member_is_only_called_lost_on_proof() {
+fn single_members_data_is_reported_lost_only_once_its_pvc_is_recreated() {
     let mut world = World::of(1, "[cluster]\nmembers = 1\n");
     dies(&mut world, 0, EMPTY);
     world.reading().linearizable = false;
@@ -74,7 +74,7 @@ fn the_data_of_a_single_member_is_only_called_lost_on_proof() {
 }
 
 #[test]
-fn two_wiped_volumes_of_three_are_no_quorum_and_nothing_is_done() {
+fn two_wiped_volumes_of_three_block_replace_and_suggest_recover() {
     let mut world = World::founded();
     dies(&mut world, 0, EMPTY);
     dies(&mut world, 1, EMPTY);
@@ -91,7 +91,7 @@ fn two_wiped_volumes_of_three_are_no_quorum_and_nothing_is_done() {
 }
 
 #[test]
-fn a_lost_member_and_a_move_for_another_do_not_hide_the_missing_quorum() {
+fn lost_quorum_is_reported_and_repaired_before_a_lost_member_is_replaced() {
     let mut world = World::founded();
     dies(&mut world, 1, EMPTY);
     // Between two starts, it does not answer.
@@ -113,7 +113,7 @@ fn a_lost_member_and_a_move_for_another_do_not_hide_the_missing_quorum() {
 }
 
 #[test]
-fn who_has_lost_the_claim_is_not_restarted_for_a_quorum() {
+fn restart_to_regain_quorum_skips_a_member_whose_pvc_was_recreated() {
     let mut world = World::founded();
     world.claims()[0].uid = "claim 0 anew".into();
     for name in ["orders-0", "orders-1"] {
@@ -138,7 +138,7 @@ fn a_learner_that_answers_is_not_lost_although_its_pod_still_shows_a_crash() {
 }
 
 #[test]
-fn a_claim_that_came_back_from_a_backup_is_the_one_to_delete() {
+fn replace_targets_the_current_uid_of_a_pvc_restored_from_backup() {
     let mut world = World::founded();
     world.claims()[1].uid = "from a backup".into();
     world.intent.replace.insert("orders-1".into());
@@ -146,7 +146,7 @@ fn a_claim_that_came_back_from_a_backup_is_the_one_to_delete() {
 }
 
 #[test]
-fn a_cluster_that_came_back_from_a_backup_is_not_told_to_delete_its_volumes() {
+fn pvcs_restored_from_backup_suggest_adopt_restored_instead_of_replace() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.uid.push_str(" from a backup"));
     let help = world.plan().blocked.remove(0).help.expect("a way out");

@@ -38,7 +38,7 @@ fn members_are_defragmented_one_by_one_the_leader_last() {
 }
 
 #[test]
-fn a_full_database_accepts_writes_again() {
+fn maintain_clears_a_nospace_alarm_but_is_blocked_by_a_corrupt_alarm() {
     let mut world = World::founded();
     world.intent.maintain = true;
     let quota = i64::try_from(world.desired.stack.etcd.quota).expect("small");
@@ -97,7 +97,7 @@ fn a_cluster_hibernates_and_wakes() {
 }
 
 #[test]
-fn what_needs_running_members_is_not_combined_with_hibernating() {
+fn hibernate_cannot_be_combined_with_changes_that_need_running_members() {
     let asleep = |more: &str| World::wanting(&format!("[cluster]\nhibernate = true\n{more}"));
     let mut new = World::with_namespace();
     new.desired = stack("[cluster]\nhibernate = true\n");
@@ -132,7 +132,7 @@ fn costs(plan: &Plan) -> String {
 }
 
 #[test]
-fn hibernating_is_not_called_a_restart() {
+fn hibernate_summary_says_the_cluster_is_unavailable_until_woken() {
     let plan = World::wanting("[cluster]\nhibernate = true\n").plan();
     assert_eq!(costs(&plan), "The cluster is unavailable until you wake it. No data is deleted.");
 }
@@ -178,7 +178,7 @@ fn a_dead_member_is_removed_before_any_other_pauses_for_maintenance() {
 }
 
 #[test]
-fn a_full_database_with_a_dead_member_has_a_way_out() {
+fn dead_member_can_be_replaced_during_a_nospace_alarm() {
     let mut world = World::founded();
     world.intent.maintain = true;
     world.reading().alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
@@ -193,7 +193,7 @@ fn a_full_database_with_a_dead_member_has_a_way_out() {
 }
 
 #[test]
-fn a_member_that_is_being_defragmented_is_not_counted_on() {
+fn member_being_defragmented_does_not_count_towards_fault_tolerance() {
     let mut world = World::founded();
     world.intent.maintain = true;
     assert_eq!(world.plan().steps[1].tally.map(|tally| tally.can_lose), Some(0));

@@ -27,7 +27,7 @@ fn take_replicas(world: &mut World) {
 }
 
 #[test]
-fn pods_that_somebody_took_away_are_brought_back_once_the_field_is_taken() {
+fn manual_scale_down_is_reverted_once_the_replicas_field_is_taken() {
     for replicas in [0, 1, 2] {
         let mut world = World::founded();
         scaled_by_hand(&mut world, replicas);
@@ -55,7 +55,7 @@ fn pods_that_somebody_took_away_are_brought_back_once_the_field_is_taken() {
 }
 
 #[test]
-fn a_member_without_pod_and_claim_is_not_said_to_come_back_with_its_data() {
+fn reverting_a_manual_scale_down_promises_no_data_for_a_member_without_a_pvc() {
     for (members, lost) in [(3, 2), (5, 3)] {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
         world.live.nodes = Lookup::Found((1..=members).map(node).collect());
@@ -78,7 +78,7 @@ fn a_member_without_pod_and_claim_is_not_said_to_come_back_with_its_data() {
 }
 
 #[test]
-fn pods_beyond_the_list_are_taken_away_again() {
+fn manual_scale_up_is_reverted_to_match_the_member_list() {
     let mut world = World::founded();
     scaled_by_hand(&mut world, 4);
     take_replicas(&mut world);
@@ -87,7 +87,7 @@ fn pods_beyond_the_list_are_taken_away_again() {
 }
 
 #[test]
-fn a_window_that_somebody_else_wrote_into_stops_before_the_join() {
+fn foreign_edit_of_initial_cluster_blocks_scale_up_until_the_field_is_taken() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     let key = world.desired.names.bootstrap();
     world.body(&key)["metadata"]["managedFields"] = json!([
@@ -107,7 +107,7 @@ fn a_window_that_somebody_else_wrote_into_stops_before_the_join() {
 }
 
 #[test]
-fn a_learner_of_somebody_else_is_removed_without_a_quorum_of_others() {
+fn unknown_learner_can_be_removed_from_a_single_member_cluster() {
     let mut world = World::of(1, "[cluster]\nmembers = 1\n");
     world.listed().push(Member {
         id: Id(0xbad),
@@ -121,7 +121,7 @@ fn a_learner_of_somebody_else_is_removed_without_a_quorum_of_others() {
 }
 
 #[test]
-fn a_stranger_is_removed_when_it_is_named() {
+fn unknown_member_is_removed_by_id_unless_it_is_the_leader() {
     let mut world = World::founded();
     let stranger = Member {
         id: Id(0xbad),
@@ -151,7 +151,7 @@ fn a_stranger_is_removed_when_it_is_named() {
 }
 
 #[test]
-fn a_voter_that_never_started_is_named_and_replaced_when_asked_for() {
+fn voter_that_never_started_blocks_the_plan_until_it_is_replaced() {
     let mut world = World::wanting("[cluster]\nmembers = 4\n");
     let unstarted = Member { name: String::new(), client_urls: Vec::new(), ..voter(&world.desired, 3) };
     world.listed().push(unstarted);

@@ -22,7 +22,7 @@ fn three_healthy_members_leave_nothing_to_do() {
 }
 
 #[test]
-fn two_that_do_not_answer_of_three_are_no_quorum() {
+fn two_unresponsive_members_of_three_are_reported_as_lost_quorum() {
     let mut world = World::founded();
     world.reading().linearizable = false;
     for silent in ["orders-1", "orders-2"] {
@@ -43,21 +43,21 @@ fn two_that_do_not_answer_of_three_are_no_quorum() {
 }
 
 #[test]
-fn a_founded_cluster_without_pods_does_not_run() {
+fn recorded_cluster_without_pods_is_reported_as_not_running() {
     let mut world = World::founded();
     world.members = Members::NotRunning;
     stops(&world, "plan::not_running", "cluster c1 is recorded, but none of the pods of `orders` exist");
 }
 
 #[test]
-fn pods_of_another_cluster_are_not_this_one() {
+fn pods_with_another_cluster_id_block_the_plan() {
     let mut world = World::founded();
     world.reading().membership.cluster_id = Id(0xd2);
     stops(&world, "plan::other_cluster", "the pods belong to cluster d2, but the journal records cluster c1");
 }
 
 #[test]
-fn a_restore_over_another_cluster_promises_no_snapshot_of_it() {
+fn restore_over_another_cluster_requires_skip_snapshot() {
     let mut world = World::founded();
     world.reading().membership.cluster_id = Id(0xd2);
     world.intent.restore = crate::harness::records::snapshot();
@@ -68,7 +68,7 @@ fn a_restore_over_another_cluster_promises_no_snapshot_of_it() {
 }
 
 #[test]
-fn the_list_of_another_cluster_says_nothing_of_this_ones_claims_and_pods() {
+fn member_list_of_another_cluster_causes_no_additional_errors() {
     let mut world = World::founded();
     world.reading().membership.cluster_id = Id(0xd2);
     world.listed().truncate(1);
@@ -76,7 +76,7 @@ fn the_list_of_another_cluster_says_nothing_of_this_ones_claims_and_pods() {
 }
 
 #[test]
-fn two_recorded_clusters_are_for_a_person_to_sort_out() {
+fn conflicting_recorded_cluster_ids_block_the_plan() {
     let two = "two clusters are recorded for `orders`: c1 and d2";
     let other = Some(Id(0xd2));
     let mut world = World::founded();
@@ -92,7 +92,7 @@ fn two_recorded_clusters_are_for_a_person_to_sort_out() {
 }
 
 #[test]
-fn an_annotation_that_is_no_id_is_not_overwritten() {
+fn invalid_cluster_id_annotation_blocks_the_plan() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.body(&key)["metadata"]["annotations"][CLUSTER_ID] = json!("orders");
@@ -104,7 +104,7 @@ fn an_annotation_that_is_no_id_is_not_overwritten() {
 }
 
 #[test]
-fn a_member_removed_from_the_middle_is_a_gap_and_nothing_else() {
+fn manually_removed_middle_member_is_reported_only_as_an_ordinal_gap() {
     let mut world = World::founded();
     world.listed().remove(1);
     stops(
@@ -115,7 +115,7 @@ fn a_member_removed_from_the_middle_is_a_gap_and_nothing_else() {
 }
 
 #[test]
-fn a_member_at_another_address_is_foreign() {
+fn member_with_an_unknown_peer_url_blocks_the_plan() {
     let mut world = World::founded();
     let stranger = Member {
         id: Id(0xbad),
@@ -133,7 +133,7 @@ fn a_member_at_another_address_is_foreign() {
 }
 
 #[test]
-fn a_member_with_a_second_address_is_foreign_and_nothing_else() {
+fn member_with_a_second_peer_url_blocks_the_plan_with_one_error() {
     let mut world = World::founded();
     world.listed()[2].peer_urls.push("https://10.0.0.9:2380".into());
     stops(
@@ -145,7 +145,7 @@ fn a_member_with_a_second_address_is_foreign_and_nothing_else() {
 }
 
 #[test]
-fn a_claim_of_nobody_who_is_to_join_is_left_alone() {
+fn leftover_pvc_beyond_the_member_count_is_ignored() {
     let mut world = World::founded();
     let old = claim(&world.desired, 4);
     world.claims().push(old);
@@ -153,7 +153,7 @@ fn a_claim_of_nobody_who_is_to_join_is_left_alone() {
 }
 
 #[test]
-fn a_member_whose_claim_is_another_one_lost_its_data() {
+fn terminating_recreated_or_missing_member_pvc_blocks_the_plan() {
     let lost = |what: &str| format!("PVC `data-orders-1` {what}, so orders-1 cannot restart with its data");
     let mut world = World::founded();
     world.claims()[1].terminating = true;
@@ -167,7 +167,7 @@ fn a_member_whose_claim_is_another_one_lost_its_data() {
 }
 
 #[test]
-fn an_invited_member_may_still_be_without_a_pod() {
+fn scale_up_resumes_when_the_learner_has_no_pod_yet() {
     let mut world = World::wanting("[cluster]\nmembers = 4\n");
     let invited = voter(&world.desired, 3);
     world.listed().push(Member { name: String::new(), role: Role::Learner, ..invited });
@@ -232,7 +232,7 @@ fn membership_does_not_change_while_an_alarm_is_raised() {
 }
 
 #[test]
-fn three_grow_to_five_one_after_the_other_and_need_a_node_each() {
+fn scaling_from_three_to_five_adds_members_in_turn_and_warns_about_nodes() {
     let plan = World::wanting(FIVE).plan();
     assert_eq!(
         titles(&plan),
@@ -257,7 +257,7 @@ fn three_grow_to_five_one_after_the_other_and_need_a_node_each() {
 }
 
 #[test]
-fn without_a_journal_the_members_are_written_down_again() {
+fn members_are_recorded_again_when_the_journal_is_missing() {
     let mut world = World::founded();
     world.live.journal = Lookup::Absent;
     let plan = world.plan();
@@ -274,7 +274,7 @@ fn without_a_journal_the_members_are_written_down_again() {
 }
 
 #[test]
-fn what_members_say_is_needed_once_a_cluster_is_founded() {
+fn plan_has_no_steps_or_digest_if_existing_members_cannot_be_queried() {
     let mut world = World::founded();
     world.members = Members::Failed("connection refused".into());
     let plan = world.plan();
@@ -283,7 +283,7 @@ fn what_members_say_is_needed_once_a_cluster_is_founded() {
 }
 
 #[test]
-fn the_alarm_of_a_former_member_can_be_cleared() {
+fn alarm_of_a_former_member_suggests_alarm_disarm() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     world.reading().alarms = vec![Alarm { member_id: Id(0xabc), name: "CORRUPT".into() }];
     assert!(format!("{:?}", world.plan().blocked).contains("alarm disarm"));

@@ -86,7 +86,7 @@ fn says(world: &World, state: State, words: &[&str]) {
 }
 
 #[test]
-fn a_healthy_status_says_which_links_it_has_not_checked() {
+fn healthy_status_lists_the_unchecked_stages_of_the_client_path() {
     let mut world = routed();
     let untried = "not checked   name, connection, TLS, login: see `etcdctl-stack probe FILE --from shop`";
     says(&world, State::Healthy, &["links passed  Service, endpoints, members, quorum", untried]);
@@ -102,7 +102,7 @@ fn a_healthy_status_says_which_links_it_has_not_checked() {
 }
 
 #[test]
-fn a_port_that_others_have_added_to_the_service_fails_no_link() {
+fn extra_port_on_the_client_service_keeps_the_status_healthy() {
     let mut world = routed();
     let ports = world.body(&world.desired.names.client_service())["spec"]["ports"].as_array_mut().unwrap();
     ports.insert(0, json!({ "name": "metrics", "port": 2381, "targetPort": 2381 }));
@@ -111,7 +111,7 @@ fn a_port_that_others_have_added_to_the_service_fails_no_link() {
 }
 
 #[test]
-fn nobody_is_told_to_take_a_label_from_the_pod_of_another_stack() {
+fn status_does_not_suggest_unlabelling_the_pod_of_another_stack() {
     let mut world = routed();
     slices(&mut world).push(slice("orders", CONTROLLER, vec![endpoint("10.0.0.9", "search-0")]));
     says(&world, State::Unhealthy, &["for pod search-0"]);
@@ -119,7 +119,7 @@ fn nobody_is_told_to_take_a_label_from_the_pod_of_another_stack() {
 }
 
 #[test]
-fn a_ready_endpoint_that_is_no_member_fails_the_link() {
+fn ready_endpoint_that_is_not_a_member_makes_the_status_unhealthy() {
     let mut world = routed();
     let mut stray = json!({ "addresses": ["10.0.0.99"], "conditions": { "ready": false } });
     slices(&mut world).push(slice("orders", "by-hand", vec![stray.clone()]));
@@ -141,7 +141,7 @@ fn a_ready_endpoint_that_is_no_member_fails_the_link() {
 }
 
 #[test]
-fn a_copy_of_a_members_pod_is_taken_out_of_the_service_with_and_without_slices() {
+fn status_suggests_unlabelling_a_copied_pod_even_without_endpoint_slices() {
     let mut world = routed();
     let copy = Pod { name: "copy".into(), ip: Some([10, 0, 0, 9].into()), ..world.pods()[0].clone() };
     world.pods().push(copy);
@@ -152,7 +152,7 @@ fn a_copy_of_a_members_pod_is_taken_out_of_the_service_with_and_without_slices()
 }
 
 #[test]
-fn slices_may_lag_for_half_a_minute_and_may_have_a_second_address_family() {
+fn endpoint_slices_may_be_dual_stack_or_lag_for_30_seconds() {
     let mut world = routed();
     slices(&mut world).push(slice("orders", CONTROLLER, vec![endpoint("fd00::1", "orders-1")]));
     says(&world, State::Healthy, &[]);
@@ -169,7 +169,7 @@ fn slices_may_lag_for_half_a_minute_and_may_have_a_second_address_family() {
 }
 
 #[test]
-fn a_member_that_only_the_peer_service_lacks_fails_a_link_between_members() {
+fn member_missing_from_the_peer_service_makes_the_status_unhealthy() {
     let mut world = routed();
     slices(&mut world)[1]["endpoints"].as_array_mut().unwrap().pop();
     says(
@@ -180,7 +180,7 @@ fn a_member_that_only_the_peer_service_lacks_fails_a_link_between_members() {
 }
 
 #[test]
-fn a_pod_that_lacks_a_label_gets_it_back() {
+fn status_suggests_restoring_a_missing_pod_label() {
     let mut world = routed();
     world.pods()[2].missing_labels = vec!["etcdctl-stack/stack=orders".into()];
     let next = "Next: kubectl -n etcd-orders label pod orders-2 --overwrite etcdctl-stack/stack=orders\n";
@@ -188,7 +188,7 @@ fn a_pod_that_lacks_a_label_gets_it_back() {
 }
 
 #[test]
-fn a_service_without_the_clients_port_fails_its_link() {
+fn service_without_the_client_port_makes_the_status_unhealthy() {
     let mut world = routed();
     world.body(&world.desired.names.client_service())["spec"]["ports"][0]["port"] = json!(80);
     says(
@@ -206,7 +206,7 @@ fn a_certificate_without_the_name_of_the_service_fails_tls() {
 }
 
 #[test]
-fn a_member_that_only_the_guard_cannot_reach_fails_the_connection_while_it_has_that_address() {
+fn member_unreachable_by_the_guard_is_a_failure_until_its_readiness_changes() {
     let mut world = routed();
     let unreached = json!([{ "member": "orders-1", "address": "10.0.0.1:2379", "error": "timed out" }]);
     let obstacles = json!([{ "text": "its words", "is_of_access": false, "unreached": unreached }]);
@@ -222,7 +222,7 @@ fn a_member_that_only_the_guard_cannot_reach_fails_the_connection_while_it_has_t
 }
 
 #[test]
-fn rejected_clients_are_notes_with_their_reasons() {
+fn status_notes_rejected_client_connections_with_their_reasons() {
     let line = |from: &str, name: &str, error: &str| {
         let message = "rejected connection on client endpoint";
         format!(
@@ -249,7 +249,7 @@ fn rejected_clients_are_notes_with_their_reasons() {
 }
 
 #[test]
-fn a_foreign_policy_is_a_note_unless_another_admits_the_application_and_a_quiet_plan_says_nothing() {
+fn status_and_verify_note_a_network_policy_that_blocks_the_application() {
     let policy = |name: &str, from: Value| {
         let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": [{ "from": [from] }] });
         json!({ "metadata": { "name": name, "namespace": "etcd-orders" }, "spec": spec })
@@ -274,7 +274,7 @@ fn a_foreign_policy_is_a_note_unless_another_admits_the_application_and_a_quiet_
 }
 
 #[test]
-fn ready_members_that_only_this_tool_cannot_reach_are_not_called_down() {
+fn status_is_unknown_if_only_this_tool_cannot_reach_ready_members() {
     let mut world = routed();
     for name in ["orders-1", "orders-2"] {
         world.reading().statuses.insert(name.into(), Err("no connection within 5 s".into()));
@@ -292,7 +292,7 @@ fn ready_members_that_only_this_tool_cannot_reach_are_not_called_down() {
 }
 
 #[test]
-fn a_service_that_leads_to_an_unready_pod_is_patched() {
+fn status_suggests_patching_a_service_that_routes_to_an_unready_pod() {
     let mut world = routed();
     was_applied_with(&mut world, APP);
     world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
@@ -305,7 +305,7 @@ fn a_service_that_leads_to_an_unready_pod_is_patched() {
 }
 
 #[test]
-fn the_peer_service_is_patched_if_no_member_answers_to_let_an_apply_do_it() {
+fn status_suggests_patching_the_peer_service_if_no_member_responds() {
     let mut world = routed();
     was_applied_with(&mut world, APP);
     none_answers(&mut world);
@@ -319,7 +319,7 @@ fn the_peer_service_is_patched_if_no_member_answers_to_let_an_apply_do_it() {
 }
 
 #[test]
-fn another_cluster_in_the_place_of_the_recorded_one_is_not_healthy() {
+fn status_is_unhealthy_if_members_report_another_cluster_id() {
     let mut world = routed();
     world.reading().membership.cluster_id = Id(7);
     world.reading().statuses.values_mut().flatten().for_each(|status| status.cluster_id = Id(7));
@@ -331,7 +331,7 @@ fn another_cluster_in_the_place_of_the_recorded_one_is_not_healthy() {
 }
 
 #[test]
-fn an_added_container_is_taken_back_before_the_pod_that_it_holds_up_is_restarted() {
+fn status_suggests_taking_a_foreign_init_container_that_holds_up_a_pod() {
     let mut world = routed();
     let fields = json!({ "f:initContainers": { r#"k:{"name":"wait"}"#: { ".": {}, "f:name": {} } } });
     let key = world.desired.names.stateful_set();
@@ -356,7 +356,7 @@ fn an_added_container_is_taken_back_before_the_pod_that_it_holds_up_is_restarted
 }
 
 #[test]
-fn a_selector_that_only_the_stack_file_changes_is_not_patched() {
+fn status_suggests_no_patch_for_a_selector_changed_only_in_the_stack_file() {
     let mut world = routed();
     was_applied_with(&mut world, APP);
     none_answers(&mut world);
@@ -366,7 +366,7 @@ fn a_selector_that_only_the_stack_file_changes_is_not_patched() {
 }
 
 #[test]
-fn a_certificate_that_does_not_name_the_members_is_issued_although_none_answers() {
+fn certificate_without_member_names_is_reissued_even_if_no_member_responds() {
     for side in Side::BOTH {
         let mut world = routed();
         none_answers(&mut world);
@@ -401,7 +401,7 @@ fn trusting_another_authority() -> World {
 }
 
 #[test]
-fn members_that_refuse_the_stacks_certificates_fail_tls_and_get_their_authority_back() {
+fn members_that_trust_the_wrong_ca_fail_the_tls_check_and_apply_repairs_them() {
     let mut world = trusting_another_authority();
     let names = world.desired.names.clone();
     let issuer = world.certificate(&names.client_authority()).subject.clone();
@@ -417,7 +417,7 @@ fn members_that_refuse_the_stacks_certificates_fail_tls_and_get_their_authority_
 }
 
 #[test]
-fn a_secret_that_is_wholly_of_another_authority_is_left_to_a_person() {
+fn server_secret_issued_by_another_ca_requires_a_manual_fix() {
     let mut world = trusting_another_authority();
     world.certificate(&world.desired.names.server_secret()).signed_by = Some("other key".into());
     says(&world, State::Unhealthy, &["Next: `Secret/etcd-orders/orders-client-ca` holds a different CA"]);
@@ -443,7 +443,7 @@ fn a_plan_calls_the_quorum_unknown_if_only_this_tool_has_timed_out() {
 }
 
 #[test]
-fn an_added_variable_is_only_taken_back_once_clients_are_rejected() {
+fn status_suggests_taking_a_foreign_env_var_only_once_clients_are_rejected() {
     let mut world = routed();
     was_applied_with(&mut world, APP);
     let key = world.desired.names.stateful_set();
@@ -458,7 +458,7 @@ fn an_added_variable_is_only_taken_back_once_clients_are_rejected() {
 }
 
 #[test]
-fn a_lowered_memory_limit_is_taken_back_after_a_kill() {
+fn status_suggests_taking_a_lowered_memory_limit_after_an_oom_kill() {
     let mut world = routed();
     let key = world.desired.names.stateful_set();
     sets(&mut world, &key, "etcdctl-stack", json!({}));

@@ -60,7 +60,7 @@ fn take(world: &mut World, field: &str) {
 }
 
 #[test]
-fn who_was_not_restarted_since_an_edit_is_not_restarted_when_it_is_taken_back() {
+fn reverting_a_template_edit_only_restarts_pods_that_run_the_edit() {
     let mut world = edited();
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
@@ -80,7 +80,7 @@ fn a_single_member_that_does_not_restart_needs_no_downtime() {
 }
 
 #[test]
-fn who_is_not_known_to_have_the_template_restarts() {
+fn reverting_a_template_restarts_pods_not_proven_to_match_it() {
     let all = ["orders-2", "orders-1", "orders-0"];
     let table: [(&str, Change<'_>, &[&str]); 10] = [
         ("they may not be listed", &|world| world.live.revisions = Lookup::Failed("forbidden".into()), &all),
@@ -114,7 +114,7 @@ fn who_is_not_known_to_have_the_template_restarts() {
 }
 
 #[test]
-fn a_template_with_values_that_are_not_shown_is_equal_to_none() {
+fn template_with_redacted_values_matches_no_controller_revision() {
     let mut world = World::founded();
     adds_env(&mut world, "TOKEN", "(not shown)");
     world.takes_template_up("orders-6c");
@@ -124,7 +124,7 @@ fn a_template_with_values_that_are_not_shown_is_equal_to_none() {
 }
 
 #[test]
-fn of_two_equal_revisions_the_newest_counts() {
+fn newest_of_two_identical_controller_revisions_is_treated_as_current() {
     let mut world = edited();
     let mut newer = world.revisions()[0].clone();
     (newer.name, newer.number) = ("orders-9f".into(), 5);
@@ -134,7 +134,7 @@ fn of_two_equal_revisions_the_newest_counts() {
 }
 
 #[test]
-fn what_others_added_goes_without_a_restart_of_those_who_never_had_it() {
+fn removing_foreign_template_fields_only_restarts_pods_that_have_them() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     adds_env(&mut world, "GODEBUG", "x");
@@ -156,7 +156,7 @@ fn what_others_added_goes_without_a_restart_of_those_who_never_had_it() {
 }
 
 #[test]
-fn what_stays_of_others_is_part_of_the_template() {
+fn kept_foreign_fields_count_when_templates_are_compared() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     let restarted = json!({ "f:annotations": { ".": {}, "f:kubectl.kubernetes.io/restartedAt": {} } });
@@ -172,7 +172,7 @@ fn what_stays_of_others_is_part_of_the_template() {
 }
 
 #[test]
-fn a_stateful_set_that_is_made_anew_may_lose_more_of_the_template() {
+fn reverting_a_template_restarts_all_members_if_the_stateful_set_is_recreated() {
     let mut world = edited();
     world.desired = stack("[storage]\nclass = \"local\"\n");
     let plan = world.plan();
@@ -186,7 +186,7 @@ fn a_stateful_set_that_is_made_anew_may_lose_more_of_the_template() {
 }
 
 #[test]
-fn a_template_that_the_controller_has_not_seen_is_known_by_its_revision_too() {
+fn template_not_yet_observed_by_the_controller_is_matched_to_its_revision() {
     let mut world = edited();
     let key = world.desired.names.stateful_set();
     let wanted = world.desired.stateful_set.body["spec"]["template"].clone();
@@ -200,7 +200,7 @@ fn a_template_that_the_controller_has_not_seen_is_known_by_its_revision_too() {
 }
 
 #[test]
-fn an_approval_holds_for_these_restarts_and_whatever_else_the_controller_keeps() {
+fn plan_digest_covers_restarts_but_ignores_unrelated_controller_revisions() {
     let digest = |change: Change<'_>| {
         let mut world = edited();
         change(&mut world);

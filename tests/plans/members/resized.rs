@@ -25,7 +25,7 @@ fn changes(plan: &Plan) -> Vec<(String, Verb, Vec<Value>)> {
 }
 
 #[test]
-fn a_stack_that_grows_changes_its_stateful_set() {
+fn scale_up_lists_changes_to_the_pdb_config_map_and_stateful_set() {
     let world = World::wanting("[cluster]\nmembers = 5\n");
     let plan = world.plan();
     let changed = |object: &str, fields: &[Value]| (object.to_owned(), Verb::Update, fields.to_vec());
@@ -44,7 +44,7 @@ fn a_stack_that_grows_changes_its_stateful_set() {
 }
 
 #[test]
-fn what_is_changed_besides_is_told_with_it() {
+fn replica_and_label_changes_are_shown_as_one_predicted_change() {
     let world = World::of(5, "labels = { team = \"db\" }\n[cluster]\nmembers = 3\n");
     let plan = world.plan();
     let set = plan.changes.iter().find(|change| change.key == world.desired.names.stateful_set());
@@ -56,7 +56,7 @@ fn what_is_changed_besides_is_told_with_it() {
 }
 
 #[test]
-fn a_window_that_a_stopped_run_left_open_is_closed() {
+fn sealing_the_bootstrap_config_map_is_shown_as_a_field_change() {
     let mut world = World::wanting("");
     let bootstrap = world.desired.names.bootstrap();
     let open = etcdctl_stack::desired::Window::Joining { ordinal: 2, members: vec![0, 1, 2] };
@@ -70,7 +70,7 @@ fn a_window_that_a_stopped_run_left_open_is_closed() {
 }
 
 #[test]
-fn programs_count_what_people_do() {
+fn json_output_counts_the_object_changes_of_a_scale_up() {
     let plan = World::wanting("[cluster]\nmembers = 5\n").plan();
     let permissions = Allowances::default();
     let about = About { file: "orders.toml", permissions: &permissions, unfinished: None };
@@ -85,7 +85,7 @@ fn programs_count_what_people_do() {
 }
 
 #[test]
-fn a_smaller_stack_is_shown_with_its_costs() {
+fn scale_down_plan_renders_its_costs_as_expected() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n");
     world.live.target.context = "prod-eu".into();
     let connected = Some(world.listed().iter().map(|member| member.id).collect());
@@ -105,7 +105,7 @@ fn a_smaller_stack_is_shown_with_its_costs() {
 }
 
 #[test]
-fn the_lowest_point_of_shrinking_to_one_member_is_that_member() {
+fn scaling_to_one_member_reports_a_minimum_of_one_voter() {
     let plan = World::wanting("[cluster]\nmembers = 1\n").plan();
     assert_eq!(plan.lowest().map(|(_, tally)| tally.voters), Some(1));
 }

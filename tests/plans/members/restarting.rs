@@ -30,7 +30,7 @@ fn a_new_template_restarts_one_member_after_the_other_the_leader_last() {
 }
 
 #[test]
-fn each_restart_names_the_pod_that_it_is_about_and_waits_for_another() {
+fn restart_step_targets_a_pod_uid_and_waits_for_a_new_pod() {
     let world = World::wanting(QUOTA);
     let step = &world.plan().steps[1];
     assert_eq!(
@@ -50,7 +50,7 @@ fn each_restart_names_the_pod_that_it_is_about_and_waits_for_another() {
 }
 
 #[test]
-fn a_roll_that_was_stopped_goes_on_with_the_pods_that_are_older() {
+fn interrupted_rolling_restart_resumes_with_the_outdated_pods() {
     let mut world = World::founded();
     world.pods()[0].revision = Some("orders-5b".into());
     world.pods()[2].revision = Some("orders-5b".into());
@@ -60,7 +60,7 @@ fn a_roll_that_was_stopped_goes_on_with_the_pods_that_are_older() {
 }
 
 #[test]
-fn while_the_controller_has_not_seen_the_template_every_pod_may_be_older() {
+fn all_pods_restart_if_the_template_is_unobserved_and_has_no_revision() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.body(&key)["metadata"]["generation"] = json!(2);
@@ -69,7 +69,7 @@ fn while_the_controller_has_not_seen_the_template_every_pod_may_be_older() {
 }
 
 #[test]
-fn a_restart_that_was_asked_for_is_of_the_pods_that_were_there() {
+fn requested_restart_records_pod_uids_but_keeps_them_out_of_the_digest() {
     let mut world = World::founded();
     world.intent.restart = true;
     let plan = world.plan();
@@ -83,7 +83,7 @@ fn a_restart_that_was_asked_for_is_of_the_pods_that_were_there() {
 }
 
 #[test]
-fn who_leads_decides_the_order_of_restarts_and_nothing_that_is_approved() {
+fn leader_affects_the_restart_order_but_not_the_plan_digest() {
     let world = World::wanting(QUOTA);
     let mut other = World::wanting(QUOTA);
     for member in ["orders-0", "orders-1", "orders-2"] {
@@ -94,7 +94,7 @@ fn who_leads_decides_the_order_of_restarts_and_nothing_that_is_approved() {
 }
 
 #[test]
-fn one_and_two_members_are_down_while_one_restarts() {
+fn restarting_a_cluster_of_one_or_two_members_requires_downtime() {
     for members in [1, 2] {
         let file = format!("[cluster]\nmembers = {members}\n{QUOTA}");
         let plan = World::of(members, &file).plan();
@@ -104,7 +104,7 @@ fn one_and_two_members_are_down_while_one_restarts() {
 }
 
 #[test]
-fn what_serves_nothing_restarts_first_and_without_a_quorum() {
+fn unavailable_members_restart_first_even_without_quorum() {
     let mut world = World::wanting(QUOTA);
     world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
     world.pods()[0].ready = false;
@@ -132,7 +132,7 @@ fn what_serves_nothing_restarts_first_and_without_a_quorum() {
 }
 
 #[test]
-fn who_may_serve_where_it_cannot_be_asked_is_not_restarted_unasked() {
+fn unreachable_member_that_may_be_serving_clients_is_not_restarted() {
     // The pod is Ready: only our connection to it is broken.
     let mut world = World::wanting(QUOTA);
     world.reading().statuses.insert("orders-0".into(), Err("forbidden".into()));
@@ -187,7 +187,7 @@ fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
 }
 
 #[test]
-fn a_member_is_not_locked_out_if_its_template_works_elsewhere_or_its_pod_is_not_newer() {
+fn lockout_is_not_blamed_on_a_template_that_works_elsewhere_or_is_not_newer() {
     let mut world = World::founded();
     lock_out(&mut world, &[1]);
     world.pods()[2].revision = Some("orders-5b".into());
@@ -202,7 +202,7 @@ fn a_member_is_not_locked_out_if_its_template_works_elsewhere_or_its_pod_is_not_
 }
 
 #[test]
-fn a_revert_is_suggested_while_the_stack_file_still_has_the_change() {
+fn revert_is_suggested_while_the_stack_file_has_the_change_that_caused_a_lockout() {
     let suggests = |world: &World| world.plan().warnings.concat().contains("revert it and apply");
     let mut world = World::founded();
     lock_out(&mut world, &[1]);
@@ -214,7 +214,7 @@ fn a_revert_is_suggested_while_the_stack_file_still_has_the_change() {
 }
 
 #[test]
-fn if_nobody_answers_only_a_single_member_restarts_and_only_if_an_unfinished_run_changed_it() {
+fn unreachable_cluster_restarts_only_if_an_unfinished_run_changed_its_only_member() {
     let silenced = |members: usize| {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
         lock_out(&mut world, &Vec::from_iter(0..members));
@@ -240,7 +240,7 @@ fn if_nobody_answers_only_a_single_member_restarts_and_only_if_an_unfinished_run
 }
 
 #[test]
-fn a_learner_that_refuses_this_tool_is_pointed_out() {
+fn replace_is_suggested_for_a_learner_that_rejects_this_tool() {
     let mut world = World::founded();
     world.listed()[2].role = Learner;
     lock_out(&mut world, &[2]);
@@ -255,7 +255,7 @@ fn a_learner_that_refuses_this_tool_is_pointed_out() {
 }
 
 #[test]
-fn a_template_that_kept_a_pod_from_being_made_can_be_put_right() {
+fn template_change_is_allowed_while_a_member_has_no_pod() {
     let mut world = World::wanting(QUOTA);
     world.pods().pop();
     world.reading().statuses.remove("orders-2");
@@ -265,7 +265,7 @@ fn a_template_that_kept_a_pod_from_being_made_can_be_put_right() {
 }
 
 #[test]
-fn without_a_quorum_objects_are_put_right_all_the_same() {
+fn deleted_peer_service_is_created_again_without_quorum() {
     let mut world = World::founded();
     let key = world.desired.names.peer_service();
     world.delete(&key);
@@ -281,7 +281,7 @@ fn without_a_quorum_objects_are_put_right_all_the_same() {
 }
 
 #[test]
-fn a_member_that_is_sick_for_another_reason_forbids_a_restart() {
+fn member_that_reports_corruption_blocks_a_restart() {
     let mut world = World::founded();
     world.intent.restart = true;
     world.status("orders-2").errors = vec!["etcdserver: corrupt".into()];
@@ -292,7 +292,7 @@ fn a_member_that_is_sick_for_another_reason_forbids_a_restart() {
 
 /// Its data still exists, and a new member would have the same problem.
 #[test]
-fn a_member_whose_pod_cannot_start_is_not_to_be_replaced() {
+fn image_pull_failure_suggests_fixing_the_image_instead_of_replace() {
     let mut world = World::founded();
     world.intent.restart = true;
     world.reading().statuses.insert("orders-2".into(), Err("refused".into()));
@@ -308,7 +308,7 @@ fn a_member_whose_pod_cannot_start_is_not_to_be_replaced() {
 }
 
 #[test]
-fn a_voter_that_does_not_keep_up_restarts_first_or_nobody_does() {
+fn lagging_voter_restarts_first_if_outdated_and_otherwise_blocks_restarts() {
     let mut world = World::wanting(QUOTA);
     world.status("orders-1").raft_applied_index = 6;
     let plan = world.plan();
@@ -341,7 +341,7 @@ fn full(mut world: World) -> World {
 }
 
 #[test]
-fn a_quota_that_the_database_has_reached_is_refused_with_both_numbers() {
+fn quota_at_or_below_the_database_size_blocks_the_plan_and_shows_both_sizes() {
     let plan = grown(World::wanting("[etcd]\nquota = \"32Mi\"\n")).plan();
     let reason = "the database takes up 50Mi, but `etcd.quota` is 32Mi: etcd would refuse every write";
     assert_eq!(reasons(&plan), [("plan::quota_reached", reason)]);
@@ -363,7 +363,7 @@ fn a_quota_that_the_database_has_reached_is_refused_with_both_numbers() {
 }
 
 #[test]
-fn a_larger_quota_ends_with_writes_accepted() {
+fn raising_the_quota_restarts_members_then_clears_the_nospace_alarm() {
     let plan = full(grown(World::wanting("[cluster]\nmembers = 4\n[etcd]\nquota = \"64Mi\"\n"))).plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(
@@ -393,7 +393,7 @@ fn a_larger_quota_ends_with_writes_accepted() {
 }
 
 #[test]
-fn a_full_database_forbids_no_restart_for_that_is_how_a_larger_quota_comes() {
+fn nospace_alarm_allows_restarts_but_a_corrupt_alarm_blocks_them() {
     let alarm = |name: &str| Alarm { member_id: etcdctl_stack::value::member::Id(0xa1), name: name.into() };
     let mut world = World::wanting(QUOTA);
     world.reading().alarms = vec![alarm("NOSPACE")];
@@ -406,7 +406,7 @@ fn a_full_database_forbids_no_restart_for_that_is_how_a_larger_quota_comes() {
 }
 
 #[test]
-fn patch_versions_roll() {
+fn patch_downgrade_is_a_rolling_restart_with_a_warning() {
     let plan = World::wanting("[cluster]\nversion = \"3.6.15\"\n").plan();
     assert_eq!(
         (plan.restarts().len(), plan.warnings),
@@ -415,7 +415,7 @@ fn patch_versions_roll() {
 }
 
 #[test]
-fn an_image_that_does_not_say_which_etcd_it_has_is_not_taken_for_the_wanted_version() {
+fn image_without_a_version_tag_requires_an_explicit_cluster_version() {
     let digest = format!("digest = \"sha256:{}\"", "0".repeat(64));
     let reason = |what: &str| {
         format!("the members run etcd 3.6.16, but {what} does not say which version is in the new image")
@@ -449,7 +449,7 @@ fn an_image_that_does_not_say_which_etcd_it_has_is_not_taken_for_the_wanted_vers
 }
 
 #[test]
-fn what_the_members_say_they_run_counts_more_than_what_their_image_is_called() {
+fn version_reported_by_members_overrides_the_image_tag() {
     for (live, wanted, codes_of_it) in [
         ("registry.example.com:5000/etcd:v3.5.21-debian-12-r3", "3.6.16", &["plan::upgrade"][..]),
         ("registry.example.com:5000/etcd:latest", "3.6.16", &["plan::upgrade"]),
@@ -472,7 +472,7 @@ fn what_the_members_say_they_run_counts_more_than_what_their_image_is_called() {
 }
 
 #[test]
-fn shrinking_comes_before_restarts_and_growing_where_a_restart_is_an_outage() {
+fn restarts_follow_a_scale_down_and_precede_a_scale_up_unless_they_cause_downtime() {
     let plan = World::of(5, &format!("[cluster]\nmembers = 3\n{QUOTA}")).plan();
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
     let plan = World::of(1, &format!("[cluster]\nmembers = 3\n{QUOTA}")).plan();
@@ -484,7 +484,7 @@ fn shrinking_comes_before_restarts_and_growing_where_a_restart_is_an_outage() {
 }
 
 #[test]
-fn the_port_by_which_members_are_known_does_not_change() {
+fn changing_the_peer_port_blocks_the_plan() {
     let plan = World::wanting("[ports]\npeer = 12380\n").plan();
     // Nor is any member reported as unknown because of it.
     assert_eq!(codes(&plan), ["plan::not_supported_yet"]);
@@ -492,7 +492,7 @@ fn the_port_by_which_members_are_known_does_not_change() {
 
 /// A learner can be neither restarted nor defragmented, and would raise the alarm again.
 #[test]
-fn a_learner_joins_again_once_a_full_database_has_room() {
+fn learner_is_removed_before_nospace_is_cleared_and_added_again_afterwards() {
     for (file, maintain) in [("[etcd]\nquota = \"3Gi\"\n", false), ("", true)] {
         let mut world = full(grown(World::wanting(file)));
         world.intent.maintain = maintain;

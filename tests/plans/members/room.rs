@@ -63,7 +63,7 @@ fn volume(number: usize, free: bool) -> Volume {
 const OTHERS: &str = "2 too close to another member";
 
 #[test]
-fn the_node_of_the_old_member_may_take_the_next_one_or_another_node() {
+fn replacement_can_use_the_old_members_node_or_a_spare_node() {
     assert_eq!(why("", &|_| {}), None);
     let gone = |world: &mut World| nodes(world)[1].ready = false;
     assert_eq!(why("", &gone), Some(format!("1 not Ready; {OTHERS}")));
@@ -75,7 +75,7 @@ fn the_node_of_the_old_member_may_take_the_next_one_or_another_node() {
 }
 
 #[test]
-fn a_cluster_that_has_lost_a_node_shrinks_to_make_room() {
+fn scale_down_frees_a_node_for_the_replacement_of_a_member() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
     *nodes(&mut world) = [1, 3, 4, 5].map(node).into();
     world.pods()[1].node = None;
@@ -92,7 +92,7 @@ fn a_cluster_that_has_lost_a_node_shrinks_to_make_room() {
 }
 
 #[test]
-fn a_node_that_the_stack_file_does_not_choose_is_no_room() {
+fn replacement_cannot_use_a_node_excluded_by_selector_or_affinity() {
     let selector = "[placement]\nnode_selector = { disk = \"ssd\" }\n";
     let affinity = r#"
 [placement.affinity.podAntiAffinity]
@@ -112,7 +112,7 @@ nodeSelectorTerms = [{ matchExpressions = [{ key = "disk", operator = "NotIn", v
 }
 
 #[test]
-fn a_taint_is_no_room_unless_it_is_tolerated() {
+fn replacement_cannot_use_a_tainted_node_without_a_toleration() {
     let gpu = json!({ "key": "for", "value": "gpu", "effect": "NoSchedule" });
     let tainted = |world: &mut World| taint(world, 2, gpu.clone());
     let closed = Some(format!("1 cordoned, or tainted without a matching toleration; {OTHERS}"));
@@ -132,7 +132,7 @@ fn a_taint_is_no_room_unless_it_is_tolerated() {
 }
 
 #[test]
-fn members_that_must_be_spread_over_zones_need_a_node_in_the_right_one() {
+fn replacement_needs_a_node_that_satisfies_the_required_zone_spread() {
     let file = "[placement]\nnodes = \"off\"\nzones = \"required\"\n";
     let zones = |zones: [&'static str; 3]| {
         move |world: &mut World| {
@@ -150,7 +150,7 @@ fn members_that_must_be_spread_over_zones_need_a_node_in_the_right_one() {
 }
 
 #[test]
-fn where_nobody_makes_volumes_one_must_be_free_on_such_a_node() {
+fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
     let with = |two: Volume| {
         move |world: &mut World| {
             world.live.volumes = Lookup::Found(vec![volume(1, true), two.clone(), volume(3, false)]);
@@ -181,7 +181,7 @@ fn where_nobody_makes_volumes_one_must_be_free_on_such_a_node() {
 }
 
 #[test]
-fn members_that_come_are_counted_against_free_volumes() {
+fn scale_up_warns_about_too_few_free_volumes() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     world.live.volumes = Lookup::Found(vec![volume(1, true), volume(2, false)]);
     let plan = world.plan();
@@ -194,7 +194,7 @@ fn members_that_come_are_counted_against_free_volumes() {
 
 /// If volumes are local to a node, another node does not help.
 #[test]
-fn a_member_does_not_restart_away_from_its_volume() {
+fn restart_is_blocked_if_placement_excludes_the_node_of_a_local_volume() {
     let file = "[placement]\nnode_selector = { disk = \"ssd\" }\n";
     let restarting = |volumes: Lookup<Vec<Volume>>| {
         let mut world = World::wanting(file);
@@ -211,7 +211,7 @@ fn a_member_does_not_restart_away_from_its_volume() {
 }
 
 #[test]
-fn nobody_restarts_where_no_node_takes_the_pods_as_they_are_wanted() {
+fn restart_is_blocked_if_placement_excludes_every_node() {
     let plan = World::wanting("[placement]\nnode_selector = { disk = \"ssd\" }\n").plan();
     let reason = "no node could run a member again: 3 excluded by `placement`";
     assert_eq!(reasons(&plan), [("plan::no_node", reason)]);
@@ -239,7 +239,7 @@ fn with_an_autoscaler_a_member_is_replaced_before_its_node_exists() {
 }
 
 #[test]
-fn an_autoscaler_brings_no_volume() {
+fn replacement_with_an_autoscaler_still_needs_a_reachable_free_volume() {
     let with = |free: Volume| {
         move |world: &mut World| {
             nodes(world).remove(1);
@@ -265,7 +265,7 @@ fn with_an_autoscaler_members_move_to_an_empty_pool_if_their_volumes_can_follow(
 }
 
 #[test]
-fn three_members_on_two_nodes_shrink_to_two_by_way_of_one() {
+fn scale_down_on_two_nodes_removes_both_members_before_adding_the_replacement() {
     let mut world = World::of(3, "[cluster]\nmembers = 2\n");
     *nodes(&mut world) = [1, 3].map(node).into();
     world.pods()[1].node = None;

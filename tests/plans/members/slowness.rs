@@ -33,7 +33,7 @@ fn status_in(mut world: World, page: &str, recent: Option<Recent>) -> ClusterSta
 }
 
 #[test]
-fn a_figure_gets_a_line_only_past_etcds_threshold() {
+fn status_reports_latency_and_memory_metrics_only_above_their_thresholds() {
     let memory =
         |bytes: f64| format!("go_memstats_sys_bytes {bytes}\ngo_memstats_heap_released_bytes 5e+07\n");
     for (page, note, attention) in [
@@ -87,7 +87,7 @@ fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down(
 }
 
 #[test]
-fn a_kill_for_memory_explains_only_the_elections_and_stalls_of_its_time() {
+fn oom_kill_suppresses_election_and_stall_warnings_for_15_minutes() {
     for (minutes, is_named) in [(14, false), (16, true)] {
         let (mut world, mut recent) = (World::founded(), Recent::default());
         (recent.elections, recent.stalled_writes) = (4, 3);
@@ -102,7 +102,7 @@ fn a_kill_for_memory_explains_only_the_elections_and_stalls_of_its_time() {
 }
 
 #[test]
-fn a_log_that_was_not_read_whole_gives_way_to_the_count_of_leaders() {
+fn status_falls_back_to_the_leader_change_metric_if_the_log_is_partial() {
     let notes = |is_partial| {
         let mut recent = Recent::default();
         recent.is_partial = is_partial;

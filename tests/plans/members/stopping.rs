@@ -75,7 +75,7 @@ fn without_leader(world: &mut World) {
 }
 
 #[test]
-fn a_cut_between_followers_leaves_no_member_to_spare_and_keeps_the_leader() {
+fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
     let cut = || reporting(World::founded(), &[(1, 2), (2, 1)]);
     let told = status(&cut());
     assert_eq!((told.state, told.can_lose), (State::Unhealthy, Some(0)));
@@ -90,7 +90,7 @@ fn a_cut_between_followers_leaves_no_member_to_spare_and_keeps_the_leader() {
 }
 
 #[test]
-fn one_members_word_is_a_doubt_until_the_log_of_the_other_confirms_it() {
+fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
     let mut world = replacing(reporting(World::founded(), &[(1, 2)]), "orders-0");
     let doubt = "orders-1 reports no connection to orders-2, which orders-2 does not confirm";
     assert_eq!(checked(&planned(&world), "links"), (Outcome::Unchecked, doubt.to_owned()));
@@ -101,7 +101,7 @@ fn one_members_word_is_a_doubt_until_the_log_of_the_other_confirms_it() {
 }
 
 #[test]
-fn a_follower_proves_its_link_to_the_leader_and_what_cannot_be_read_is_not_checked() {
+fn peer_check_trusts_followers_of_the_leader_and_skips_unreadable_metrics() {
     let mut world = replacing(reporting(World::founded(), &[(0, 1), (1, 0)]), "orders-2");
     assert_eq!(checked(&planned(&world), "links").0, Outcome::Pass);
     world.reading().vitals.insert("orders-1".into(), Err("404".into()));
@@ -110,7 +110,7 @@ fn a_follower_proves_its_link_to_the_leader_and_what_cannot_be_read_is_not_check
 }
 
 #[test]
-fn members_that_all_answer_without_a_leader_are_not_told_to_come_back() {
+fn lost_quorum_is_blamed_on_peer_connections_if_all_members_respond() {
     let mut world = reporting(World::founded(), &[(0, 1), (0, 2), (1, 2)]);
     without_leader(&mut world);
     let plan = planned(&world);
@@ -140,7 +140,7 @@ fn a_restart_needs_a_dry_run_of_the_unchanged_pod() {
 }
 
 #[test]
-fn a_member_without_a_pod_is_shown_with_the_refusal_and_is_not_to_be_replaced() {
+fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() {
     let mut world = World::founded();
     world.pods().pop();
     world.reading().statuses.remove("orders-2");
@@ -176,7 +176,7 @@ fn a_finalizer_blocks_what_would_delete_its_object_unless_the_file_trusts_it() {
 }
 
 #[test]
-fn no_obstacle_blocks_the_repair_of_a_member_that_is_down() {
+fn finalizers_and_webhook_failures_only_warn_when_replacing_a_dead_member() {
     let mut world = replacing(World::founded(), "orders-1");
     silence(&mut world, 1, Some("crc mismatch"));
     world.claims()[1].finalizers = vec![HOLD.into()];
@@ -200,7 +200,7 @@ fn status_names_the_finalizer_that_holds_a_stopped_pod_and_how_to_remove_it() {
 }
 
 #[test]
-fn claims_that_only_a_finalizer_keeps_have_their_volumes_retained_first() {
+fn status_suggests_retaining_the_volumes_of_terminating_pvcs_held_by_a_finalizer() {
     let mut world = World::founded();
     (world.members, world.live.pods, world.live.journal) =
         (Members::NotRunning, Lookup::Found(Vec::new()), Lookup::Absent);
@@ -214,7 +214,7 @@ fn claims_that_only_a_finalizer_keeps_have_their_volumes_retained_first() {
 }
 
 #[test]
-fn the_command_that_resumes_has_its_allowances() {
+fn suggested_resume_command_includes_the_required_allowances() {
     let mut world = replacing(World::founded(), "orders-1");
     let intended = planned(&world).intended;
     world.intent = Default::default();
@@ -224,7 +224,7 @@ fn the_command_that_resumes_has_its_allowances() {
 }
 
 #[test]
-fn the_first_formats_with_finalizers_and_emptied_nodes_open_whole() {
+fn first_stored_formats_with_finalizers_and_at_risk_pvcs_can_still_be_read() {
     let live = Recording::read(include_str!("../../recordings/1.5.json")).unwrap().observed().live;
     assert_eq!(live.pods.found().unwrap()[0].finalizers, [HOLD]);
     assert_eq!(live.claims.found().unwrap()[0].finalizers, [HOLD]);
@@ -250,7 +250,7 @@ fn with_renewed_operator() -> World {
 }
 
 #[test]
-fn secrets_that_do_not_fit_together_restart_nobody() {
+fn trust_mismatch_between_existing_secrets_blocks_restarts() {
     let misfit =
         "no CA in `Secret/etcd-orders/server` signed the certificate in `Secret/etcd-orders/operator`";
     let mut world = with_renewed_operator();
@@ -274,7 +274,7 @@ fn secrets_that_do_not_fit_together_restart_nobody() {
 }
 
 #[test]
-fn a_learner_does_not_count_for_members_in_memory_and_the_last_voter_is_saved_first() {
+fn status_suggests_recover_if_only_one_in_memory_voter_and_a_learner_survive() {
     let mut world = crate::members::in_pods::founded();
     world.listed()[0].role = Role::Learner;
     silence(&mut world, 1, Some("couldn't find local name"));
@@ -295,7 +295,7 @@ fn a_learner_does_not_count_for_members_in_memory_and_the_last_voter_is_saved_fi
 }
 
 #[test]
-fn a_full_volume_that_cannot_grow_is_not_told_to() {
+fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
     let mut world = World::founded();
     silence(&mut world, 2, Some("no space left on device"));
     let Some(Remedy::ByHand { what }) = status(&world).remedy else { panic!("{:?}", status(&world).remedy) };
@@ -316,7 +316,7 @@ fn a_full_volume_that_cannot_grow_is_not_told_to() {
 }
 
 #[test]
-fn a_log_that_can_fill_its_volume_needs_attention_while_the_database_is_small() {
+fn large_write_ahead_log_needs_attention_even_if_the_database_is_small() {
     let with_log = |log_bytes: u64| {
         let mut world = World::founded();
         world.reading().vitals.insert("orders-1".into(), Ok(Vitals { log_bytes, ..Vitals::default() }));

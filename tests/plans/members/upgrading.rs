@@ -43,7 +43,7 @@ const RESTARTS: [&str; 3] =
     ["restart orders-2", "restart orders-1", "restart orders-0, which transfers leadership first"];
 
 #[test]
-fn the_logs_are_written_down_only_where_the_next_version_cannot_read_them() {
+fn upgrade_clears_incompatible_log_entries_for_3_7_but_not_for_3_6() {
     let wait = |minor: &str| {
         format!(
             "wait until the data has the format of {minor}: from then on, going back requires a downgrade"
@@ -61,7 +61,7 @@ fn the_logs_are_written_down_only_where_the_next_version_cannot_read_them() {
 }
 
 #[test]
-fn a_downgrade_changes_the_data_first() {
+fn downgrade_changes_the_storage_format_before_restarting_members() {
     let plan = world("3.7.3", "3.6.16").plan();
     assert_eq!(reasons(&plan), []);
     let format = "change the format of the data to 3.6, which both versions read";
@@ -70,7 +70,7 @@ fn a_downgrade_changes_the_data_first() {
 }
 
 #[test]
-fn an_interrupted_upgrade_goes_on_or_back() {
+fn interrupted_upgrade_resumes_and_rejects_a_third_minor_version() {
     let mut world = world("3.6.16", "3.7.3");
     let set = world.desired.stateful_set.clone();
     let template = set.body["spec"]["template"].clone();
@@ -90,7 +90,7 @@ fn an_interrupted_upgrade_goes_on_or_back() {
 }
 
 #[test]
-fn the_old_version_leads_back_when_the_last_member_does_not_start() {
+fn upgrade_can_be_rolled_back_if_the_last_member_fails_to_start() {
     let mut world = world("3.7.3", "3.6.16");
     for member in ["orders-1", "orders-2"] {
         world.status(member).storage_version = "3.6.0".to_owned();
@@ -106,7 +106,7 @@ fn the_old_version_leads_back_when_the_last_member_does_not_start() {
 }
 
 #[test]
-fn what_is_left_of_a_downgrade_is_finished_or_ended() {
+fn unfinished_downgrade_is_completed_or_cancelled() {
     let mut world = world("3.6.16", "3.6.16");
     assert!(world.plan().is_empty());
     for member in ["orders-0", "orders-1", "orders-2"] {
@@ -135,7 +135,7 @@ fn what_is_left_of_a_downgrade_is_finished_or_ended() {
 }
 
 #[test]
-fn a_downgrade_is_taken_back_when_its_first_or_last_member_does_not_start() {
+fn downgrade_can_be_cancelled_if_the_first_or_last_member_fails_to_start() {
     for (others_run, cancel) in [("3.7.3", 0), ("3.6.16", 1)] {
         let mut world = world("3.6.16", "3.7.3");
         for member in ["orders-0", "orders-1"] {
@@ -155,7 +155,7 @@ fn a_downgrade_is_taken_back_when_its_first_or_last_member_does_not_start() {
 }
 
 #[test]
-fn only_a_healthy_cluster_changes_by_one_minor_version_and_by_nothing_else() {
+fn version_change_is_blocked_by_skipped_releases_unhealthy_members_or_scaling() {
     let code = |world: &World| {
         let plan = world.plan();
         assert!(!titles(&plan).contains(&SAVE), "{:?}", titles(&plan));
@@ -196,7 +196,7 @@ fn members_that_keep_their_data_in_their_pods_are_not_downgraded() {
 }
 
 #[test]
-fn a_member_that_could_not_restart_leaves_before_a_downgrade_ends() {
+fn downgrade_removes_a_member_with_a_terminating_pvc_and_defers_replacements() {
     let mut world = world("3.7.3", "3.6.16");
     world.intent.replace = ["orders-0", "orders-1"].map(str::to_owned).into();
     world.claims()[1].terminating = true;
@@ -208,7 +208,7 @@ fn a_member_that_could_not_restart_leaves_before_a_downgrade_ends() {
 }
 
 #[test]
-fn no_upgrade_begins_while_nobody_can_be_asked() {
+fn upgrade_is_blocked_while_no_member_can_be_queried() {
     let mut world = world("3.6.16", "3.7.3");
     world.members = Members::Failed("certificate has expired".into());
     let key = world.desired.names.operator_secret();
@@ -217,7 +217,7 @@ fn no_upgrade_begins_while_nobody_can_be_asked() {
 }
 
 #[test]
-fn an_unrelated_run_allows_no_upgrade_without_answers() {
+fn unrelated_unfinished_run_does_not_allow_upgrading_unreachable_members() {
     let mut world = world("3.6.16", "3.7.3");
     world.members = Members::Failed("expired".into());
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
@@ -237,14 +237,14 @@ pub fn adopted(runs: &str, wanted: &str) -> World {
 }
 
 #[test]
-fn a_snapshot_is_saved_before_an_upgrade_that_has_no_way_back() {
+fn upgrade_from_3_4_to_3_5_saves_a_snapshot_first() {
     let plan = adopted("3.4.35", "3.5.35").plan();
     assert_eq!(reasons(&plan), []);
     assert_eq!(titles(&plan), [&[SAVE, APPLY], &RESTARTS[..]].concat());
 }
 
 #[test]
-fn members_that_may_be_marked_as_removed_are_checked_before_3_6() {
+fn adopted_cluster_is_checked_for_members_marked_as_removed_before_3_6() {
     let is_checked = |world: World| {
         let plan = world.plan();
         plan.steps.iter().any(|step| step.before.contains(&Precondition::NobodyMarkedRemoved))
@@ -257,7 +257,7 @@ fn members_that_may_be_marked_as_removed_are_checked_before_3_6() {
 }
 
 #[test]
-fn nothing_waits_for_the_new_format_while_restarts_are_left_to_the_next_plan() {
+fn upgrade_does_not_wait_for_the_storage_format_while_restarts_are_deferred() {
     let mut world = world("3.5.35", "3.6.16");
     run(&mut world, "orders-2", "3.6.16");
     let key = world.desired.names.stateful_set();
@@ -268,7 +268,7 @@ fn nothing_waits_for_the_new_format_while_restarts_are_left_to_the_next_plan() {
 }
 
 #[test]
-fn the_last_old_member_does_not_leave_on_the_way_back() {
+fn upgrade_rollback_cannot_replace_the_last_member_on_the_old_version() {
     for (old, new) in [("3.5.35", "3.6.16"), ("3.4.35", "3.5.35")] {
         let mut world = adopted(new, old);
         run(&mut world, "orders-0", old);
@@ -287,7 +287,7 @@ fn the_last_old_member_does_not_leave_on_the_way_back() {
 }
 
 #[test]
-fn a_silent_learner_does_not_allow_a_return_to_3_4() {
+fn unresponsive_learner_does_not_allow_a_rollback_to_3_4() {
     let mut world = adopted("3.5.35", "3.4.35");
     unfinished_from(&mut world, "3.4.35");
     world.listed()[2].role = etcdctl_stack::value::member::Role::Learner;
@@ -296,7 +296,7 @@ fn a_silent_learner_does_not_allow_a_return_to_3_4() {
 }
 
 #[test]
-fn a_member_without_a_pod_holds_up_an_upgrade_like_one_that_does_not_answer() {
+fn upgrade_stalled_by_a_missing_pod_can_be_rolled_back_without_a_downgrade() {
     for (before, runs) in [("3.4.35", "3.5.35"), ("3.5.35", "3.6.16")] {
         let mut world = adopted(runs, before);
         unfinished_from(&mut world, before);
@@ -311,7 +311,7 @@ fn a_member_without_a_pod_holds_up_an_upgrade_like_one_that_does_not_answer() {
 }
 
 #[test]
-fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
+fn replace_is_suggested_when_a_pvc_is_lost_during_a_stalled_upgrade() {
     let mut world = world("3.6.16", "3.5.35");
     unfinished_from(&mut world, "3.5.35");
     run(&mut world, "orders-0", "3.5.35");
@@ -363,7 +363,7 @@ fn a_revert_that_unsets_the_version_warns_which_version_members_will_run() {
 }
 
 #[test]
-fn the_check_for_v2_data_names_the_folder_that_is_in_use() {
+fn v2_data_warning_names_the_active_data_directory() {
     let mut world = adopted("3.5.35", "3.6.16");
     world.journal().folder = Some("restored".to_owned());
     let warnings = world.plan().warnings;
@@ -371,7 +371,7 @@ fn the_check_for_v2_data_names_the_folder_that_is_in_use() {
 }
 
 #[test]
-fn a_release_does_not_leave_a_downgrade_enabled_without_saying_so() {
+fn releasing_a_stack_warns_about_an_enabled_downgrade() {
     let mut world = world("3.6.16", "3.7.3");
     world.intent.end = Some(Ending::Release);
     let is_told = |world: &World| world.plan().warnings.iter().any(|one| one.contains("downgrade cancel"));
@@ -407,7 +407,7 @@ fn an_upgrade_to_3_5_is_finished_before_the_next_one() {
 }
 
 #[test]
-fn members_that_are_stopped_keep_their_version_whatever_their_image_is_called() {
+fn version_of_stopped_members_cannot_change_even_with_an_unversioned_image_tag() {
     let file = |version: &str| format!("[cluster]\nversion = \"{version}\"\n[image]\ntag = \"stable\"\n");
     let mut world = World::applied(&file("3.5.35"));
     world.journal().version = Some("3.5.35".to_owned());
@@ -419,7 +419,7 @@ fn members_that_are_stopped_keep_their_version_whatever_their_image_is_called() 
 }
 
 #[test]
-fn a_cluster_on_an_early_3_5_is_adopted_and_never_told_to_stay_on_it() {
+fn early_3_5_cluster_can_be_adopted_and_is_pointed_to_a_recent_patch_release() {
     let early = |mut world: World| {
         ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.5.9"));
         world

@@ -29,7 +29,7 @@ fn default_limit(container: &mut Value) {
 }
 
 #[test]
-fn a_limit_that_admission_adds_blocks_the_plan_until_its_advice_is_followed() {
+fn disk_limit_added_by_admission_blocks_the_plan_until_the_advice_is_followed() {
     let limit_range = |spec: &mut Value| default_limit(&mut spec["containers"][0]);
     let sidecar = |spec: &mut Value| {
         spec["initContainers"] = json!([{ "name": "proxy", "restartPolicy": "Always" }]);
@@ -52,14 +52,14 @@ fn a_limit_that_admission_adds_blocks_the_plan_until_its_advice_is_followed() {
 }
 
 #[test]
-fn a_size_limit_that_a_policy_adds_blocks_the_plan() {
+fn empty_dir_size_limit_added_by_admission_blocks_the_plan() {
     assert_eq!(codes(&admitted("", |_| {}).plan()), [""; 0]);
     let plan = admitted("", |spec| spec["volumes"][2]["emptyDir"]["sizeLimit"] = json!("100Mi")).plan();
     assert!(plan.blocked[0].reason.contains("a `sizeLimit` of 100Mi"), "{:?}", plan.blocked);
 }
 
 #[test]
-fn a_low_limit_in_the_file_is_given_to_no_member_but_holds_up_no_repair() {
+fn low_ephemeral_storage_limit_blocks_a_rollout_but_not_a_repair() {
     let file = format!("{NODE}[resources]\nlimits.{DISK} = \"2Gi\"\n");
     let mut world = founded_with(NODE);
     world.desired = settle(&stack(&file), &world.live);

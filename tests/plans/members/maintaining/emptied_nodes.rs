@@ -41,7 +41,7 @@ fn says_how_to_keep_nodes(plan: &Plan) -> bool {
 }
 
 #[test]
-fn every_plan_that_stops_all_members_needs_an_allowance_unless_its_snapshot_goes_to_a_bucket() {
+fn stopping_all_members_on_autoscaled_local_volumes_needs_an_allowance_or_a_bucket() {
     let recover = |world: &mut World| {
         losing(world, &[1, 2]);
         world.intent.restore = Some(etcdctl_stack::plan::Restore::Survivors);
@@ -66,7 +66,7 @@ fn every_plan_that_stops_all_members_needs_an_allowance_unless_its_snapshot_goes
 }
 
 #[test]
-fn the_allowance_names_the_claims_and_a_bucket_without_a_snapshot_does_not_replace_it() {
+fn skip_snapshot_requires_an_allowance_for_at_risk_pvcs_even_with_a_bucket() {
     let mut world = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}{BUCKET}"), HOST);
     world.intent.skip_snapshot = true;
     let plan = world.plan();
@@ -78,7 +78,7 @@ fn the_allowance_names_the_claims_and_a_bucket_without_a_snapshot_does_not_repla
 }
 
 #[test]
-fn nothing_is_at_risk_without_an_autoscaler_or_with_network_volumes_or_if_the_claims_go_anyway() {
+fn only_kept_local_volumes_on_autoscaled_nodes_are_at_risk() {
     let mut deleted = on_volumes(&format!("{AUTOSCALER}[storage]\non_destroy = \"delete\"\n"), HOST);
     deleted.intent.end = Some(Ending::Destroy);
     let zonal = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}"), "topology.kubernetes.io/zone");
@@ -89,7 +89,7 @@ fn nothing_is_at_risk_without_an_autoscaler_or_with_network_volumes_or_if_the_cl
 }
 
 #[test]
-fn karpenter_is_known_by_its_nodes() {
+fn karpenter_node_label_marks_a_local_volume_as_at_risk() {
     let mut world = on_volumes(HIBERNATE, HOST);
     let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
     nodes[1].traits.as_mut().expect("known").labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
@@ -103,7 +103,7 @@ fn karpenter_is_known_by_its_nodes() {
 }
 
 #[test]
-fn volumes_that_cannot_be_read_are_not_checked_and_warned_of() {
+fn unreadable_volumes_cause_an_autoscaler_warning_but_need_no_allowance() {
     let mut world = World::wanting(&format!("{AUTOSCALER}{HIBERNATE}"));
     world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
     let plan = world.plan();
