@@ -1,4 +1,5 @@
-//! Missing permissions: each is named once, with the file of `deploy/` that grants it.
+//! How a plan reports missing Kubernetes permissions, and which manifests in `deploy/` it suggests
+//! for granting them.
 
 use std::fs;
 

@@ -1,4 +1,5 @@
-//! Single conditions of the rules for membership and approvals.
+//! Edge cases of the safety rules for stopping, removing and bringing back members. Each test
+//! isolates one condition.
 
 use etcdctl_stack::{
     desired::{Window, window},

@@ -1,4 +1,4 @@
-//! Plans that change etcd's own users and roles.
+//! Text and JSON output of plans that change etcd users and roles.
 
 use etcdctl_stack::plan::{AccessChange, Plan, Subject, Verb};
 use serde_json::json;

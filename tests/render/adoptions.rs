@@ -1,4 +1,4 @@
-//! Objects that another tool created: how they block a plan, and how one is adopted.
+//! Output of plans that adopt an object from another tool, or that are blocked by such an object.
 
 use etcdctl_stack::{
     output::render::{self, Style},

@@ -1,4 +1,4 @@
-//! Clusters as they are.
+//! Text and JSON output of `status`, rendered from fixed `ClusterStatus` values.
 
 use etcdctl_stack::{
     output::render::{self, Style},

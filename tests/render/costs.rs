@@ -1,4 +1,4 @@
-//! Plans that delete data, restart members or resume an earlier run.
+//! Output of plans that delete data, restart members or resume an earlier run.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,5 @@
-//! What changed outside this tool since the last apply.
+//! Text and JSON output of `plan --drift`, which lists changes made outside this tool since the
+//! last apply.
 
 use etcdctl_stack::{
     output::render::{self, Style},

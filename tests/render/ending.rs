@@ -1,4 +1,4 @@
-//! The plan of a stack that is destroyed or released, and how its run ends.
+//! Output of plans and run reports for `destroy` and `release`.
 
 use etcdctl_stack::{
     output::render,

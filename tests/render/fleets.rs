@@ -1,4 +1,5 @@
-//! One comment for hundreds of stacks: plans that are alike are shown once.
+//! Pull request comments that cover hundreds of stacks. Equivalent plans are grouped and shown
+//! once.
 
 use etcdctl_stack::{
     output::{plan_file::Saved, render::Limit},

@@ -1,4 +1,4 @@
-//! Foreign fields: kept and listed, counted, or blocking the plan.
+//! How foreign fields appear in a plan's text and JSON output.
 
 use etcdctl_stack::{
     output::render::{self, Detail, Style, View},

@@ -1,4 +1,4 @@
-//! The state of etcd, in the second line of a plan.
+//! The second line of a plan's header, which summarizes the state of the etcd cluster.
 
 use etcdctl_stack::{
     output::render::{self, Style},

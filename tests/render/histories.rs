@@ -1,4 +1,4 @@
-//! Past applies.
+//! Text and JSON output of a stack's run history.
 
 use etcdctl_stack::{
     output::render,

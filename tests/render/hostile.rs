@@ -1,5 +1,5 @@
-//! Comments over plans that somebody made to break them: whatever a name, a
-//! value or an error holds, the text is harmless, and as long as it may be.
+//! Property tests that render plans with malicious names, values and error messages. The output
+//! must contain no injected markup or secrets, and comments must stay within their size limit.
 
 use std::{cell::Cell, env};
 

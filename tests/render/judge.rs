@@ -1,5 +1,5 @@
-//! Judges Markdown by a parser of GitHub's dialect: nothing of others may be
-//! more than text or code.
+//! A test helper that detects markup injection by parsing output as GitHub Flavored Markdown.
+//! Untrusted input may only appear as plain text or code.
 
 use std::sync::LazyLock;
 

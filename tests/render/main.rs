@@ -1,5 +1,5 @@
-//! Whole output: plans, runs and clusters made by hand, as a person sees them
-//! at a hundred columns and at forty, and as a program reads them.
+//! Tests how plans, runs and cluster status are rendered, using fixtures instead of a cluster.
+//! Covers terminal text (mostly at 100 and 40 columns), JSON, Markdown and HTML.
 
 mod access;
 mod adoptions;

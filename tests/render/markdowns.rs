@@ -1,5 +1,5 @@
-//! Plans as Markdown, and the bodies of comments: whole texts, in the folder
-//! `markdown` beside this file. `UPDATE=1` writes them, to be read.
+//! Compares Markdown plans and pull request comments with the golden files in
+//! `tests/render/markdown`. Run with `UPDATE=1` to regenerate those files, then review the diff.
 
 use std::{fs, path::Path};
 

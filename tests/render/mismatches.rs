@@ -1,4 +1,4 @@
-//! How a plan differs from the one that was approved.
+//! Output that explains how the current plan differs from the approved plan.
 
 use etcdctl_stack::{
     output::render::mismatch,

@@ -1,4 +1,4 @@
-//! Fields that another tool or user set.
+//! Output of plans that are blocked by a field conflict with another manager.
 
 use etcdctl_stack::{
     output::render::{self, Style},

@@ -1,4 +1,4 @@
-//! Clusters and plans as a page for a browser.
+//! HTML output of plans and cluster status.
 
 use etcdctl_stack::{
     output::{plan_file::Saved, render},

@@ -1,5 +1,5 @@
-//! Comments as pages that a browser can take a picture of: `tests/pictures/take`
-//! names the folder.
+//! Renders Markdown comments as HTML pages for screenshots. The pages are only written if
+//! `PICTURES` names a directory. `tests/pictures/take` sets that variable.
 
 use std::{fs, path::Path};
 

@@ -1,4 +1,4 @@
-//! Plans, as they are printed.
+//! Terminal and JSON output of plans that create a stack, change it or leave it unchanged.
 
 use std::{collections::BTreeSet, path::Path};
 

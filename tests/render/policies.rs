@@ -1,5 +1,5 @@
-//! Policies over plans, run by an engine that reads Rego: the two that come with
-//! the tool, and one that was written for Terraform.
+//! Evaluates Rego policies against plan JSON: the two policies in `deploy/policies`, and one
+//! written for Terraform plans.
 
 use etcdctl_stack::{output::plan_file::Saved, plan::Plan};
 use regorus::{Engine, Value as Rego};

@@ -1,4 +1,4 @@
-//! The reasons that block a plan, as they are printed.
+//! Terminal output of blocked plans and the reasons that block them.
 
 use etcdctl_stack::{
     output::render::{self, View},

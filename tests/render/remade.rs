@@ -1,4 +1,4 @@
-//! Objects that are recreated.
+//! Text and JSON output of plans that recreate an object.
 
 use etcdctl_stack::output::render;
 use serde_json::json;

@@ -1,4 +1,4 @@
-//! A run in progress, and its end.
+//! Progress output and the final report of a run, as text and as a stream of JSON events.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! The published schemas: they match the types, and reject what they should.
+//! Checks that the published JSON schemas for plans and events are up to date, accept the tool's
+//! output and reject malformed documents.
 
 use etcdctl_stack::{
     output::render,

@@ -1,4 +1,5 @@
-//! The source of each difference; and objects in full.
+//! How a plan shows the source of each changed field (the stack, admission or a server default),
+//! and what `-v` and `-vv` add.
 
 use etcdctl_stack::{
     output::render::{self, Detail, Style, View},

@@ -1,4 +1,5 @@
-//! Worlds with one thing changed, and what `status` says about them.
+//! What `status` reports for a given observed state. Most tests start from a healthy three-member
+//! cluster and introduce one fault.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Several plans at once, as they are printed.
+//! The summary that is printed after planning several stacks.
 
 use etcdctl_stack::output::render;
 

@@ -1,4 +1,4 @@
-//! Plans made by hand: small, fixed, one of each kind.
+//! Small, fixed `Plan` fixtures for the rendering tests, one for each kind of operation.
 
 use etcdctl_stack::{
     plan::{

@@ -1,4 +1,5 @@
-//! Objects that differ, and answers of the API server, in a running cluster.
+//! Plans for a running cluster whose objects differ from the stack file, belong to someone else,
+//! cannot be read, or are rejected by the API server.
 
 use etcdctl_stack::{
     desired::{MANAGED_BY, STACK_LABEL},

@@ -1,5 +1,8 @@
-//! A stack that an earlier release created: it is protected at once, and gets the new pod template
-//! only when all members restart anyway. `tests/releases` has the same with real recordings.
+//! Plans for a stack created by an earlier release, which had different defaults.
+//!
+//! The first apply adds the annotations that stop Argo CD from pruning the stack. Changes to the
+//! pod template are deferred until all members restart for another reason. `tests/releases` covers
+//! this with recordings from real releases.
 
 use etcdctl_stack::{
     engine::observe::{Planned, from_recording},

@@ -1,5 +1,5 @@
-//! A StatefulSet that is gone: which pods and claims get a dry-run, and what
-//! quotas leave for them.
+//! Plans for a stack whose StatefulSet was deleted: how members are identified without the journal,
+//! which pods and PVCs get a dry run, and how they count against a ResourceQuota.
 
 use etcdctl_stack::{
     value::{member::Id, object::ObjectKey},

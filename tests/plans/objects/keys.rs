@@ -1,4 +1,4 @@
-//! Which key of the stack file determines a field.
+//! Checks the mapping from Kubernetes fields to the stack file keys that set them.
 
 use etcdctl_stack::{desired::keys, plan::differences, value::object::Kind};
 

@@ -1,4 +1,4 @@
-//! Members and the tool's own pods in a service mesh.
+//! How service meshes such as Istio affect plans for the members and for the tool's own pods.
 
 use etcdctl_stack::{
     desired::restore_pod,

@@ -1,4 +1,4 @@
-//! The objects for the Prometheus operator, beside other people's settings.
+//! Checks that the stack's PodMonitors and PrometheusRule fit into an existing monitoring setup.
 
 use etcdctl_stack::value::object::Kind;
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Clients outside Kubernetes: the address that members advertise to them.
+//! Tests `service.advertised_address`, which members advertise to clients outside Kubernetes.
 
 use etcdctl_stack::{
     desired::Desired,

@@ -1,5 +1,5 @@
-//! Objects that the stack file no longer names: which are deleted, with which
-//! permissions, and which are left alone.
+//! Pruning objects that were removed from the stack file: which are deleted, which deletions need
+//! an allowance, and which objects are kept.
 
 use etcdctl_stack::{
     desired::STACK_LABEL,

@@ -1,4 +1,4 @@
-//! Quotas of the namespace, and whether they admit one more pod.
+//! Checks that a plan's pods and PVCs fit the namespace's ResourceQuotas and LimitRanges.
 
 use etcdctl_stack::{
     plan::{Outcome, Plan},

@@ -1,5 +1,5 @@
-//! Fields that can never change: what is recreated and how, what is refused, and a
-//! StatefulSet that is gone.
+//! Changes to immutable fields, which either recreate the object or block the plan. Also covers
+//! resizing PVCs and recreating a StatefulSet that was deleted.
 
 use etcdctl_stack::{
     desired::CLUSTER_ID,

@@ -1,4 +1,5 @@
-//! Whether a Prometheus selects the stack's alerts and its monitor.
+//! The notes that `status` prints when no Prometheus selects the stack's PrometheusRule or
+//! PodMonitor.
 
 use etcdctl_stack::{
     report::status,

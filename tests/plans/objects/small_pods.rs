@@ -1,4 +1,5 @@
-//! The pods of CronJobs and the guard, under quotas and LimitRanges.
+//! Resource requests and limits of the CronJob and guard pods, and how LimitRanges and admission
+//! affect them.
 
 use etcdctl_stack::{
     plan::settle,

@@ -1,4 +1,4 @@
-//! Who the members and the tool's own pods run as.
+//! The user and group IDs that the members and the tool's own pods run with.
 
 use etcdctl_stack::{desired::restore_pod, world::observed::Proposal};
 use serde_json::{Value, json};

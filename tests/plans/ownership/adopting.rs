@@ -1,5 +1,5 @@
-//! Objects that other tools made: which of them can be adopted, and
-//! what an adoption does.
+//! Adopting individual objects that another tool created: which objects can be adopted, and the
+//! steps that adoption takes.
 
 use etcdctl_stack::{
     desired::{CLUSTER_ID, MANAGED_BY, STACK_LABEL},

@@ -1,4 +1,5 @@
-//! A cluster of another tool is adopted, or the plan says what stands in the way.
+//! Adopting a running etcd cluster that another tool deployed, and the conditions that block
+//! adoption.
 
 use etcdctl_stack::{
     plan::{Action, Restore, Verb, settle},

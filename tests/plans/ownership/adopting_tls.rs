@@ -1,4 +1,5 @@
-//! TLS and peer URLs in an adoption: old and new members must keep reaching each other.
+//! TLS and peer URLs during an adoption. Members that have restarted with the stack's settings must
+//! still be able to reach those that have not.
 
 use etcdctl_stack::plan::settle;
 use serde_json::json;

@@ -1,4 +1,4 @@
-//! What other managers changed since the last apply: fields, objects, members.
+//! Drift detection: fields, objects and members that someone else changed since the last apply.
 
 use etcdctl_stack::{
     plan::{Drift, SetBy, drift},

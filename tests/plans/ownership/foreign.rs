@@ -1,5 +1,5 @@
-//! Foreign fields that the stack does not set: found, told apart, and blocking the plan
-//! if they are dangerous.
+//! Fields that another manager added and that the stack does not set. A plan lists them, keeps the
+//! harmless ones and is blocked by the dangerous ones.
 
 use etcdctl_stack::{
     desired::CLUSTER_ID,

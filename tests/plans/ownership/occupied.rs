@@ -1,5 +1,5 @@
-//! A running cluster that another tool made, with the names of this stack. The plan must
-//! not suggest anything that would harm it.
+//! Plans for a stack whose names are already used by another tool's etcd cluster. The plan must not
+//! do or suggest anything that would harm that cluster.
 
 use etcdctl_stack::{
     desired::MANAGED_BY,

@@ -1,5 +1,5 @@
-//! Foreign fields: shown with both values and their manager, taken if named, and kept if
-//! the stack file says so.
+//! Conflicts over fields that both the stack and another manager set. A conflict blocks the plan
+//! until the user takes the field or tolerates it in the stack file.
 
 use etcdctl_stack::{
     plan::{Action, Plan, Source, settle},

@@ -1,4 +1,4 @@
-//! Foreign fields that are removed because a user named them.
+//! Removing foreign fields with `--take` or `[[ownership.take]]`.
 
 use etcdctl_stack::plan::{Action, Plan, Source};
 use serde_json::json;

@@ -1,4 +1,5 @@
-//! A stack file whose name was changed describes a new stack.
+//! The warning about a stack that may have been renamed. Changing the name in a stack file creates
+//! a second, empty cluster.
 
 use etcdctl_stack::plan::renamed;
 

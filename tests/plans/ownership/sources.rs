@@ -1,5 +1,5 @@
-//! Who caused each difference, derived from the field managers in the
-//! API server's answer.
+//! Attributing each changed field to the stack, a server default, admission or another manager,
+//! based on the `managedFields` in the dry-run result.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Fields that the stack file leaves to others, on an object that is recreated.
+//! What happens to fields under `[[ownership.tolerate]]` when their object has to be recreated.
 
 use etcdctl_stack::{
     plan::{Action, settle},

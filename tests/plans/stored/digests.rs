@@ -1,5 +1,5 @@
-//! What an approval covers: what a reviewer sees, and nothing that changes by itself or
-//! that another reader would see differently.
+//! What a plan's digest covers. It must change with anything that a reviewer approves, but not with
+//! volatile state such as the current leader, or with who runs the plan.
 
 use etcdctl_stack::{
     plan::{Digest, Intent, Part},

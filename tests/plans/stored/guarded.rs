@@ -1,4 +1,5 @@
-//! What a stack with a guard stores, and what its plans say.
+//! Stacks with a guard: reading the guard's state from stored files, and the warning about its
+//! permissions.
 
 use etcdctl_stack::{
     output::plan_file::Saved,

@@ -1,5 +1,5 @@
-//! Journals that contain more than runs recorded: one was copied from another namespace,
-//! one was edited by hand.
+//! Journals with entries that no run of this stack wrote, because the journal was copied from
+//! another namespace or edited by hand.
 
 use etcdctl_stack::{
     plan::{Intent, Plan},

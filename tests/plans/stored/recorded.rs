@@ -1,5 +1,6 @@
-//! A plan against a recording is the plan from the cluster: its changes, steps
-//! and reasons, in every world of these tests.
+//! Tests the recording format. Also provides `agreed`, which checks that a plan made from a
+//! recording has the same changes, steps and blocking reasons as the plan made from the live
+//! cluster.
 
 use etcdctl_stack::{
     plan::{Action, Against, Change, Plan, Source, Verb, offline, predict},

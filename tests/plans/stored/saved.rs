@@ -1,5 +1,5 @@
-//! Saved plans: the same plan gives the same bytes, is read back unchanged, and nothing
-//! else is accepted as one.
+//! The file format of saved plans: deterministic output, compatibility with older formats, and
+//! rejection of damaged files. Also checks that an approval cannot be used twice.
 
 use etcdctl_stack::{
     output::plan_file::{Content, Made, Saved, Unreadable},

@@ -1,5 +1,5 @@
-//! etcd's own users and roles: what a plan grants first, what it revokes last, and what it
-//! leaves to others.
+//! Plans that change etcd users and roles. Access is granted before any is revoked, and users and
+//! roles that someone else created are kept.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! The Secret that an application mounts.
+//! Plans for the connection Secret that is copied into an application's namespace.
 
 use etcdctl_stack::{
     plan::{Action, plan},

@@ -1,4 +1,5 @@
-//! Certificates with one thing wrong, before and after the bootstrap.
+//! Plans for generated certificates and CAs that are missing, expiring or invalid, both before and
+//! after bootstrap.
 
 use std::collections::BTreeMap;
 

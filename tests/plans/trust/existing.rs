@@ -1,4 +1,4 @@
-//! `[tls.existing]` and `[tls.ca]`: certificates and an authority that are not generated.
+//! Certificates that the user provides with `[tls.existing]`, and CAs imported with `[tls.ca]`.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! `[tls.client]` and `[tls.peer]`: who can connect, before and after a change.
+//! Changing the `[tls.client]` and `[tls.peer]` modes, and other settings that decide who can
+//! connect.
 
 use std::collections::BTreeSet;
 

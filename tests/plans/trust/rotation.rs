@@ -1,4 +1,4 @@
-//! Authorities that are replaced by others, from each point that a run can have reached.
+//! CA rotation, including resuming it from each point where a run can be interrupted.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Members that etcd lists at another address than their pod's.
+//! Adopting members whose peer URLs do not use their pod's DNS name.
 
 use etcdctl_stack::{plan::Action, world::observed::Lookup};
 

@@ -1,4 +1,5 @@
-//! Leaving Bitnami's chart: the parent's values, the members' user, the NetworkPolicy, and going back.
+//! Migrating from Bitnami's Helm chart: values for the parent chart, the user that etcd runs as,
+//! the chart's NetworkPolicy, and rolling back an unfinished adoption.
 
 use etcdctl_stack::{
     plan::{Action, Intent, Plan, settle},

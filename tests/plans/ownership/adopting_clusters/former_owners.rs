@@ -1,4 +1,4 @@
-//! Leaving a larger Helm release, Argo CD or Flux.
+//! Adopting a cluster that is part of a larger Helm release, or that Argo CD or Flux manages.
 
 use etcdctl_stack::{
     output::plan_file::Saved,

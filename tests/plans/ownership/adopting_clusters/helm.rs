@@ -1,4 +1,5 @@
-//! A Helm release that once listed an adopted object cannot delete it.
+//! Adopted objects carry `helm.sh/resource-policy: keep`, so that their former Helm release cannot
+//! delete them.
 
 use etcdctl_stack::{
     plan::{Plan, Verb, settle},

@@ -1,4 +1,5 @@
-//! An adoption goes by the options that members run with, and not by what their StatefulSet shows.
+//! Adoption checks the etcd options that members actually run with. The StatefulSet may not show
+//! them all, because options can also come from a ConfigMap, a Secret or a config file.
 
 use etcdctl_stack::{
     plan::settle,
