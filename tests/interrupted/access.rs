@@ -1,5 +1,5 @@
-//! etcd's own users and roles, with every fault at every call. A client writes all the
-//! time and must never be refused.
+//! Tests changes to etcd's users, roles and auth setting, with a fault injected at each call. A client
+//! writes throughout, and etcd must never deny it access.
 
 use etcdctl_stack::value::access::Change;
 

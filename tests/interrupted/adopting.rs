@@ -1,4 +1,4 @@
-//! Adopts objects that another tool made, with every fault at every call.
+//! Tests adopting individual objects that Helm created, with a fault injected at each call.
 
 use etcdctl_stack::{
     desired::MANAGED_BY,

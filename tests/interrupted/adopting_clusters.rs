@@ -1,5 +1,5 @@
-//! Adopts a cluster that another tool runs, whose members leave when they stop, with
-//! every fault at every call.
+//! Tests interrupted adoptions of a running cluster that another tool created. As in some older charts, the
+//! pods have a stop hook that removes their member from the cluster.
 
 use std::rc::Rc;
 

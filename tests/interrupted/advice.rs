@@ -1,16 +1,24 @@
-//! After any one or two faults, whoever types what the tool prints has a healthy cluster within three
-//! commands, or is told that no copy of the data is left. No advice comes twice, and no write is lost
-//! that a volume or a snapshot still has. The exceptions are claims that are all being deleted (see
-//! [`End`]), and a single member that has lost its node or a member with foreign data, which each take one more.
-//! So does a lost node while a deleted Secret keeps a majority down.
+//! Tests that following the tool's advice resolves any incident, or pair of incidents.
 //!
-//! The user types `Next:` without thinking, and takes a last resort only if its condition is true in the world. `Next:`
-//! never deletes a PVC or a node with kubectl, never costs the last copy of a write, and never starts
-//! a recovery that waiting or new pods would have spared.
+//! A simulated on-call user must reach a healthy cluster within three commands, or be told that no copy of
+//! the data is left. The advice must not repeat itself, or lose a write that a volume or snapshot still
+//! holds. Running `status` or `plan` and editing the stack file do not count as commands.
 //!
-//! Looking (`status`, `plan`) and editing the stack file do not count as commands. `WORLDS=all` takes
-//! every world instead of a sample; `WORLDS=n` about n of them, and `SEEDS=n` other ones. `ONLY=text`
-//! takes those whose description has that text.
+//! Terminating PVCs can require manual work (see [`End`]). One extra command is allowed if:
+//!
+//! - a single-member cluster has lost its node;
+//! - a member serves another cluster's data;
+//! - a node is lost while a deleted Secret keeps a majority of members from starting.
+//!
+//! The user always runs the `Next:` line as printed, but only takes a last resort if its stated condition
+//! holds. `Next:` must therefore never delete a PVC or node with kubectl, destroy the last copy of a write,
+//! or start a recovery when waiting or recreating pods would be enough.
+//!
+//! By default a sample of the scenarios runs. Environment variables change the selection:
+//!
+//! - `WORLDS=n` runs about n scenarios, and `WORLDS=all` runs all of them.
+//! - `SEEDS=n` picks a different sample.
+//! - `ONLY=text` keeps the scenarios whose description contains the text.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! What can be wrong with disks, memory, nodes and Secrets, and what follows from it.
+//! Simulates damaged or full disks, memory shortages, hung members, lost nodes and missing Secrets, and
+//! their effects on etcd members.
 
 use std::collections::{BTreeMap, BTreeSet};
 

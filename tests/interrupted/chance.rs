@@ -1,7 +1,8 @@
-//! Random worlds and random stack files: plan and apply until nothing is left, or until
-//! the plan says why it is blocked.
+//! A property test that disrupts a cluster at random and then applies a random stack file. Each case must
+//! converge, end in a blocked plan, or stop because a member is unschedulable or partitioned. No case may
+//! break a safety invariant.
 //!
-//! The worlds are the same each time. `SEEDS=n` takes another set, `CASES=n` takes more.
+//! The cases are deterministic. `SEEDS=n` selects a different set, and `CASES=n` sets their number.
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,7 @@
-//! What clients were last served, whatever cluster that was, and whether anyone has allowed them to lose it.
+//! Tracks the data that clients were last served, and reports a violation if they lose any of it without
+//! the user's consent.
 //!
-//! The other rules look at one cluster at a time. These look across restores and moves.
+//! The invariants in `rules` cover one cluster at a time. These checks also span restores and moves.
 
 use crate::simulator::State;
 

@@ -1,4 +1,5 @@
-//! Operations that meet: one is interrupted and another follows, or both are in one plan.
+//! Tests how operations interact, either when one follows another that was interrupted, or when one plan
+//! contains both.
 
 use etcdctl_stack::{
     desired::data_folder,

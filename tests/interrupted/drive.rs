@@ -1,4 +1,5 @@
-//! Plans and applies, as a user would, until nothing is left.
+//! The test driver. It repeats plan and apply as a user would, and checks the result against a [`Goal`].
+//! [`interrupted`] reruns an operation with a fault injected at each call.
 
 use etcdctl_stack::{
     desired::{Desired, desired},

@@ -1,5 +1,5 @@
-//! A stack whose claim template is from before claims were protected from Argo CD, with every fault
-//! at every call.
+//! Tests a stack from an earlier release, whose volume claim template lacks the annotations that stop Argo
+//! CD from pruning PVCs. A fault is injected at each call.
 
 use serde_json::json;
 

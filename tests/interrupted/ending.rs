@@ -1,4 +1,4 @@
-//! Destroys and releases stacks, with every fault at every call.
+//! Tests `destroy` and `release`, including runs with a fault injected at each call.
 
 use etcdctl_stack::{
     desired::{MANAGED_BY, STACK_LABEL},

@@ -1,7 +1,8 @@
-//! etcd: logs, elections and what it refuses.
+//! Simulates etcd's Raft logs, leader elections and membership changes, including the requests that etcd
+//! rejects.
 //!
-//! Every member has its own log. A write is acknowledged once a quorum has it in their
-//! logs, and the others get it later. So if a voter forgets its log, a write can be lost.
+//! Each member has its own log. A write is acknowledged once a quorum has it, and reaches the other members
+//! later. A voter that rejoins without its log can therefore cause an acknowledged write to be lost.
 
 use std::{collections::BTreeMap, rc::Rc};
 

@@ -1,4 +1,5 @@
-//! Folders on the members' volumes, and the pod that restores a snapshot into a new one.
+//! Simulates the data directories on members' volumes, and the pod that restores a snapshot into a new data
+//! directory.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,5 +1,5 @@
-//! Someone deleted the journal as a leftover, after a `destroy` that kept the claims. The
-//! cluster comes back with its data, wherever that is interrupted.
+//! Tests applying a stack whose journal was deleted after a `destroy` that kept the PVCs. The cluster must
+//! restart with its data, wherever the run is interrupted.
 
 use etcdctl_stack::{
     plan::Intent,

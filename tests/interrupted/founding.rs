@@ -1,4 +1,4 @@
-//! Bootstraps a cluster from nothing, with one or two faults at any calls.
+//! Tests bootstrapping a new cluster, with faults injected at one or two of the calls.
 
 use crate::{
     drive::{Goal, fault_stride, interrupted, nothing_wrong, stack, stride},

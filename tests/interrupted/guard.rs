@@ -1,5 +1,6 @@
-//! A guard in the simulator: its decisions and its runs are the real ones. The lock, the mandate and the
-//! Events are tested on a real Kubernetes.
+//! The harness for the guard tests in the submodules. It runs the guard's real decision and repair code
+//! against the simulator. The lock, the mandate (the ConfigMap that records the approved settings) and
+//! Events are tested on a real Kubernetes cluster.
 
 use etcdctl_stack::{
     desired::{Desired, desired},

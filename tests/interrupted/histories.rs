@@ -1,14 +1,17 @@
-//! Whole histories of a person who does not always resume: up to eight commands, while clients write to whatever
-//! serves. Each command may be killed at any call, or meet one of the `hazards`. In every history:
+//! Tests histories: sequences of up to eight commands from a user who does not always resume an interrupted
+//! run. Clients keep writing to whichever cluster is available. Each command may be killed at any call, or
+//! hit one of the failures in `hazards`. Every history must satisfy these properties:
 //!
-//! - no acknowledged write is missing from what is served, unless a plan said so and got its allowance;
-//! - nothing needs `--allow-rollback` unless there was a restore, a recovery or a move;
-//! - the source of a move and its copy never both accept writes;
-//! - an interrupted restore has a printed route back, as long as a quorum of volumes has the original data;
-//! - what `status` says about serving is true, and its advice says which writes it gives up;
-//! - the advice never goes in a circle, and ends in a serving cluster or in a question.
+//! - Clients lose no acknowledged write, unless a plan announced the loss and was given the allowance.
+//! - `--allow-rollback` is only required if there was a restore, a recovery or a move.
+//! - The source and the destination of a move never both accept writes.
+//! - After an interrupted restore, the tool prints a command that returns to the original data, provided
+//!   that a quorum of volumes still holds it.
+//! - `status` reports availability correctly, and its advice says which writes would be lost.
+//! - The advice never loops. It leads to an available cluster, or to a question that only the user can
+//!   answer.
 //!
-//! The histories are the same each time. `HISTORIES=n` takes that many, from the seed in `SEEDS` on.
+//! The random histories are deterministic. `HISTORIES=n` runs n of them, starting at the seed in `SEEDS`.
 
 mod advice;
 mod dice;

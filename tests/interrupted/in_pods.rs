@@ -1,5 +1,5 @@
-//! Members that keep their data in their pods, with every fault at every call. A pod that is
-//! deleted takes the data with it.
+//! Tests in-memory stacks (`storage.kind = "memory"`), with a fault injected at each call. Deleting a pod
+//! of such a stack also deletes its member's data.
 
 use etcdctl_stack::plan::{DATA_GONE, Intent};
 

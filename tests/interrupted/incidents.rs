@@ -1,4 +1,5 @@
-//! The faults that someone is paged for. None of them ends by itself.
+//! Defines the incidents that tests can inject and combine. These are failures that would page an operator,
+//! because they persist until someone intervenes.
 
 use etcdctl_stack::{
     clients::etcd::Change,

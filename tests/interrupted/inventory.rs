@@ -1,4 +1,5 @@
-//! What the journal records about the objects that runs created.
+//! Tests the journal's inventory of the objects that runs have created, and the pruning of objects that are
+//! no longer wanted.
 
 use etcdctl_stack::value::object::{Kind, Object, ObjectKey};
 

@@ -1,5 +1,6 @@
-//! Keys that are put back, with every fault at every call, while a client changes the same keys. Each is
-//! written once at most, and what a client does after the plan is never undone.
+//! Simulates and tests restoring keys into a running cluster while a client changes the same keys. A fault
+//! is injected at each call. The restore must write each key at most once, and never undo a change that the
+//! client made after planning.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,31 +1,64 @@
-//! Ring 1: every call of a run loses its effect or its answer, or is the last one that
-//! the run makes. Then the next run resumes.
+//! Runs the real planner and executor against a simulation of Kubernetes and etcd, to test that interrupted
+//! runs are safe and can be resumed.
+//!
+//! In this suite, a *call* is a request by the executor that changes something. A *fault* drops the
+//! request, drops the response, or kills the run just before or after the call. Most tests repeat an
+//! operation with a fault injected at each call, then plan and apply until nothing is left to do. By
+//! default they run a sample of these combinations, and `FAULTS=1` runs all of them.
+//!
+//! The simulator and test driver:
 //!
 //! ```text
-//! simulator    the parts of the world, and its clock
-//! store        the API server: objects as opaque values
-//! physics      the StatefulSet controller, the kubelet, how etcd starts
-//! etcd         logs, elections, refusals
-//! users        its users and roles, and whom it refuses
-//! folders      what volumes hold besides, and restored snapshots
-//! world        all of it as execute sees it, with faults
-//! view         all of it as plan sees it
-//! hands        what people, nodes and disks do meanwhile
-//! ailments     damaged files, too little memory, full databases, lost nodes
-//! obstacles    cut networks, webhooks, finalizers, and a cluster without writes
-//! incidents    those and others, as faults that can be combined
-//! rules        what no run may ever do
-//! clients      what they were last served, and whether anyone has allowed them to lose it
-//! drive        plan and apply until nothing is left
+//! simulator          the simulated state, fault types and clock
+//! store              the API server's object store
+//! physics            the StatefulSet controller, the kubelet and etcd startup
+//! etcd               Raft logs, elections and membership changes
+//! users              etcd's users, roles and permission checks
+//! versions           data compatibility between etcd versions
+//! folders            data directories and the restore pod
+//! source             the external cluster that a move copies
+//! world              the executor's interface, with fault injection
+//! view               the observed state for the planner and for assertions
+//! manual_edits       changes made by users, nodes and disks
+//! ailments           damaged files, memory shortages, full databases and lost nodes
+//! obstacles          network partitions, webhooks, finalizers and idle clusters
+//! incidents          persistent failures that tests can combine
+//! rules              safety invariants within one cluster
+//! clients            safety invariants across restores and moves
+//! drive              the plan and apply loop
 //! ```
 //!
-//! The rest are tests: of destroying and releasing a stack (`ending`), of the simulator
-//! itself (`refusals`), of the bootstrap, of a journal that is gone (`forgotten`), of
-//! what is recorded, of every operation with every fault, including recreating objects
-//! (`remade`), of authorities that expire (`trusting`), of etcd's own users and roles
-//! (`access`), of stacks from earlier releases, of clusters that are adopted, of operations that meet (`combined`), of random worlds,
-//! of what the tool advises after an incident (`advice`), of what a guard does about one (`guard`), of all that
-//! a person may do instead of resuming (`histories`), and of the writes that few plans make (`writes`).
+//! The tests:
+//!
+//! ```text
+//! access             changes to etcd's users and roles
+//! adopting           adoption of individual objects
+//! adopting_clusters  adoption of running clusters
+//! advice             following the tool's advice after an incident
+//! chance             random disruptions and stack files
+//! combined           interactions between operations
+//! earlier            stacks created by earlier releases
+//! ending             destroy and release
+//! forgotten          applying after the journal was deleted
+//! founding           bootstrap
+//! guard              the guard's repairs and limits
+//! histories          command sequences that leave runs unfinished
+//! in_pods            in-memory stacks
+//! inventory          recording and pruning objects
+//! keys               restoring keys into a running cluster
+//! meanwhile          member failures during a run
+//! moving             moving an external cluster into a stack
+//! operations         resizing, restarting, replacing and reverting manual changes
+//! peers              disabling and enabling peer TLS
+//! refusals           the simulator's own behaviour
+//! remade             recreating objects and expanding volumes
+//! restoring          restores, recoveries and hibernation
+//! rotation           CA rotation
+//! stopping           safety checks before a member is stopped
+//! trusting           CA expiry
+//! upgrading          etcd upgrades and downgrades
+//! writes             writes that only a few plans make
+//! ```
 
 #![expect(clippy::print_stdout, reason = "the number of interleavings is for whoever reads the log")]
 

@@ -1,4 +1,5 @@
-//! What people, nodes and disks do between runs.
+//! Helpers that change the simulated cluster from outside the tool, as `kubectl`, `etcdctl` or a failing
+//! node or disk would.
 
 use etcdctl_stack::{
     clients::etcd::Change,

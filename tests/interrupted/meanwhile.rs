@@ -1,5 +1,5 @@
-//! Something happens to a member during a run, before any of its calls. The plan no
-//! longer matches the cluster, so only the preconditions and waits of the run protect it.
+//! Tests runs in which a member is wiped, stopped or partitioned just before one of the calls. The plan is
+//! then out of date, so only the executor's preconditions and waits protect the cluster.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! A move with every fault at every call: no acknowledged write is lost, and no member exists while the source runs.
+//! Tests moving an external etcd cluster (the source) into a stack, with a fault injected at each call. No
+//! acknowledged write may be lost, and the stack must have no members while the source is running.
 
 use etcdctl_stack::{
     plan::{Intent, Restore},

@@ -1,5 +1,7 @@
-//! What lets a member stop but not come back, or keeps the others from carrying on without it: a cut
-//! between two members, a webhook that is down, finalizers, a Secret that is gone.
+//! Simulates conditions that make it unsafe to stop a member, because the member could not restart or the
+//! others could not keep a quorum: broken peer connections, an unavailable admission webhook, and
+//! finalizers. Also simulates an idle cluster, in which a member that has just received its data only
+//! serves after the next log entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 

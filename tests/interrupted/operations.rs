@@ -1,4 +1,5 @@
-//! Every operation, with every fault at every call.
+//! Tests resizing, restarting and replacing members, and reverting manual changes, with a fault injected at
+//! each call.
 
 use std::collections::BTreeSet;
 

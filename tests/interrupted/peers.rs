@@ -1,4 +1,4 @@
-//! TLS between members is switched off and on again while the cluster serves.
+//! Tests disabling and re-enabling peer TLS on a running cluster, with a fault injected at each call.
 
 use crate::{
     drive::{Goal, founded},

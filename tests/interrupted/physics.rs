@@ -1,5 +1,5 @@
-//! What happens by itself: the StatefulSet controller, the kubelet, and how etcd
-//! processes start and end.
+//! Simulates what happens in the background as time passes: the StatefulSet controller, the kubelet, and
+//! etcd processes starting and exiting.
 
 use std::{
     collections::BTreeMap,

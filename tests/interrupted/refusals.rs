@@ -1,5 +1,5 @@
-//! Tests the simulator itself: it refuses what etcd refuses, allows what etcd allows, and
-//! shows what would be lost. A simulator that is too kind proves nothing.
+//! Tests the simulator itself. It must accept and reject the same requests as etcd, and detect lost writes
+//! and lost quorums. Otherwise the other tests could pass for unsafe runs.
 
 use etcdctl_stack::{
     desired::{Window, window},

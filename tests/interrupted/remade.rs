@@ -1,5 +1,5 @@
-//! Recreates a StatefulSet around its pods, grows volumes, and restores a deleted
-//! StatefulSet, with every fault at every call. No member restarts.
+//! Tests expanding volumes, and recreating objects that were deleted or whose immutable fields must change.
+//! A fault is injected at each call. Recreating a StatefulSet must not by itself restart any member.
 
 use etcdctl_stack::{
     desired::{Window, window, with_replicas},

@@ -1,5 +1,8 @@
-//! Snapshots that are restored, and restores that are undone, with every fault at every call: no
-//! member may start on half a snapshot, or beside one of the former cluster.
+//! Tests restoring snapshots, undoing restores and recovering from quorum loss, with a fault injected at
+//! each call. No member may start on a partly restored snapshot, or while a member of the previous cluster
+//! is running.
+//!
+//! Also covers hibernation, maintenance and the replacement of lost CAs.
 
 use etcdctl_stack::{
     plan::{Intent, Restore},

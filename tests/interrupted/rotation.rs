@@ -1,4 +1,4 @@
-//! Authorities are replaced by others while the cluster serves.
+//! Tests rotating the client and peer CAs of a running cluster, and retiring the old CAs.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! What no run may ever do, checked at each call and after each step in time.
+//! The safety invariants that every run must keep. The simulator checks them at each call and whenever its
+//! clock advances.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,4 @@
-//! The parts of the simulated world, and its clock.
+//! Defines the simulator's state, its clock, and the faults that tests can inject.
 
 use std::{
     cell::{Ref, RefCell},

@@ -1,4 +1,4 @@
-//! An etcd outside of the simulated Kubernetes, whose clients keep writing.
+//! Simulates the source of a move: an etcd cluster outside Kubernetes whose clients keep writing.
 
 use etcdctl_stack::{
     engine::execute::Failure,

@@ -1,4 +1,5 @@
-//! A member only stops if it can come back and the others can carry on, whenever the obstacle appears.
+//! Tests that a run only stops a member if that member can restart and the others can keep a quorum. The
+//! conditions in `obstacles` are injected both before planning and during the run.
 
 use etcdctl_stack::{
     plan::{Action, Intent, Plan},

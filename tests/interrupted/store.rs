@@ -1,7 +1,8 @@
-//! The API server's store: objects as opaque values, with uids and versions.
+//! Simulates the API server's object store, which holds opaque objects with UIDs and resource versions.
 //!
-//! It does not merge or set defaults, and the only ownership it knows is who else set
-//! `spec.replicas`. What depends on the rest is tested on a real server.
+//! The store does not implement server-side merging or defaulting. It only tracks field ownership for a few
+//! cases: `spec.replicas`, an added environment variable, and objects that another tool created. Behaviour
+//! that needs more is tested against a real API server.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,5 @@
-//! An authority that expires soon, has expired, or is not valid yet.
+//! Tests CAs that are about to expire, have expired or are not yet valid, with a fault injected at each
+//! call.
 
 use jiff::SignedDuration;
 

@@ -1,5 +1,5 @@
-//! Another minor version of etcd, with every fault at every call: no member may ever start on
-//! data that it cannot read.
+//! Tests upgrades and downgrades between minor versions of etcd, with a fault injected at each call. No
+//! member may ever start on data that its version cannot read.
 
 use crate::{
     drive::{Goal, fault_stride, interrupted, nothing_wrong, stack},

@@ -1,4 +1,4 @@
-//! etcd's own users and roles: what it refuses, and whom.
+//! Simulates etcd's users, roles and permission checks, and verifies that no run locks out the test client.
 
 use std::collections::BTreeMap;
 

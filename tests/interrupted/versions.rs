@@ -1,4 +1,5 @@
-//! What members do with their data when they change to another version of etcd.
+//! Simulates how etcd's storage format changes during upgrades and downgrades, and which versions can read
+//! each format.
 
 use etcdctl_stack::value::version::Version;
 use serde_json::Value;

@@ -1,4 +1,5 @@
-//! What the simulator shows: to the planner, and to the tests.
+//! Converts the simulator's state into the observed state that the planner reads, and provides accessors
+//! for test assertions.
 
 use std::collections::BTreeMap;
 

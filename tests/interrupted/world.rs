@@ -1,4 +1,4 @@
-//! The world as execute sees it, with faults.
+//! Implements the executor's `World` trait for the simulator, and injects the scheduled faults into calls.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

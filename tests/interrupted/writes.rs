@@ -1,5 +1,6 @@
-//! The writes that only a few plans make: to the metadata of claims, the Secrets of applications, Helm's
-//! releases, and the backups' record of a choice.
+//! Simulates the writes that only a few plans make: patching PVC metadata, writing application Secrets,
+//! editing Helm releases, and recording next to the backups which data the user chose. Also tests some of
+//! these writes, and that the simulator implements every write the executor can make.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What a cluster's policies add to objects, and who owns those fields.
+//! Tests that a plan attributes the fields added by a mutating admission policy to admission.
 
 use etcdctl_stack::{
     clients::kubernetes::Expect,

@@ -1,5 +1,5 @@
-//! Adopting objects of other tools: the result is what was predicted, fields of
-//! third parties are kept, and nothing is ever forced.
+//! Tests adopting objects that other tools created. The stored object must match the dry run, third-party
+//! fields must be kept, and only dry runs may force conflicts.
 
 use std::fs;
 

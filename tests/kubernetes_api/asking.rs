@@ -1,5 +1,5 @@
-//! Questions: a dry-run stores nothing, and each kind of refusal is
-//! distinguished.
+//! Tests server-side dry runs. They must store nothing, and the client must distinguish the different
+//! reasons for a rejection.
 
 use std::cell::Cell;
 

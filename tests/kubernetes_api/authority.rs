@@ -1,4 +1,4 @@
-//! A TLS server on 127.0.0.1 with an authority of its own, which issues client certificates.
+//! A test CA that issues client certificates and runs a TLS server on 127.0.0.1.
 
 use std::{convert::Infallible, sync::Arc};
 

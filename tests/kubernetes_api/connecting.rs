@@ -1,4 +1,5 @@
-//! From a kubeconfig to an answer: each kind of failure is distinguished.
+//! Tests connecting to the API server through a kubeconfig, including proxies, impersonation and the error
+//! reported for each kind of failure.
 
 use std::{
     sync::{

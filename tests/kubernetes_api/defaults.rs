@@ -1,5 +1,5 @@
-//! The table of defaults must be exactly what a server without policies sets.
-//! `UPDATE=1` writes it.
+//! Checks that `src/plan/model/defaults.json` lists exactly the defaults that an API server without
+//! admission policies sets. Run with `UPDATE=1` to regenerate the entry for the server's version.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

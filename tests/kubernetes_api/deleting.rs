@@ -1,5 +1,5 @@
-//! Deleting only the planned object, by its UID, and not another one with its
-//! name.
+//! Tests deleting objects. A UID precondition ensures that only the planned object is deleted, and never a
+//! newer object with the same name.
 
 use std::time::Duration;
 

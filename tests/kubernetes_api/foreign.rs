@@ -1,5 +1,5 @@
-//! Fields that users add to the stack's objects with kubectl: our apply does not
-//! show them, but the plan does.
+//! Tests finding and removing foreign fields, which users add to the stack's objects with kubectl.
+//! Server-side apply reports no conflict for an added field, so the plan has to detect it.
 
 use etcdctl_stack::{
     clients::kubernetes::{Error, Expect},

@@ -1,4 +1,5 @@
-//! Large and busy clusters: long lists, many kinds, slow answers, and 429.
+//! Tests the client against a mock of a large, busy API server: paginated lists, hundreds of resource
+//! kinds, slow responses and throttling (HTTP 429).
 
 use std::{
     future::{pending, ready},

@@ -1,5 +1,5 @@
-//! Fields that an apply no longer sets: most are reset or removed, but some are
-//! not.
+//! Tests what server-side apply does with a field that is no longer sent. Most fields are removed or reset
+//! to their default, but some keep their value.
 
 use etcdctl_stack::{
     clients::kubernetes::Expect,

@@ -1,4 +1,5 @@
-//! A stand-in for the API server, for what a real one does not do on demand: expire, throttle, stall.
+//! A mock API server on the loopback interface. It expires credentials, throttles and stalls on demand,
+//! which a real server does not.
 
 use std::{
     collections::BTreeMap,

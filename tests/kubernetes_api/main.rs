@@ -1,8 +1,8 @@
-//! Ring 2: `clients::kubernetes` on a real API server, because its merging, defaulting and
-//! admission cannot be imitated.
+//! Tests `clients::kubernetes` against a real API server, because a mock cannot reproduce its merging,
+//! defaulting and admission.
 //!
-//! `tests/cluster/enter` provides the cluster; `make test-all` runs all of this. The tests
-//! that use `loopback` need none.
+//! `tests/cluster/enter` provides the cluster, and `make test-all` runs the whole suite. Tests that use the
+//! mock server in `loopback` need no cluster.
 
 mod admission;
 mod adopting;

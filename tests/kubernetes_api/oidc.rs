@@ -1,4 +1,5 @@
-//! `auth-provider: oidc`, with a provider that accepts each refresh token only once.
+//! Tests token refresh for kubeconfigs with `auth-provider: oidc`. The mock provider accepts each refresh
+//! token only once.
 
 use std::{
     fs,

@@ -1,4 +1,5 @@
-//! `deploy/protect.yaml`: only this tool scales a stack below its quorum.
+//! Tests the admission policies in `deploy/protect.yaml`, which let only this tool scale a stack below its
+//! quorum.
 
 use std::process::{Command, Stdio};
 

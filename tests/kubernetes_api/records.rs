@@ -1,4 +1,4 @@
-//! The journal, the lock and the streams to pods.
+//! Tests the journal's ConfigMap, the Lease that locks a stack, port-forward errors and pod Events.
 
 use std::{process::Command, time::Duration};
 

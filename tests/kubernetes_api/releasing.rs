@@ -1,5 +1,5 @@
-//! Releasing: objects are no longer managed, every value is kept, and what else
-//! is in a namespace is found.
+//! Tests releasing objects, which removes the tool's labels and field ownership but keeps all other values.
+//! Also tests finding the objects in a namespace that do not belong to the stack.
 
 use etcdctl_stack::{
     clients::kubernetes::Expect,

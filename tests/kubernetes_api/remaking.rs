@@ -1,4 +1,5 @@
-//! Immutable fields on a real API server: its error, and what is done instead.
+//! Tests changes to immutable fields: how the API server responds, and whether the plan recreates the
+//! object or is blocked.
 
 use etcdctl_stack::{
     clients::kubernetes::{Error, Expect, Reader},

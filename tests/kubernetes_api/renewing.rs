@@ -1,4 +1,5 @@
-//! Credentials of a plugin, or in files, that expire during a run.
+//! Tests renewing API server credentials that expire during a run, whether they come from an exec plugin,
+//! certificate files or the kubeconfig.
 
 use std::{
     fs,

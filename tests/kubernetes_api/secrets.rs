@@ -1,9 +1,9 @@
-//! No secret is printed, planned or recorded, whatever other tools have left in
-//! the cluster, and whatever the API server says about it.
+//! Tests that no secret appears in output, plans or recordings, even if other tools have copied it into
+//! objects or the API server quotes it in an error.
 //!
-//! Each value that may be secret contains a mark, in every place where tools are
-//! known to put one. No mark must be in the observed state, because all output is
-//! based on that. What is printed and saved is checked as well.
+//! The tests put a marker string in every place where tools are known to store secrets. The marker must not
+//! reach the observed state, from which all output is derived. Printed output and saved files are checked
+//! as well.
 
 use std::{fs, process::Command};
 

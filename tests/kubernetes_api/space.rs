@@ -1,5 +1,5 @@
-//! What these tests share: a namespace of their own, kubectl, and a small
-//! object to write.
+//! Shared helpers for this suite: a temporary namespace for each test, kubectl wrappers, sample objects and
+//! assertions.
 
 use std::{
     fs,

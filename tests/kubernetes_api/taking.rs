@@ -1,4 +1,5 @@
-//! Taking fields from other managers: those that were named, and nothing else.
+//! Tests taking ownership of fields from other field managers. Only the fields that the user named may be
+//! taken.
 
 use std::fs;
 

@@ -1,5 +1,5 @@
-//! Writes: each names the expected state of the object, and none takes foreign
-//! fields.
+//! Tests creating and applying objects. Each write has a precondition on the object's state, and never
+//! takes a foreign field.
 
 use std::collections::BTreeMap;
 

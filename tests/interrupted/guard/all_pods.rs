@@ -1,4 +1,5 @@
-//! All pods of a stack in memory are deleted at once. The data is gone, and no empty cluster may hide that.
+//! Tests the guard when all pods of an in-memory stack are deleted at once. The data is lost, and the guard
+//! must not hide the loss by letting an empty cluster form.
 
 use etcdctl_stack::{engine::guard::Ended, plan::guard::Reason};
 use jiff::SignedDuration;

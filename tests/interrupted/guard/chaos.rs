@@ -1,4 +1,4 @@
-//! What a guard repairs, and what it only reports.
+//! Tests which failures the guard repairs, and which it only reports.
 
 use etcdctl_stack::{
     engine::guard::Ended,

@@ -1,4 +1,5 @@
-//! A claim is only deleted on an exit of etcd that began after the wait, a moment ago.
+//! Tests the evidence that the guard needs before it deletes a PVC. An etcd process that started after the
+//! waiting period must have failed on the volume, and that failure must be recent.
 
 use etcdctl_stack::{
     plan::guard::Reason,

@@ -1,4 +1,5 @@
-//! Each repair, while the guard dies at every call, a person arrives at every step, or a second guard runs.
+//! Tests each guard repair under three kinds of interruption: a fault at each call, a user who takes over
+//! at each step, and a second guard that alternates with the first.
 
 use etcdctl_stack::{
     engine::guard::Ended,

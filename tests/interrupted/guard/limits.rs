@@ -1,4 +1,4 @@
-//! A fault that keeps coming back needs a person.
+//! Tests the guard's rate limits, backoff and circuit breakers, which handle failures that keep recurring.
 
 use etcdctl_stack::{plan::guard::Reason, value::repair::Repair};
 

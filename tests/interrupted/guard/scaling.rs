@@ -1,4 +1,5 @@
-//! Someone scales the StatefulSet while the guard is at work, and comes first.
+//! Tests scaling the StatefulSet during a guard run. The run must yield instead of overwriting the new
+//! replica count.
 
 use etcdctl_stack::{engine::guard::Ended, plan::guard::Reason};
 use jiff::SignedDuration;

@@ -1,4 +1,5 @@
-//! What `status` tells the person, whether that is true, and where its advice leads.
+//! Checks the output of `status` against the simulator's state, and makes the simulated user follow its
+//! advice to the end.
 
 use etcdctl_stack::{
     output::render::{self, Style},

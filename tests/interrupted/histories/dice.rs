@@ -1,4 +1,4 @@
-//! Numbers that only depend on a seed.
+//! A seeded random number generator, which makes histories reproducible.
 
 use proptest::{
     prelude::Rng as _,

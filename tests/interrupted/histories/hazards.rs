@@ -1,4 +1,5 @@
-//! What goes wrong in a history apart from kills: failed steps, a lost volume, other callers, and edits by hand.
+//! Generates the disruptions in a history other than killed runs: failed calls, lost volumes, manual edits,
+//! and runs by an earlier release or the chart's Job.
 
 use etcdctl_stack::{desired::data_folder, value::object::Object};
 

@@ -1,4 +1,4 @@
-//! Someone with a stack file, who types one command after another, and reads what each prints.
+//! A simulated user who edits a stack file, runs commands one at a time and reads their output.
 
 use std::collections::BTreeMap;
 

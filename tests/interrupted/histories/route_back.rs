@@ -1,4 +1,5 @@
-//! Checks that the tool prints a route from an interrupted restore back to the data that clients were last served.
+//! Checks that after an interrupted restore, `status` prints a command that returns to the data that
+//! clients were last served.
 
 use etcdctl_stack::plan::{Intent, Restore};
 
