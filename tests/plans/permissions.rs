@@ -34,7 +34,7 @@ fn help(all: &[&str]) -> String {
 }
 
 #[test]
-fn each_is_named_once_and_kinds_that_lack_the_same_are_named_together() {
+fn missing_permissions_are_deduplicated_and_grouped_by_verbs() {
     let of = |kind: &str| ["get", "create", "patch"].map(|verb| format!("{verb} {kind}"));
     let monitors = "podmonitors.monitoring.coreos.com";
     let all = [of(monitors), of(monitors), of("serviceaccounts"), of("deployments.apps")].concat();
@@ -47,7 +47,7 @@ fn each_is_named_once_and_kinds_that_lack_the_same_are_named_together() {
 }
 
 #[test]
-fn the_help_names_each_file_once_and_says_what_no_file_grants() {
+fn permission_help_lists_each_manifest_once_or_says_that_none_applies() {
     let guard = [
         "get podmonitors.monitoring.coreos.com",
         "get roles.rbac.authorization.k8s.io",
@@ -64,7 +64,7 @@ fn the_help_names_each_file_once_and_says_what_no_file_grants() {
 }
 
 #[test]
-fn every_file_that_the_help_names_grants_the_permission() {
+fn suggested_rbac_manifests_grant_the_missing_permission() {
     for text in [
         "get secrets",
         "list secrets",

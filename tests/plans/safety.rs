@@ -31,7 +31,7 @@ fn position(plan: &Plan, start: &str) -> usize {
 }
 
 #[test]
-fn moves_that_do_not_end_block_the_plan_instead_of_being_cut_short() {
+fn membership_change_over_the_step_limit_is_blocked_instead_of_truncated() {
     let mut world = World::founded();
     // No stack file may have so many members, but their joins take more moves than a plan may have.
     world.desired.stack.members = 99;
@@ -42,7 +42,7 @@ fn moves_that_do_not_end_block_the_plan_instead_of_being_cut_short() {
 }
 
 #[test]
-fn a_silent_member_that_keeps_its_data_in_its_pod_is_removed_before_that_pod_is_deleted() {
+fn unresponsive_member_without_a_pvc_is_removed_before_its_pod_is_deleted() {
     let mut world = in_pods::founded();
     dies(&mut world, 1, "out of memory");
     world.intent.restart = true;
@@ -52,7 +52,7 @@ fn a_silent_member_that_keeps_its_data_in_its_pod_is_removed_before_that_pod_is_
 }
 
 #[test]
-fn the_last_voter_stays_until_another_has_joined_even_if_it_is_unhealthy_and_has_to_leave() {
+fn corrupt_last_voter_is_removed_only_after_another_is_promoted() {
     let mut world = World::of(2, "[cluster]\nmembers = 1\n");
     world.listed().remove(0);
     world.reading().statuses.remove("orders-0");
@@ -64,7 +64,7 @@ fn the_last_voter_stays_until_another_has_joined_even_if_it_is_unhealthy_and_has
 }
 
 #[test]
-fn a_member_whose_data_went_with_its_pod_is_not_brought_back() {
+fn member_without_a_pvc_is_not_brought_back_after_its_pod_is_deleted() {
     let mut world = in_pods::founded();
     let set = world.desired.names.stateful_set();
     world.body(&set)["spec"]["replicas"] = 2.into();
@@ -79,7 +79,7 @@ fn a_member_whose_data_went_with_its_pod_is_not_brought_back() {
 }
 
 #[test]
-fn pods_come_back_beside_a_member_without_data_only_if_the_cluster_is_sealed() {
+fn scaling_up_from_zero_with_a_lost_pvc_requires_a_sealed_cluster() {
     let with_state = |is_sealed: bool| {
         let mut world = World::founded();
         let names = world.desired.names.clone();
@@ -110,7 +110,7 @@ fn cut(world: &mut World, members: u64, ends: [u64; 2]) {
 }
 
 #[test]
-fn a_new_pod_may_mend_a_link_but_a_defragmentation_does_not() {
+fn broken_peer_connection_blocks_defragmentation_but_not_a_restart() {
     let mut world = World::founded();
     cut(&mut world, 3, [1, 2]);
     world.intent.restart = true;
@@ -120,7 +120,7 @@ fn a_new_pod_may_mend_a_link_but_a_defragmentation_does_not() {
 }
 
 #[test]
-fn a_member_does_not_leave_for_good_while_two_that_stay_cannot_reach_each_other() {
+fn scale_down_is_blocked_when_two_remaining_members_cannot_reach_each_other() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
     cut(&mut world, 5, [1, 2]);
     let reason =

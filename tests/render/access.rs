@@ -34,7 +34,7 @@ pub fn access() -> Plan {
 }
 
 #[test]
-fn each_role_and_user_has_a_line() {
+fn plan_prints_one_line_per_etcd_role_and_user() {
     let wide = plan(&access(), WIDE);
     shows(
         &wide,
@@ -63,7 +63,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 }
 
 #[test]
-fn a_program_gets_what_happens_to_each() {
+fn plan_json_lists_the_action_for_each_access_change() {
     let document = crate::json(&access(), ABOUT);
     assert_eq!(
         document["access_changes"][1],

@@ -42,7 +42,7 @@ fn adoption() -> Plan {
 }
 
 #[test]
-fn an_adoption_says_from_whom_and_what_is_removed() {
+fn adoption_output_shows_the_previous_manager_and_removed_fields() {
     let text = |style: Style| {
         let text = render::plan(&adoption(), VIEW, style);
         let (from, to) = (text.find("Objects").expect("objects"), text.find("Plan: ").expect("numbers"));
@@ -66,7 +66,7 @@ Steps
 }
 
 #[test]
-fn programs_see_an_update_and_from_whom() {
+fn plan_json_shows_adoption_as_an_update_with_the_previous_manager() {
     let value = crate::json(&adoption(), ABOUT);
     let change = &value["resource_changes"][0];
     assert_eq!(change["change"]["actions"], json!(["update"]));
@@ -76,7 +76,7 @@ fn programs_see_an_update_and_from_whom() {
 }
 
 #[test]
-fn an_object_of_another_tool_is_shown_as_in_the_docs() {
+fn foreign_object_error_matches_the_example_in_the_docs() {
     let fact = |label: &str, text: &str| Fact { label: label.into(), text: text.into() };
     let facts = vec![
         fact("made by", "helm (Update, 2026-11-20T18:25:21Z)"),

@@ -103,7 +103,7 @@ pub fn ill() -> ClusterStatus {
 }
 
 #[test]
-fn a_healthy_cluster_is_a_table() {
+fn status_prints_a_healthy_cluster_as_a_member_table() {
     shows(
         &render::status(&healthy(), "orders.toml", WIDE),
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  healthy  ·  quorum 2, can lose 1
@@ -122,7 +122,7 @@ drift         none
 }
 
 #[test]
-fn problems_are_listed_below() {
+fn status_lists_problems_below_the_member_table() {
     shows(
         &render::status(&ill(), "orders.toml", WIDE),
         r#"orders  ·  namespace etcd-orders  ·  cluster 9f1e  ·  UNHEALTHY  ·  quorum 2, can lose 0
@@ -142,7 +142,7 @@ drift         ! 2 changes outside this tool: see plan --drift
 }
 
 #[test]
-fn where_a_table_does_not_fit_nothing_is_left_out() {
+fn status_keeps_all_member_details_at_forty_columns() {
     let text = render::status(&ill(), "orders.toml", NARROW);
     fits(&text, 40);
     shows(
@@ -181,7 +181,7 @@ drift         ! 2 changes outside this
 }
 
 #[test]
-fn colour_adds_nothing_and_takes_nothing_away() {
+fn status_text_is_identical_with_and_without_colour() {
     for width in [40, 100] {
         let colored = render::status(&ill(), "orders.toml", Style { color: true, width });
         shows(
@@ -192,7 +192,7 @@ fn colour_adds_nothing_and_takes_nothing_away() {
 }
 
 #[test]
-fn the_json_names_what_programs_ask_for() {
+fn status_json_includes_roles_leader_pending_changes_and_certificates() {
     let json = serde_json::to_value(healthy()).expect("JSON");
     assert_eq!(json["members"][1]["role"], "voter");
     assert_eq!(json["members"][1]["leader"], true);

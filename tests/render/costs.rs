@@ -66,7 +66,7 @@ Apply it:  etcdctl-stack apply orders.toml --allow-data-loss data-orders-4,data-
 }
 
 #[test]
-fn a_rolling_restart_says_how_many_members_and_what_may_fail_meanwhile() {
+fn rolling_restart_output_shows_the_member_count_and_fault_tolerance() {
     shows(
         &plan(&worlds::restart(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -95,7 +95,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 }
 
 #[test]
-fn the_restart_of_the_only_member_needs_to_be_allowed() {
+fn single_member_restart_output_asks_for_allow_downtime() {
     shows(
         &plan(&worlds::restart_alone(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -122,7 +122,7 @@ Apply it:  etcdctl-stack apply orders.toml --allow-downtime --expect 7f3a-91c2
 }
 
 #[test]
-fn a_member_that_is_replaced_loses_its_data() {
+fn member_replacement_output_asks_for_allow_data_loss() {
     shows(
         &plan(&worlds::replace(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -157,7 +157,7 @@ fn worlds() -> [Plan; 4] {
 }
 
 #[test]
-fn costs_fit_at_any_width_and_lose_nothing_without_colour() {
+fn disruptive_plans_fit_each_width_and_read_the_same_without_colour() {
     for world in worlds() {
         for width in [40, 80, 100, 120] {
             let text = plan(&world, Style { color: false, width });
@@ -170,7 +170,7 @@ fn costs_fit_at_any_width_and_lose_nothing_without_colour() {
 }
 
 #[test]
-fn remarks_that_do_not_fit_beside_the_numbers_are_below() {
+fn step_remarks_move_below_the_step_on_narrow_terminals() {
     let text = plan(&worlds::restart(), Style { color: false, width: 80 });
     shows(
         &text[text.find("Steps").expect("steps")..text.find("Plan:").expect("a plan")],
@@ -218,7 +218,7 @@ Steps
 }
 
 #[test]
-fn what_is_allowed_is_no_longer_listed_as_needed() {
+fn granted_allowances_are_not_listed_as_needed() {
     let needs = |world: &Plan, permissions: &Allowances| {
         let view = View { about: About { permissions, ..ABOUT }, ..VIEW };
         let text = render::plan(world, view, WIDE);
@@ -237,7 +237,7 @@ fn what_is_allowed_is_no_longer_listed_as_needed() {
 }
 
 #[test]
-fn two_members_that_restart_are_both_down_once() {
+fn two_member_restart_output_reports_downtime_for_each_member() {
     let mut world = worlds::restart();
     world.steps.remove(1);
     for step in &mut world.steps[1..] {
@@ -265,7 +265,7 @@ fn a_restart_without_a_changed_object_is_in_the_summary_line() {
 }
 
 #[test]
-fn a_plan_that_is_not_the_last_says_so() {
+fn incomplete_plan_tells_the_user_to_plan_again() {
     let world = Plan { complete: false, ..worlds::grow() };
     let text = plan(&world, WIDE);
     shows(
@@ -353,7 +353,7 @@ fn header(world: &Plan, unfinished: &Unfinished, style: Style) -> String {
 }
 
 #[test]
-fn a_plan_that_resumes_a_run_says_which() {
+fn plan_header_identifies_the_run_being_resumed() {
     let world = worlds::replace();
     let mut live = killed(&world, "ann@laptop/4711.81523.3f2a-pid40265");
     let left = Plan { steps: world.steps[2..].to_vec(), ..world.clone() };
@@ -377,7 +377,7 @@ resumes the apply by ann@laptop/4711, started 2027-01-15 08:00 UTC, with 2 of 8 
 }
 
 #[test]
-fn a_plan_for_something_else_resumes_nothing() {
+fn plan_does_not_resume_an_unrelated_or_finished_run() {
     let world = worlds::replace();
     let live = killed(&world, "ann@laptop/4711");
     assert_eq!(unfinished(&worlds::replace_another(), &live, NOW), None);
@@ -394,7 +394,7 @@ fn a_plan_for_something_else_resumes_nothing() {
 }
 
 #[test]
-fn programs_are_told_what_it_costs() {
+fn plan_json_reports_data_loss_restarts_and_needed_allowances() {
     let json = crate::json(&worlds::shrink(), ABOUT);
     assert_eq!(json["applyable"], false);
     let codes: Vec<_> =
@@ -432,7 +432,7 @@ fn programs_are_told_what_it_costs() {
 }
 
 #[test]
-fn of_several_plans_one_that_needs_a_permission_is_blocked() {
+fn summary_counts_a_plan_with_a_missing_allowance_as_blocked() {
     let shrink = worlds::shrink();
     let plans = [("a.toml", Ok(&shrink))];
     shows(

@@ -71,7 +71,7 @@ fn shown(drift: &Drift, style: Style) -> String {
 }
 
 #[test]
-fn each_field_is_shown_with_who_set_it() {
+fn drift_output_shows_each_field_with_its_manager() {
     shows(
         &shown(&drifted(), WIDE),
         r#"orders  ·  applied 2027-01-15 08:00 UTC  ·  by ci@runner/4711  ·  plan c04d-5e77
@@ -97,7 +97,7 @@ would do about it.
 }
 
 #[test]
-fn roles_and_users_that_others_changed_are_listed() {
+fn drift_output_lists_changed_etcd_roles_and_users() {
     let drift = Drift { access: crate::access::access().access, ..Drift::default() };
     let text = shown(&drift, WIDE);
     let listed = "
@@ -110,14 +110,14 @@ fn roles_and_users_that_others_changed_are_listed() {
 }
 
 #[test]
-fn no_drift_is_a_single_line() {
+fn drift_output_is_one_line_below_the_header_when_nothing_changed() {
     let text = "orders  ·  applied 2027-01-15 08:00 UTC  ·  by ci@runner/4711  ·  plan c04d-5e77\n\
                 No drift: its objects and members are as the last apply left them.\n";
     shows(&shown(&Drift::default(), WIDE), text);
 }
 
 #[test]
-fn programs_get_both_values_and_who() {
+fn drift_json_includes_both_values_and_the_manager() {
     let json = render::drift_json("orders.toml", "orders", &since(), &drifted());
     assert_eq!(json["drifted"], true);
     assert_eq!(

@@ -39,7 +39,7 @@ fn shown(plan: &Plan) -> String {
 }
 
 #[test]
-fn deletions_are_shown_with_the_permissions_and_the_command_for_them() {
+fn destroy_plan_shows_deletions_allowances_and_the_command_to_run() {
     let text = shown(&ends(Ending::Destroy, Verb::Delete));
     for line in [
         "namespace etcd-orders  ·  destroy  ·  plan 7f3a-91c2",
@@ -57,7 +57,7 @@ fn deletions_are_shown_with_the_permissions_and_the_command_for_them() {
 }
 
 #[test]
-fn a_release_changes_nothing_for_clients() {
+fn release_plan_says_that_the_cluster_keeps_running() {
     let text = shown(&ends(Ending::Release, Verb::Release));
     for line in [
         "·  release  ·",
@@ -71,7 +71,7 @@ fn a_release_changes_nothing_for_clients() {
 }
 
 #[test]
-fn nothing_left_to_do_has_its_own_words() {
+fn empty_destroy_or_release_plan_says_that_nothing_is_left() {
     for (end, words) in
         [(Ending::Destroy, "Nothing left to destroy."), (Ending::Release, "Nothing left to release.")]
     {
@@ -81,7 +81,7 @@ fn nothing_left_to_do_has_its_own_words() {
 }
 
 #[test]
-fn programs_know_it_from_an_apply() {
+fn plan_json_distinguishes_destroy_and_release_from_apply() {
     let about = render::About { file: "orders.toml", permissions: &NOTHING, unfinished: None };
     let json = crate::json(&ends(Ending::Destroy, Verb::Delete), about);
     assert_eq!(
@@ -99,7 +99,7 @@ fn programs_know_it_from_an_apply() {
 }
 
 #[test]
-fn among_several_stacks_a_release_deletes_nothing() {
+fn summary_counts_a_release_as_a_change_instead_of_a_deletion() {
     let released = ends(Ending::Release, Verb::Release);
     let told = render::summary(&[("a.toml", Ok(&released))], &NOTHING, WIDE);
     assert!(told.ends_with("1 stack: 1 to change\n"), "{told}");

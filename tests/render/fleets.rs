@@ -54,7 +54,7 @@ fn a_shared_change_to_two_hundred_stacks_is_shown_once_and_each_can_be_approved(
 }
 
 #[test]
-fn whatever_a_reviewer_would_see_keeps_plans_apart() {
+fn comment_does_not_group_plans_with_reviewable_differences() {
     assert_eq!(rows(&[worlds::restart(), with_other_leader()]).len(), 1);
     let edits: [fn(&mut Plan); 5] = [
         |plan| plan.changes[0].fields[0].after = Some("elsewhere/etcd:v3.6.16".into()),
@@ -71,7 +71,7 @@ fn whatever_a_reviewer_would_see_keeps_plans_apart() {
 }
 
 #[test]
-fn hidden_values_keep_plans_apart() {
+fn comment_does_not_group_plans_whose_hidden_values_differ() {
     let with = |value: &str| {
         let mut plan = worlds::restart();
         plan.changes[0].fields =

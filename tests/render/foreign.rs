@@ -66,7 +66,7 @@ fn foreign_fields_that_are_kept_are_listed_with_the_changes() {
 }
 
 #[test]
-fn foreign_fields_of_a_recreated_object_are_lost() {
+fn foreign_fields_of_a_recreated_object_are_shown_as_lost() {
     let plan = Plan { foreign: vec![Foreign { lost: true, ..restarted() }], ..worlds::larger() };
     let text = section(&plan, Detail::Counted, WIDE);
     assert!(
@@ -79,14 +79,14 @@ fn foreign_fields_of_a_recreated_object_are_lost() {
 }
 
 #[test]
-fn it_is_listed_as_the_docs_show_it() {
+fn foreign_field_list_matches_the_example_in_the_docs() {
     let plan = Plan { foreign: vec![restarted()], ..worlds::grow() };
     let page = include_str!("../../docs/other-tools.md");
     assert!(page.contains(&section(&plan, Detail::Counted, WIDE)));
 }
 
 #[test]
-fn without_changes_it_is_counted_and_listed_on_request() {
+fn empty_plan_counts_foreign_fields_and_lists_them_when_verbose() {
     let mut plan = Plan { foreign: vec![restarted()], ..worlds::unchanged() };
     let text = render::plan(&plan, VIEW, WIDE);
     let line = "No changes. 3 objects and 3 voters match orders.toml. 1 foreign field is kept (-v lists it).";
@@ -99,7 +99,7 @@ fn without_changes_it_is_counted_and_listed_on_request() {
 }
 
 #[test]
-fn programs_get_each_with_how_bad_it_is() {
+fn plan_json_lists_each_foreign_field_with_its_severity() {
     let plan = Plan { foreign: vec![restarted(), agent(true), agent(false)], ..worlds::grow() };
     let json = crate::json(&plan, ABOUT);
     let fields = json["foreign_fields"].as_array().expect("a list");

@@ -15,7 +15,7 @@ fn running(world: &Plan) -> String {
 }
 
 #[test]
-fn the_cluster_is_described_by_the_voters_that_respond() {
+fn plan_header_reports_health_and_leader_from_responding_voters() {
     let etcd = worlds::etcd;
     let running = |etcd: Etcd| running(&Plan { etcd: Some(etcd), ..worlds::unchanged() });
     let healthy = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
@@ -43,7 +43,7 @@ fn the_cluster_is_described_by_the_voters_that_respond() {
 }
 
 #[test]
-fn the_quota_is_the_one_that_the_members_run_with() {
+fn plan_header_shows_the_backend_quota_that_members_run_with() {
     let database = |running_quota| {
         let mut plan = worlds::unchanged();
         plan.etcd.as_mut().expect("it runs").running_quota = running_quota;

@@ -60,7 +60,7 @@ fn told(run: Option<Run>, holder: Option<&str>) -> History {
 }
 
 #[test]
-fn the_newest_run_comes_first() {
+fn history_lists_the_newest_run_first() {
     let history = told(Some(run()), Some(RUNNER));
     shows(
         &render::history(&history, WIDE),
@@ -82,7 +82,7 @@ fn the_newest_run_comes_first() {
 }
 
 #[test]
-fn a_run_ended_unless_it_holds_the_lock() {
+fn history_shows_an_unfinished_run_as_stopped_unless_it_holds_the_lock() {
     let ended = |run: Run, holder| told(Some(run), holder).runs[0].ended;
     assert_eq!(ended(run(), Some("ann@laptop/12")), Ended::Stopped);
     assert_eq!(ended(run(), None), Ended::Stopped);
@@ -90,14 +90,14 @@ fn a_run_ended_unless_it_holds_the_lock() {
 }
 
 #[test]
-fn a_stack_that_was_never_applied_has_no_runs() {
+fn history_is_empty_for_a_stack_that_was_never_applied() {
     let history = history("orders", "etcd-orders", &Journal::default(), None);
     let expected = "orders  ·  namespace etcd-orders  ·  no applies recorded\n";
     shows(&render::history(&history, WIDE), expected);
 }
 
 #[test]
-fn the_json_says_how_each_run_ended() {
+fn history_json_includes_the_outcome_of_each_run() {
     let json = serde_json::to_value(told(Some(run()), Some(RUNNER))).expect("JSON");
     let runs = json["runs"].as_array().expect("a list");
     let ended: Vec<&str> = runs.iter().filter_map(|run| run["ended"].as_str()).collect();

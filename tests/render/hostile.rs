@@ -283,7 +283,7 @@ proptest! {
     #![proptest_config(seeded(60))]
 
     #[test]
-    fn nothing_breaks_out_of_a_comment_of_one(shape in shape(), texts in vec(hostile(), 10..60), limit in limit()) {
+    fn hostile_text_cannot_inject_markup_into_a_single_stack_comment(shape in shape(), texts in vec(hostile(), 10..60), limit in limit()) {
         holds(&[shape], texts, limit)?;
     }
 }
@@ -292,7 +292,7 @@ proptest! {
     #![proptest_config(seeded(10))]
 
     #[test]
-    fn nothing_breaks_out_of_a_comment_of_several(
+    fn hostile_text_cannot_inject_markup_into_a_multi_stack_comment(
         shapes in vec(shape(), 2..9),
         texts in vec(hostile(), 10..60),
         limit in limit(),
@@ -305,7 +305,7 @@ proptest! {
     #![proptest_config(seeded(2))]
 
     #[test]
-    fn two_hundred_stacks_are_one_comment(
+    fn two_hundred_stacks_with_hostile_text_fit_in_one_comment(
         shapes in vec(shape(), 200),
         texts in vec(hostile(), 100..200),
         gitlab in any::<bool>(),
@@ -323,7 +323,7 @@ proptest! {
     /// A plan holds the text of its stack file, where tokens and variables
     /// stand, and fingerprints of what others set: none of it is shown.
     #[test]
-    fn what_is_marked_as_secret_is_in_no_output(shape in shape(), texts in vec(hostile(), 10..40), limit in limit()) {
+    fn secret_values_appear_in_no_plan_output_format(shape in shape(), texts in vec(hostile(), 10..40), limit in limit()) {
         let texts = Texts { all: texts, at: Cell::new(0) };
         let (mut saved, state) = stack(&shape, &texts);
         if let Content::Plan(made) = &mut saved.content {

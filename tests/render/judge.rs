@@ -184,7 +184,7 @@ fn lines(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_judge_sees_what_breaks_out() {
+fn markdown_checker_detects_each_kind_of_injected_markup() {
     let harmless = "### 🟡 `a` → b — 1 step\n\n| | a |\n|---|---|\n| x | `@b` |\n\n<details><summary>Steps (1)</summary>\n\n~~~diff\n+ a\n~~~\n\n</details>\n";
     assert_eq!(judge(harmless, &[]), Vec::<String>::new());
     for (bad, why) in [

@@ -205,7 +205,7 @@ fn no_plan() -> Saved {
 }
 
 #[test]
-fn a_plan_as_markdown_says_what_the_terminal_says() {
+fn markdown_plans_match_their_golden_files() {
     for (name, plan) in [
         ("plain-create", worlds::create()),
         ("plain-shrink", shrink()),
@@ -218,7 +218,7 @@ fn a_plan_as_markdown_says_what_the_terminal_says() {
 }
 
 #[test]
-fn a_comment_can_show_every_kind_of_plan() {
+fn comment_for_each_kind_of_plan_matches_its_golden_file() {
     comment_is("create", worlds::create(), State::Planned);
     comment_is("shrink", shrink(), State::Planned);
     comment_is("access", access(), State::Planned);
@@ -237,7 +237,7 @@ fn a_comment_can_show_every_kind_of_plan() {
 }
 
 #[test]
-fn a_comment_says_what_happened_to_the_plan() {
+fn comment_shows_applying_applied_failed_and_outdated_states() {
     let title = "promote orders-3 once it is connected and has caught up".into();
     comment_is("applying", worlds::grow(), State::Applying { step: 2, of: 3, title });
     comment_is("applied", worlds::grow(), State::Applied { steps: 3 });
@@ -253,7 +253,7 @@ fn a_comment_says_what_happened_to_the_plan() {
 }
 
 #[test]
-fn a_heading_counts_the_steps_once() {
+fn comment_heading_shows_the_step_count_only_once() {
     let only_steps = || Plan { changes: Vec::new(), ..worlds::restart() };
     let steps = only_steps().steps.len();
     let applying = State::Applying { step: 2, of: 3, title: String::new() };
@@ -272,7 +272,7 @@ fn a_heading_counts_the_steps_once() {
 }
 
 #[test]
-fn fields_that_read_alike_are_named_once_in_a_row() {
+fn comment_table_row_merges_fields_with_identical_summaries() {
     let mut plan = worlds::grow();
     let args = |list: &str| field(&format!("spec.{list}[a].args"), Some(json!(["a"])), Some(json!(["b"])));
     let schedule = field("spec.schedule", Some("@daily".into()), Some("@hourly".into()));
@@ -282,7 +282,7 @@ fn fields_that_read_alike_are_named_once_in_a_row() {
 }
 
 #[test]
-fn a_plan_that_resumes_a_run_says_which() {
+fn comment_identifies_the_run_being_resumed() {
     let mut saved = saved("my stack.toml", worlds::grow());
     let Content::Plan(made) = &mut saved.content else { panic!("a plan") };
     made.intent.replace.insert("orders-1".into());
@@ -326,7 +326,7 @@ fn twenty() -> Vec<(Saved, State)> {
 }
 
 #[test]
-fn many_stacks_are_a_table_and_then_each_of_them() {
+fn multi_stack_comment_shows_a_summary_table_then_the_plans() {
     let body = body(&twenty(), Limit::GITHUB);
     assert!(!body.truncated);
     is_as_kept("twenty", &body.text);
@@ -335,7 +335,7 @@ fn many_stacks_are_a_table_and_then_each_of_them() {
 }
 
 #[test]
-fn if_not_everything_fits_the_text_keeps_what_matters_and_says_what_is_left_out() {
+fn truncated_comment_keeps_data_loss_warnings_and_says_what_was_omitted() {
     let mut plan = shrink();
     for number in 0..60 {
         let mut change = plan.changes[0].clone();
@@ -369,7 +369,7 @@ fn if_not_everything_fits_the_text_keeps_what_matters_and_says_what_is_left_out(
 }
 
 #[test]
-fn a_long_list_of_permissions_is_not_cut_off() {
+fn markdown_does_not_truncate_a_long_list_of_role_permissions() {
     let mut plan = access();
     plan.access[0].detail = (0..15).map(|n| format!("read prefix /apps/orders/{n}/")).collect();
     let saved = saved("orders.toml", plan);
@@ -378,7 +378,7 @@ fn a_long_list_of_permissions_is_not_cut_off() {
 }
 
 #[test]
-fn harmless_roles_cannot_push_a_new_root_out_of_the_list() {
+fn truncated_access_list_still_shows_a_grant_of_the_root_role() {
     let mut plan = access();
     let mut root = plan.access[1].clone();
     root.detail = [vec!["+ role reader".into(); 50], vec!["+ role root".into()]].concat();
@@ -388,7 +388,7 @@ fn harmless_roles_cannot_push_a_new_root_out_of_the_list() {
 }
 
 #[test]
-fn the_table_names_another_server_for_backups() {
+fn comment_table_shows_a_changed_backup_endpoint() {
     let job = |server: &str| {
         let pod = json!({ "containers": [{ "env": [{ "name": "AWS_ENDPOINT_URL", "value": server }] }] });
         json!({ "spec": { "schedule": "0 3 * * *", "jobTemplate": { "spec": { "template": { "spec": pod } } } } })

@@ -44,7 +44,7 @@ fn basis(stateful_set: &str, members: &str) -> Basis {
 }
 
 #[test]
-fn approved_and_current_values_are_shown_together() {
+fn plan_mismatch_shows_approved_and_current_values_together() {
     let addressed = |mut plan: Plan| {
         for member in &mut plan.etcd.as_mut().expect("it runs").members {
             member.peer_urls = vec![format!("https://{}:2380", member.name)];
@@ -66,7 +66,7 @@ fn approved_and_current_values_are_shown_together() {
 }
 
 #[test]
-fn where_only_the_digest_is_known_the_parts_that_differ_are_named() {
+fn plan_mismatch_names_the_differing_parts_when_only_the_digest_is_known() {
     let approved = Digest::of(&basis("a", "a")).0;
     let now = of(basis("a", "b"), grow());
     let told = |digest: &str| mismatch(Approved::Digest(digest), &now, WIDE);
@@ -75,7 +75,7 @@ fn where_only_the_digest_is_known_the_parts_that_differ_are_named() {
 }
 
 #[test]
-fn another_cluster_and_a_recreated_namespace_are_named() {
+fn plan_mismatch_reports_a_different_cluster_or_recreated_namespace() {
     let approved = of(Basis { cluster: "a".into(), ..Basis::default() }, unchanged());
     let now = || of(Basis { cluster: "b".into(), ..Basis::default() }, unchanged());
     let recreated = mismatch(Approved::Plan(&approved), &now(), WIDE);
@@ -88,7 +88,7 @@ fn another_cluster_and_a_recreated_namespace_are_named() {
 }
 
 #[test]
-fn a_changed_object_is_named_even_if_nothing_is_planned_for_it() {
+fn plan_mismatch_names_a_changed_object_even_without_planned_changes() {
     let approved = of(basis("a", "a"), unchanged());
     let told = |now: Plan| mismatch(Approved::Plan(&approved), &now, WIDE);
     let hidden = told(of(basis("b", "a"), unchanged()));

@@ -40,7 +40,7 @@ fn card(style: Style) -> String {
 }
 
 #[test]
-fn a_conflict_is_shown_as_in_the_docs() {
+fn field_conflict_matches_the_example_in_the_docs() {
     let text = card(WIDE);
     let page = include_str!("../../docs/other-tools.md");
     let end = text.find("  plan::conflict").expect("its code");
@@ -48,7 +48,7 @@ fn a_conflict_is_shown_as_in_the_docs() {
 }
 
 #[test]
-fn a_conflict_fits_forty_columns() {
+fn field_conflict_output_fits_forty_columns() {
     let text = card(NARROW);
     fits(&text, 40);
     shows(
@@ -77,7 +77,7 @@ changed.
 }
 
 #[test]
-fn programs_get_what_is_known_of_a_reason() {
+fn plan_json_includes_the_details_of_a_field_conflict() {
     let json = crate::json(&conflict(), ABOUT);
     assert_eq!(json["diagnostics"][0]["facts"][1]["label"], "now");
     assert_eq!(json["diagnostics"][0]["facts"][1]["text"], "1");

@@ -98,7 +98,7 @@ fn check(name: &str, page: &str) {
 }
 
 #[test]
-fn a_fleet_is_a_page_that_begins_with_what_is_broken() {
+fn html_fleet_status_lists_unhealthy_clusters_first() {
     let page = clusters(&fleet());
     check("fleet", &page);
     let at = |text: &str| page.find(text).unwrap_or_else(|| panic!("no {text}"));
@@ -111,7 +111,7 @@ fn a_fleet_is_a_page_that_begins_with_what_is_broken() {
 }
 
 #[test]
-fn a_plan_is_a_page_with_the_voters_at_each_step() {
+fn html_plan_shows_steps_fault_tolerance_and_data_loss() {
     let shrink = saved("orders.toml", worlds::shrink());
     let page = render::plans_html(std::slice::from_ref(&shrink), NOW);
     check("timeline", &page);
@@ -125,7 +125,7 @@ fn a_plan_is_a_page_with_the_voters_at_each_step() {
 }
 
 #[test]
-fn no_name_breaks_out_of_a_page() {
+fn hostile_text_cannot_inject_markup_into_html_status() {
     for bad in BAD {
         let bad = format!("{bad}\" onload=\"x");
         let mut status = ill();
@@ -143,7 +143,7 @@ fn no_name_breaks_out_of_a_page() {
 }
 
 #[test]
-fn a_page_says_who_gets_which_access() {
+fn html_plan_shows_etcd_role_permissions() {
     let page = render::plans_html(&[saved("orders.toml", crate::access::access())], NOW);
     assert!(page.contains("readwrite prefix orders/"));
 }

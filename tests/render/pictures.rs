@@ -6,7 +6,7 @@ use std::{fs, path::Path};
 use crate::judge::dialect;
 
 #[test]
-fn each_kept_text_is_a_page() {
+fn example_comments_render_as_html_pages_for_screenshots() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let style = fs::read_to_string(root.join("tests/pictures/page.css")).expect("a stylesheet");
     let folder = std::env::var_os("PICTURES").map_or(root.join("tests/render/markdown"), Into::into);

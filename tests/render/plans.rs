@@ -73,7 +73,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 }
 
 #[test]
-fn at_forty_columns_it_says_the_same() {
+fn first_plan_keeps_all_details_at_forty_columns() {
     let narrow = plan(&worlds::create(), NARROW);
     fits(&narrow, 40);
     shows(
@@ -153,7 +153,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 }
 
 #[test]
-fn at_eighty_columns_the_numbers_are_beside_the_steps() {
+fn plan_output_fits_eighty_columns() {
     for world in [worlds::create(), worlds::grow(), worlds::blocked()] {
         fits(&plan(&world, Style { color: false, width: 80 }), 80);
     }
@@ -196,7 +196,7 @@ fn object(world: &Plan) -> String {
 }
 
 #[test]
-fn values_that_the_server_picks_are_not_taken_from_a_dry_run() {
+fn server_assigned_values_are_shown_as_placeholders() {
     let mut world = worlds::grow();
     world.unchanged.clear();
     world.changes[0].fields = vec![
@@ -218,7 +218,7 @@ fn values_that_the_server_picks_are_not_taken_from_a_dry_run() {
 }
 
 #[test]
-fn one_member_stays_up_in_the_singular() {
+fn pdb_summary_uses_the_singular_for_one_member() {
     let mut world = worlds::create();
     world.changes.retain(|change| change.key.kind == Kind::PodDisruptionBudget);
     world.changes[0].after["spec"]["minAvailable"] = 1.into();
@@ -226,7 +226,7 @@ fn one_member_stays_up_in_the_singular() {
 }
 
 #[test]
-fn the_step_after_which_the_fewest_may_fail_is_marked() {
+fn plan_marks_the_step_with_the_lowest_fault_tolerance() {
     let mut world = worlds::grow();
     world.can_lose = 2;
     let text = plan(&world, WIDE);
@@ -244,7 +244,7 @@ fn the_step_after_which_the_fewest_may_fail_is_marked() {
 }
 
 #[test]
-fn no_changes_comes_with_numbers() {
+fn empty_plan_shows_object_and_voter_counts() {
     shows(
         &plan(&worlds::unchanged(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -270,7 +270,7 @@ fn verbose_lists_what_is_otherwise_only_counted() {
 }
 
 #[test]
-fn the_next_command_can_be_copied_as_it_stands() {
+fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
     let kubeconfig = Some(Path::new("my configs/eu"));
     let asked = &["--replace orders-1".to_owned()];
     let target = render::target("orders.toml", Some("prod-eu"), kubeconfig);
@@ -288,7 +288,7 @@ fn in_automation_no_next_command_is_suggested() {
 }
 
 #[test]
-fn colour_adds_nothing_and_takes_nothing_away() {
+fn plan_text_is_identical_with_and_without_colour() {
     for world in [worlds::create(), worlds::grow(), worlds::blocked(), worlds::unchanged()] {
         for width in [40, 80, 100] {
             let colored = plan(&world, Style { color: true, width });
@@ -302,7 +302,7 @@ fn colour_adds_nothing_and_takes_nothing_away() {
 }
 
 #[test]
-fn the_json_has_the_names_that_policies_for_terraform_read() {
+fn plan_json_uses_terraform_field_names() {
     let json = crate::json(&worlds::blocked(), ABOUT);
     assert_eq!(json["format_version"], "1.0");
     assert_eq!(json["resource_changes"][0]["change"]["actions"], serde_json::json!(["update"]));
@@ -318,7 +318,7 @@ fn the_json_has_the_names_that_policies_for_terraform_read() {
 }
 
 #[test]
-fn what_changes_alike_in_several_objects_is_shown_once() {
+fn identical_change_to_several_objects_is_shown_once() {
     let mut world = worlds::grow();
     let mut other = world.changes[0].clone();
     other.key.name = "orders-peer".to_owned();

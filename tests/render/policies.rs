@@ -74,7 +74,7 @@ fn says(name: &'static str, messages: &[&str]) -> (&'static str, Vec<String>) {
 }
 
 #[test]
-fn what_goes_for_good_is_denied_and_nothing_else() {
+fn deletions_policy_denies_only_plans_that_delete_objects_or_data() {
     let expected = [
         says(
             "shrink",
@@ -100,7 +100,7 @@ fn what_goes_for_good_is_denied_and_nothing_else() {
 }
 
 #[test]
-fn a_cluster_that_could_lose_no_member_is_denied_and_so_is_an_image_from_elsewhere() {
+fn members_policy_denies_zero_fault_tolerance_and_unapproved_registries() {
     let again = "add orders-1 as a learner (only orders-1 may join)";
     let seal = "seal the cluster: members without data can no longer start";
     let expected = [
@@ -131,7 +131,7 @@ fn without_a_rule(policy: &str) -> Vec<String> {
 }
 
 #[test]
-fn no_rule_can_be_taken_out_unnoticed() {
+fn removing_any_rego_rule_changes_a_policy_result() {
     let mut rules = 0;
     for policy in [DELETIONS, MEMBERS] {
         for less in without_a_rule(policy) {
@@ -165,7 +165,7 @@ deny contains "too many changes" if {
 "#;
 
 #[test]
-fn a_policy_that_was_written_for_terraform_holds_here_unchanged() {
+fn terraform_policy_works_unchanged_on_plan_json() {
     let resource = |name: &str, actions: Value| json!({ "address": name, "mode": "managed", "type": "aws_instance", "name": name, "change": { "actions": actions } });
     let of_terraform = json!({ "format_version": "1.2", "resource_changes": [
         resource("kept", json!(["no-op"])),

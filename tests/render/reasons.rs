@@ -13,7 +13,7 @@ use crate::{
 };
 
 #[test]
-fn a_reason_comes_with_what_to_do() {
+fn blocked_plan_prints_each_reason_with_its_help_and_code() {
     let text = plan(&worlds::blocked(), NARROW);
     fits(&text, 40);
     shows(
@@ -37,7 +37,7 @@ changed.
 }
 
 #[test]
-fn a_plan_that_could_not_read_everything_is_not_offered() {
+fn plan_with_a_failed_read_is_shown_as_blocked_without_an_apply_command() {
     let unread = vec![Unread::read("`Service/etcd-orders/orders`", "timeout")];
     let world = Plan { unread, digest: None, ..worlds::unchanged() };
     shows(
@@ -66,7 +66,7 @@ fn forbidden() -> Plan {
 }
 
 #[test]
-fn reasons_that_differ_only_in_the_object_are_one_and_counted_as_one() {
+fn forbidden_reads_of_several_objects_are_merged_into_one_reason() {
     shows(
         &plan(&forbidden(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders (unknown)
@@ -79,7 +79,7 @@ Blocked for 1 reason. Nothing was changed.
 }
 
 #[test]
-fn missing_permissions_that_are_listed_are_not_counted_again() {
+fn forbidden_reads_are_omitted_when_missing_permissions_are_listed() {
     let reason = "2 of 30 permissions are missing: get secrets in n, list pods in n".to_owned();
     let blocked = vec![Blocked {
         code: "plan::missing_rights".into(),
@@ -108,7 +108,7 @@ Blocked for 1 reason. Nothing was changed.
 }
 
 #[test]
-fn a_missing_namespace_that_must_not_be_created_is_not_new() {
+fn namespace_is_shown_as_missing_when_create_namespace_is_false() {
     let reason = "`Namespace/etcd-orders` does not exist, and `create_namespace` is false".to_owned();
     let blocked = vec![Blocked {
         code: "plan::namespace_missing".into(),
@@ -123,7 +123,7 @@ fn a_missing_namespace_that_must_not_be_created_is_not_new() {
 }
 
 #[test]
-fn a_blocked_plan_says_what_was_already_done() {
+fn blocked_plan_says_whether_the_namespace_was_already_created() {
     let blocked = worlds::blocked();
     let told = |made_namespace| render::plan(&blocked, View { made_namespace, ..VIEW }, WIDE);
     assert!(told(false).contains("Nothing was changed."));

@@ -38,7 +38,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 }
 
 #[test]
-fn programs_see_a_deletion_and_a_creation_and_why() {
+fn plan_json_shows_recreation_as_delete_and_create_with_a_reason() {
     let shown = crate::json(&worlds::larger(), ABOUT);
     let change = &shown["resource_changes"][0];
     assert_eq!(change["change"]["actions"], json!(["delete", "create"]));

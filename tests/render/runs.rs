@@ -39,7 +39,7 @@ fn stopped() -> Report {
 }
 
 #[test]
-fn a_line_comes_for_each_change_of_state() {
+fn run_prints_a_line_when_a_step_waits_saves_or_completes() {
     let lines: Vec<String> = events().iter().filter_map(|event| render::event(event, WIDE)).collect();
     shows(
         &lines.join("\n"),
@@ -78,7 +78,7 @@ Next: etcdctl-stack plan orders.toml  to see what is left and why
 }
 
 #[test]
-fn every_end_has_a_line() {
+fn run_report_describes_completion_interruption_and_a_lost_lock() {
     let ends =
         [Outcome::Completed, Outcome::Interrupted, Outcome::LockLost("it is held by ci@run/8841".into())];
     let reports = ends.map(|outcome| {
@@ -135,7 +135,7 @@ Next: etcdctl-stack apply orders.toml  to resume
 }
 
 #[test]
-fn a_step_that_only_waits_has_nothing_left_to_do() {
+fn step_interrupted_while_waiting_reports_that_all_changes_were_requested() {
     let outcome = Outcome::BrokenOff {
         number: 4,
         title: "restart orders-1".into(),
@@ -149,7 +149,7 @@ fn a_step_that_only_waits_has_nothing_left_to_do() {
 }
 
 #[test]
-fn what_needs_a_new_plan_is_listed_after_all_steps_are_done() {
+fn completed_run_lists_remaining_steps_that_need_a_new_plan() {
     let left = vec!["promote orders-2 once it is connected and has caught up".into()];
     let report = Report { outcome: Outcome::Completed, done: 3, left };
     shows(
@@ -162,7 +162,7 @@ Next: etcdctl-stack apply orders.toml  to resume
 }
 
 #[test]
-fn a_program_reads_a_line_for_each_event() {
+fn json_event_includes_level_message_timestamp_and_step_details() {
     let lines: Vec<_> =
         events().iter().map(|event| render::event_json(event, Duration::from_secs(9), NOW)).collect();
     assert_eq!(
@@ -197,7 +197,7 @@ fn messages(lines: &[Value]) -> String {
 }
 
 #[test]
-fn a_program_reads_a_run_from_its_version_to_its_end() {
+fn json_event_stream_covers_a_run_from_version_to_summary() {
     let plan = worlds::shrink();
     let mut lines = stream(&plan);
     lines.push(render::lock_json(Lock::Waiting, "it is held by ci@run/8841", NOW));
@@ -231,7 +231,7 @@ error apply_summary  stopped at step 2: not done after 10m; 1 step done, 4 left
 }
 
 #[test]
-fn the_lines_of_a_plan_are_those_of_terraform() {
+fn planned_change_events_use_the_terraform_format() {
     let lines = stream(&worlds::replace());
     let resource = json!({
         "addr": "PersistentVolumeClaim/etcd-orders/data-orders-1",
@@ -247,7 +247,7 @@ fn the_lines_of_a_plan_are_those_of_terraform() {
 }
 
 #[test]
-fn what_was_done_is_counted_only_if_everything_was() {
+fn apply_emits_a_change_summary_only_when_no_steps_are_left() {
     let plan = worlds::create();
     let kinds = |outcome: Outcome, left: &[&str]| -> Vec<Value> {
         let left = left.iter().map(|title| (*title).to_owned()).collect();
@@ -263,7 +263,7 @@ fn what_was_done_is_counted_only_if_everything_was() {
 }
 
 #[test]
-fn a_run_that_never_begins_says_why() {
+fn run_that_cannot_start_emits_diagnostic_events() {
     let help = Some("run `plan` again to see what changed");
     let line = render::stopped_json("apply::plan_changed", "the plan changed", help, NOW);
     crate::event(&line);

@@ -25,7 +25,7 @@ fn the_published_schemas_match_the_types() {
 }
 
 #[test]
-fn a_key_that_the_schema_does_not_name_is_found() {
+fn strict_plan_schema_rejects_unknown_and_missing_keys() {
     let plan = render::json(&worlds::shrink(), ABOUT);
     valid::plan(&plan);
     let schema = valid::strict(render::schema());
@@ -50,7 +50,7 @@ fn a_key_that_the_schema_does_not_name_is_found() {
 }
 
 #[test]
-fn a_line_of_a_kind_that_the_schema_does_not_name_is_found() {
+fn strict_event_schema_rejects_unknown_types_unknown_keys_and_bad_timestamps() {
     let line = render::version_json(Timestamp::UNIX_EPOCH);
     crate::event(&line);
     let schema = valid::strict(render::events_schema());
@@ -62,7 +62,7 @@ fn a_line_of_a_kind_that_the_schema_does_not_name_is_found() {
 }
 
 #[test]
-fn a_file_without_a_plan_has_the_keys_of_one() {
+fn json_for_a_planning_failure_has_the_same_keys_as_a_plan() {
     let finding =
         json!({ "severity": "error", "code": "plan::no_plan", "summary": "nobody answers", "detail": null });
     let without = render::json_without_plan("orders.toml", &[finding]);
@@ -73,7 +73,7 @@ fn a_file_without_a_plan_has_the_keys_of_one() {
 }
 
 #[test]
-fn no_secret_is_in_it_wherever_it_came_from() {
+fn plan_json_redacts_secret_values_everywhere() {
     let mut plan = worlds::create();
     let secret = plan.changes.iter_mut().find(|one| one.key.kind == Kind::Secret).expect("a Secret");
     secret.before = Some(json!({ "data": { "tls.key": "aHVudGVyMg==" }, "stringData": { "a": "hunter2" } }));
@@ -88,7 +88,7 @@ fn no_secret_is_in_it_wherever_it_came_from() {
 }
 
 #[test]
-fn a_conflict_and_a_recreated_object_are_data() {
+fn plan_json_has_structured_conflicts_and_replace_paths() {
     let json = crate::json(&worlds::larger(), ABOUT);
     let change = &json["resource_changes"][0]["change"];
     assert_eq!(change["replace_paths"], json!([change["fields"][0]["path"]]));

@@ -39,7 +39,7 @@ fn object(detail: Detail, style: Style) -> String {
 }
 
 #[test]
-fn what_the_cluster_adds_is_marked_and_its_defaults_are_counted() {
+fn plan_labels_admission_changes_and_counts_server_defaults() {
     shows(
         &object(Detail::Counted, WIDE),
         r#"  ~ StatefulSet/etcd-orders/orders  verified
@@ -60,7 +60,7 @@ fn what_the_cluster_adds_is_marked_and_its_defaults_are_counted() {
 }
 
 #[test]
-fn defaults_are_listed_on_request() {
+fn verbose_plan_lists_server_defaults() {
     let text = object(Detail::Listed, WIDE);
     let listed = r#"      default: + spec.revisionHistoryLimit: 10
       default: + spec.template.spec.dnsPolicy: "ClusterFirst"
@@ -69,7 +69,7 @@ fn defaults_are_listed_on_request() {
 }
 
 #[test]
-fn programs_get_the_source_of_each_field() {
+fn plan_json_includes_the_source_of_each_field() {
     let json = crate::json(&added(), ABOUT);
     let fields = json["resource_changes"][0]["change"]["fields"].as_array().expect("a list");
     let sources: Vec<&str> = fields.iter().filter_map(|field| field["source"].as_str()).collect();
@@ -77,7 +77,7 @@ fn programs_get_the_source_of_each_field() {
 }
 
 #[test]
-fn a_second_v_shows_objects_in_full() {
+fn double_verbose_plan_shows_objects_in_full() {
     let text = render::plan(&worlds::create(), View { detail: Detail::Whole, ..VIEW }, WIDE);
     let budget = r#"  + PodDisruptionBudget/etcd-orders/orders  predicted
       at least 2 members stay up

@@ -226,7 +226,7 @@ not checked   endpoints: no EndpointSlice was read
 }
 
 #[test]
-fn a_list_of_stacks_does_not_pass_the_healthy_voters_off_as_all() {
+fn stack_list_labels_its_voter_count_as_healthy_voters() {
     let mut observed = running();
     reading(&mut observed).statuses.insert(name(2), Err("connection refused".to_owned()));
     let list = render::statuses(&[("orders.toml", Ok(&told(&observed)))], WIDE);
@@ -234,7 +234,7 @@ fn a_list_of_stacks_does_not_pass_the_healthy_voters_off_as_all() {
 }
 
 #[test]
-fn a_stack_that_does_not_exist_says_so_and_how_to_create_it() {
+fn status_of_an_absent_stack_suggests_apply() {
     shows(
         &text(&empty()),
         "orders  ·  namespace etcd-orders  ·  not created yet\n\nNext: etcdctl-stack apply orders.toml  to create it\n",
@@ -247,7 +247,7 @@ fn a_stack_that_does_not_exist_says_so_and_how_to_create_it() {
 }
 
 #[test]
-fn members_that_could_not_be_asked_are_unknown_and_not_unhealthy() {
+fn status_reports_unreachable_members_as_unknown_instead_of_unhealthy() {
     let mut observed = running();
     let refused = |i: usize| {
         (format!("orders-{i}"), format!("cannot be reached: `Pod/etcd-orders/orders-{i}`: refused"))
@@ -281,7 +281,7 @@ Next: etcdctl-stack plan orders.toml  to see what is wrong
 }
 
 #[test]
-fn without_permissions_there_is_one_reason_and_what_to_ask_for() {
+fn status_merges_forbidden_reads_into_one_error_and_suggests_plan() {
     let mut observed = empty();
     let forbidden = |verb: &str, resource: &str, group: &str| {
         format!(
@@ -312,7 +312,7 @@ Next: etcdctl-stack plan orders.toml  to list the missing permissions
 }
 
 #[test]
-fn a_pod_that_does_not_run_is_known_to_be_down_even_when_nobody_answers() {
+fn status_reports_crash_looping_pods_as_down_when_etcd_is_unreachable() {
     let mut observed = running();
     observed.members = Members::Failed("orders-0: cannot be reached: refused".into());
     for pod in pods(&mut observed) {
@@ -329,7 +329,7 @@ fn a_pod_that_does_not_run_is_known_to_be_down_even_when_nobody_answers() {
 }
 
 #[test]
-fn with_a_leftover_learner_the_cluster_is_healthy_and_says_what_to_do() {
+fn status_with_a_leftover_learner_is_healthy_and_suggests_apply() {
     let text = text(&with_learner());
     shows(
         &text,
@@ -351,7 +351,7 @@ Next: etcdctl-stack apply orders.toml  to resume
 }
 
 #[test]
-fn a_learner_is_no_leftover_during_an_apply() {
+fn status_reports_a_learner_as_joining_while_an_apply_holds_the_lock() {
     let mut observed = with_learner();
     let until = NOW + SignedDuration::from_secs(9);
     observed.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until });
@@ -372,7 +372,7 @@ fn a_pod_that_is_not_a_member_is_reported() {
 }
 
 #[test]
-fn a_cluster_that_is_not_healthy_says_why() {
+fn status_explains_why_each_member_is_unhealthy() {
     let why = |change: fn(&mut EtcdReading)| {
         let mut observed = running();
         change(reading(&mut observed));
@@ -404,7 +404,7 @@ fn a_cluster_that_is_not_healthy_says_why() {
 }
 
 #[test]
-fn a_full_database_takes_no_quorum_away() {
+fn nospace_alarms_and_slow_members_are_not_reported_as_lost_quorum() {
     let mut observed = running();
     let reading = reading(&mut observed);
     reading.alarms = [1, 2].map(|one| Alarm { member_id: id(one), name: "NOSPACE".into() }).into();
@@ -430,7 +430,7 @@ fn a_full_database_takes_no_quorum_away() {
 }
 
 #[test]
-fn a_leader_that_is_gone_no_longer_leads() {
+fn status_shows_no_leader_after_the_leader_and_quorum_are_lost() {
     let mut observed = running();
     pods(&mut observed).drain(1..);
     let reading = reading(&mut observed);
@@ -465,7 +465,7 @@ Next: run `etcdctl-stack status orders.toml` again at 08:00:45 UTC: members may 
 }
 
 #[test]
-fn a_pod_that_was_deleted_is_on_its_way_back() {
+fn status_distinguishes_exited_terminating_and_pending_pods() {
     let problem = |change: fn(&mut Pod)| {
         let mut observed = running();
         change(&mut pods(&mut observed)[0]);
@@ -487,7 +487,7 @@ fn a_pod_that_was_deleted_is_on_its_way_back() {
 }
 
 #[test]
-fn pods_that_are_all_gone_are_a_cluster_that_is_down() {
+fn status_reports_a_cluster_without_pods_as_unhealthy() {
     let mut observed = running();
     pods(&mut observed).clear();
     observed.members = Members::NotRunning;

@@ -5,7 +5,7 @@ use etcdctl_stack::output::render;
 use crate::{NARROW, WIDE, fits, plans::NOTHING, shows, worlds};
 
 #[test]
-fn several_plans_end_with_a_line_each_the_worst_first() {
+fn summary_prints_one_line_per_stack_with_the_most_severe_first() {
     let (create, grow, blocked, unchanged) =
         (worlds::create(), worlds::grow(), worlds::blocked(), worlds::unchanged());
     let plans = [

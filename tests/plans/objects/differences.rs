@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::harness::worlds::{Change, World, days, stack, stops, titles};
 
 #[test]
-fn a_label_is_changed_on_every_object_and_restarts_nothing() {
+fn new_stack_label_updates_objects_without_restarting_members() {
     let mut world = World::founded();
     world.desired = stack("labels = { team = \"db\" }\n");
     let plan = world.plan();
@@ -28,7 +28,7 @@ fn a_label_is_changed_on_every_object_and_restarts_nothing() {
 }
 
 #[test]
-fn a_version_that_the_file_does_not_name_stays_what_it_is() {
+fn running_version_is_kept_when_the_stack_file_sets_none() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     let image = &mut world.body(&key)["spec"]["template"]["spec"]["containers"][0]["image"];
@@ -47,7 +47,7 @@ fn rejected(message: &str, fields: &[&str]) -> Proposal {
 }
 
 #[test]
-fn what_the_server_refuses_is_said_in_its_words() {
+fn rejected_dry_run_blocks_the_plan_with_the_api_server_message() {
     let mut world = World::founded();
     let (service, stateful_set) = (world.desired.names.client_service(), world.desired.names.stateful_set());
     world
@@ -69,7 +69,7 @@ fn what_the_server_refuses_is_said_in_its_words() {
 }
 
 #[test]
-fn an_object_that_is_not_the_stacks_is_not_touched() {
+fn object_owned_by_another_tool_or_stack_blocks_the_plan() {
     let foreign = |labels: Value, owner: &str| {
         let mut world = World::founded();
         let key = world.desired.names.peer_service();
@@ -84,7 +84,7 @@ fn an_object_that_is_not_the_stacks_is_not_touched() {
 }
 
 #[test]
-fn a_certificate_is_not_issued_into_a_secret_that_is_not_the_stacks() {
+fn certificate_is_not_issued_into_a_secret_managed_by_another_tool() {
     let mut world = World::founded();
     let key = world.desired.names.server_secret();
     world.body(&key)["metadata"]["labels"] = json!({ MANAGED_BY: "cert-manager" });
@@ -95,7 +95,7 @@ fn a_certificate_is_not_issued_into_a_secret_that_is_not_the_stacks() {
 }
 
 #[test]
-fn a_right_that_is_missing_stops_whatever_changes_a_founded_cluster() {
+fn missing_permission_blocks_only_a_plan_with_changes() {
     let mut world = World::founded();
     world.live.rights.push(Permission {
         verb: "get".into(),
@@ -113,7 +113,7 @@ fn a_right_that_is_missing_stops_whatever_changes_a_founded_cluster() {
 }
 
 #[test]
-fn what_could_not_be_read_leaves_no_plan_to_approve() {
+fn failed_read_or_dry_run_leaves_the_plan_without_a_digest() {
     let names = World::founded().desired.names;
     let failed = "forbidden";
     let pod = names.pod(3);
@@ -145,7 +145,7 @@ fn fail(world: &mut World, key: &ObjectKey) {
 }
 
 #[test]
-fn a_change_of_the_client_service_is_one_step() {
+fn changing_the_client_service_type_takes_one_step() {
     let world = World::wanting("[service]\ntype = \"NodePort\"\nnode_port = 30079\n");
     let plan = world.plan();
     assert_eq!(titles(&plan), ["apply Service/etcd-orders/orders"]);
@@ -155,7 +155,7 @@ fn a_change_of_the_client_service_is_one_step() {
 }
 
 #[test]
-fn what_kubernetes_does_not_know_is_left_out_and_named() {
+fn pod_monitor_is_skipped_with_a_warning_when_its_crd_is_missing() {
     let monitoring = "[monitoring]\npod_monitor = true\n";
     let mut world = World::applied("");
     world.desired = settle(&stack(monitoring), &world.live);

@@ -72,7 +72,7 @@ fn waits(plan: &Plan) -> bool {
 }
 
 #[test]
-fn an_unchanged_file_has_no_changes_and_one_line() {
+fn stack_with_old_defaults_gets_a_warning_but_no_changes() {
     let world = earlier();
     let Planned { plan, desired, observed } = planned(&world, "");
     assert!(plan.is_empty(), "{:?} {:?}", titles(&plan), plan.changes);
@@ -82,7 +82,7 @@ fn an_unchanged_file_has_no_changes_and_one_line() {
 }
 
 #[test]
-fn what_leaves_a_member_running_does_not_bring_the_new_defaults() {
+fn new_defaults_are_deferred_unless_all_members_restart() {
     let mut replaces = earlier();
     replaces.intent.replace.insert("orders-1".into());
     let mut maintains = earlier();
@@ -107,7 +107,7 @@ fn what_leaves_a_member_running_does_not_bring_the_new_defaults() {
 }
 
 #[test]
-fn an_interrupted_restart_of_an_earlier_release_is_only_finished() {
+fn resuming_a_restart_from_an_earlier_release_defers_new_defaults() {
     let mut world = earlier();
     let restart = [("orders-0".to_owned(), "pod 0".to_owned())].into();
     world.journal().run = Some(run(Intended { restart, ..Intended::default() }, None));
@@ -116,7 +116,7 @@ fn an_interrupted_restart_of_an_earlier_release_is_only_finished() {
 }
 
 #[test]
-fn members_that_all_restart_anyway_get_the_new_defaults() {
+fn new_defaults_are_applied_when_all_members_restart_anyway() {
     let mut asked = earlier();
     asked.intent.restart = true;
     let mut restores = earlier();
@@ -139,7 +139,7 @@ fn members_that_all_restart_anyway_get_the_new_defaults() {
 }
 
 #[test]
-fn new_defaults_that_would_block_a_restart_are_left_out() {
+fn restart_skips_new_defaults_that_would_exceed_a_resource_quota() {
     let mut world = quotas::with(earlier(), &[("limits.memory", "6Gi", "6Gi")]);
     world.intent.restart = true;
     let plan = planned(&world, "").plan;
@@ -152,7 +152,7 @@ fn new_defaults_that_would_block_a_restart_are_left_out() {
 }
 
 #[test]
-fn it_is_protected_without_a_restart_and_without_recreating_anything() {
+fn prune_protection_is_added_without_restarting_or_recreating() {
     let world = unprotected();
     let plan = planned(&world, "").plan;
     assert_eq!(titles(&plan)[0], "annotate 3 PVCs, so that Argo CD never prunes the data");
@@ -162,7 +162,7 @@ fn it_is_protected_without_a_restart_and_without_recreating_anything() {
 }
 
 #[test]
-fn a_plan_that_orphans_unprotected_pods_says_so() {
+fn plan_warns_when_it_orphans_pods_without_prune_protection() {
     let warns = |world: &World| {
         planned(world, "[storage]\nclass = \"local\"\n")
             .plan
@@ -174,7 +174,7 @@ fn a_plan_that_orphans_unprotected_pods_says_so() {
 }
 
 #[test]
-fn protection_that_was_never_applied_is_not_drift() {
+fn missing_prune_protection_is_drift_only_if_it_was_applied_before() {
     let told = |world: &World| drift(&world.desired, &world.observed(), NOW).count();
     assert_eq!(told(&unprotected()), 0);
     let mut removed = earlier();
@@ -183,7 +183,7 @@ fn protection_that_was_never_applied_is_not_drift() {
 }
 
 #[test]
-fn protection_is_no_remedy_for_a_lost_quorum() {
+fn lost_quorum_blocks_the_plan_even_when_prune_protection_is_pending() {
     let mut world = unprotected();
     let Members::Read(reading) = &mut world.members else { unreachable!() };
     reading.linearizable = false;
@@ -192,7 +192,7 @@ fn protection_is_no_remedy_for_a_lost_quorum() {
 }
 
 #[test]
-fn options_that_others_have_set_for_argo_cd_are_left_to_them() {
+fn argo_cd_sync_options_set_by_another_manager_do_not_block_the_plan() {
     let mut world = unprotected();
     let key = world.desired.names.budget();
     let metadata = &mut world.body(&key)["metadata"];
@@ -224,7 +224,7 @@ fn unbounded(mut world: World, limit: &str, heap: &str) -> World {
 }
 
 #[test]
-fn an_earlier_default_that_can_lose_data_restarts_nobody_and_is_reported_until_it_is_gone() {
+fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
     let (node, memory) = ("[storage]\nkind = \"node\"\n", "[storage]\nkind = \"memory\"\n");
     for (mut world, file, subjects, danger) in [
         (unbounded(World::founded(), "5Gi", "4608MiB"), "", "log size, memory limit", None),
@@ -264,7 +264,7 @@ fn an_earlier_default_that_can_lose_data_restarts_nobody_and_is_reported_until_i
 }
 
 #[test]
-fn alerts_that_an_earlier_release_wrote_are_not_drift() {
+fn alert_rules_from_an_earlier_release_are_not_drift() {
     let mut world = World::applied("[monitoring]\nrules = true\n");
     let rules = world.body(&world.desired.monitoring[0].key.clone());
     rules["spec"]["groups"][0]["rules"].as_array_mut().expect("alerts").pop();

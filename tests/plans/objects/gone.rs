@@ -40,7 +40,7 @@ fn forgotten() -> World {
 }
 
 #[test]
-fn the_folder_of_restored_data_is_not_blamed_on_admission() {
+fn restored_data_directory_is_not_reported_as_an_admission_change() {
     let mut world = destroyed();
     world.delete(&world.desired.names.bootstrap());
     world.journal().folder = Some("data-restored".into());
@@ -56,7 +56,7 @@ fn the_folder_of_restored_data_is_not_blamed_on_admission() {
 }
 
 #[test]
-fn members_whose_journal_is_gone_are_known_by_their_claims() {
+fn members_are_identified_by_pvc_annotations_when_the_journal_is_deleted() {
     let plan = forgotten().plan();
     assert_eq!(reasons(&plan), []);
     let back = "create StatefulSet/etcd-orders/orders with 3 replicas: bring orders-0, orders-1, orders-2 back with \
@@ -73,7 +73,7 @@ fn members_whose_journal_is_gone_are_known_by_their_claims() {
 }
 
 #[test]
-fn a_run_that_brings_them_back_goes_on_with_the_journal_that_it_began() {
+fn recovery_from_pvc_annotations_resumes_with_a_partly_written_journal() {
     let mut world = forgotten();
     let begun = Journal { cluster_id: Some(CLUSTER), ..Journal::default() };
     world.live.journal = Lookup::Found(begun);
@@ -82,7 +82,7 @@ fn a_run_that_brings_them_back_goes_on_with_the_journal_that_it_began() {
 
 /// Unknown data would be served as this cluster's.
 #[test]
-fn a_claim_that_nothing_tells_of_keeps_all_of_them_down() {
+fn unannotated_terminating_or_foreign_pvc_blocks_recovery_without_a_journal() {
     let mut world = forgotten();
     world.claims()[1].cluster_id = None;
     let plan = world.plan();
@@ -99,7 +99,7 @@ fn a_claim_that_nothing_tells_of_keeps_all_of_them_down() {
 }
 
 #[test]
-fn pods_that_run_without_it_are_counted_already() {
+fn orphaned_pods_need_no_additional_resource_quota() {
     let full = [("requests.cpu", "750m", "750m"), ("pods", "3", "3"), ("requests.storage", "24Gi", "24Gi")];
     let mut world = with(gone(), &full);
     let names = world.desired.names.clone();
@@ -109,7 +109,7 @@ fn pods_that_run_without_it_are_counted_already() {
 }
 
 #[test]
-fn claims_that_outlived_it_are_counted_already_and_its_pods_are_not() {
+fn recreating_a_destroyed_stack_needs_quota_for_pods_but_not_retained_pvcs() {
     let fits = [("requests.cpu", "750m", "0"), ("requests.storage", "24Gi", "24Gi")];
     let mut world = with(destroyed(), &fits);
     let claim = world.desired.names.claim(0);
@@ -121,7 +121,7 @@ fn claims_that_outlived_it_are_counted_already_and_its_pods_are_not() {
 }
 
 #[test]
-fn the_first_pod_that_is_missing_is_asked_about() {
+fn first_missing_pod_gets_a_dry_run_when_the_stateful_set_is_deleted() {
     let mut world = gone();
     world.pods().remove(1);
     let pod = world.desired.names.pod(1);

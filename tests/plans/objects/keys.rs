@@ -141,7 +141,7 @@ const TABLE: &[(&str, Kind, &str, &str)] = &[
 ];
 
 #[test]
-fn a_key_of_the_stack_file_changes_the_fields_that_are_said_to_come_from_it() {
+fn changed_field_maps_back_to_the_stack_file_key_that_set_it() {
     let before = stack("");
     for (lines, kind, field, key) in TABLE {
         let field = field.replace("ETCD", "spec.template.spec.containers[etcd]");

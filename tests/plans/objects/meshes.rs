@@ -23,7 +23,7 @@ fn injected(file: &str, list: &str, name: &str) -> World {
 }
 
 #[test]
-fn a_sidecar_that_hides_the_callers_address_blocks_the_plan_until_its_advice_is_followed() {
+fn sidecar_that_hides_peer_addresses_blocks_the_plan_and_each_suggested_fix_works() {
     for (list, name) in
         [("containers", "istio-proxy"), ("initContainers", "istio-proxy"), ("containers", "kuma-sidecar")]
     {
@@ -45,7 +45,7 @@ fn a_sidecar_that_hides_the_callers_address_blocks_the_plan_until_its_advice_is_
 }
 
 #[test]
-fn members_that_do_not_check_the_sidecars_address_are_not_blocked() {
+fn sidecar_blocks_the_plan_only_if_it_breaks_the_peer_address_check() {
     let istio = |name: &str, value: &str| format!("{CHECKS}[pod.annotations]\n\"{name}\" = \"{value}\"");
     for (file, is_blocked) in [
         (String::new(), false),
@@ -68,7 +68,7 @@ fn members_that_do_not_check_the_sidecars_address_are_not_blocked() {
 
 /// No pod is tried then, but the next one that starts would be cut off.
 #[test]
-fn a_namespace_that_asks_for_sidecars_later_is_warned_of() {
+fn plan_warns_when_sidecar_injection_is_enabled_after_members_have_started() {
     let warnings = |file: &str, value: &str| {
         let mut world = World::applied(file);
         world.body(&world.desired.namespace.key.clone())["metadata"]["labels"]["istio-injection"] =
@@ -85,7 +85,7 @@ fn a_namespace_that_asks_for_sidecars_later_is_warned_of() {
 }
 
 #[test]
-fn the_tools_own_pods_opt_out_unless_the_stack_file_lets_sidecars_in() {
+fn job_pods_opt_out_of_sidecar_injection_unless_sidecars_in_jobs_is_set() {
     let marks = |rest: &str| {
         let desired = stack(&format!(
             "[maintenance]\ndefragment = \"0 3 * * *\"\n[pod]\nlabels.\"sidecar.istio.io/inject\" = \"true\"\n{rest}"
@@ -104,7 +104,7 @@ fn the_tools_own_pods_opt_out_unless_the_stack_file_lets_sidecars_in() {
 }
 
 #[test]
-fn a_cron_job_that_runs_outside_the_mesh_is_warned_of() {
+fn plan_warns_when_members_are_in_the_mesh_but_cron_jobs_are_not() {
     let warns = |rest: &str| {
         let file = format!("[cluster]\nmembers = 1\n[maintenance]\ndefragment = \"0 3 * * *\"\n{rest}");
         injected(&file, "containers", "istio-proxy").plan().warnings.concat().contains("outside the mesh")
@@ -113,7 +113,7 @@ fn a_cron_job_that_runs_outside_the_mesh_is_warned_of() {
 }
 
 #[test]
-fn a_policy_in_an_ambient_namespace_is_a_warning_until_either_fix_is_made() {
+fn plan_warns_when_a_network_policy_blocks_the_istio_ambient_port() {
     let warns = |file: &str, open_port: u16| {
         let mut world = World::applied(file);
         let namespace = world.desired.namespace.key.clone();

@@ -17,7 +17,7 @@ fn specs(kind: Kind, keys: &str) -> Vec<Value> {
 }
 
 #[test]
-fn the_guard_and_the_streamer_get_other_job_labels_only_on_request() {
+fn guard_and_streamer_get_separate_job_labels_only_when_configured() {
     let endpoints = |keys: &str| -> Vec<Value> {
         specs(Kind::PodMonitor, keys).iter().map(|spec| spec["podMetricsEndpoints"][0].clone()).collect()
     };

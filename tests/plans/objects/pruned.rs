@@ -32,7 +32,7 @@ fn left_alone(plan: &Plan) -> Vec<&str> {
 }
 
 #[test]
-fn the_secret_of_a_user_that_is_gone_goes_when_somebody_allows_it() {
+fn pruning_the_secret_of_a_removed_user_needs_a_delete_allowance() {
     let (world, key) = with_former_user();
     let plan = world.plan();
     assert!(plan.is_applicable() && plan.complete);
@@ -49,7 +49,7 @@ fn the_secret_of_a_user_that_is_gone_goes_when_somebody_allows_it() {
 }
 
 #[test]
-fn a_budget_that_is_not_wanted_goes_last_and_needs_no_permission() {
+fn disabled_pdb_is_deleted_last_and_needs_no_allowance() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[disruption]\nbudget = \"off\"\n");
     let budget: Object = World::founded().desired.budget.expect("the default");
     let key = budget.key.clone();
@@ -62,7 +62,7 @@ fn a_budget_that_is_not_wanted_goes_last_and_needs_no_permission() {
 }
 
 #[test]
-fn what_is_in_doubt_is_left_alone_and_the_plan_says_why() {
+fn object_with_uncertain_ownership_gets_a_warning_instead_of_being_pruned() {
     let is = |change: &dyn Fn(&mut World, &ObjectKey), why: &str| {
         let (mut world, key) = with_former_user();
         change(&mut world, &key);
@@ -100,7 +100,7 @@ fn what_is_in_doubt_is_left_alone_and_the_plan_says_why() {
 }
 
 #[test]
-fn what_is_gone_is_forgotten() {
+fn inventory_drops_deleted_or_recreated_objects_but_keeps_unreadable_ones() {
     let (mut world, key) = with_former_user();
     world.delete(&key);
     let plan = world.plan();
@@ -114,7 +114,7 @@ fn what_is_gone_is_forgotten() {
 }
 
 #[test]
-fn another_secret_of_that_name_was_not_approved() {
+fn digest_changes_when_the_secret_to_prune_has_a_new_uid() {
     let (mut world, key) = with_former_user();
     let first = world.plan().digest;
     world.body(&key)["metadata"]["uid"] = json!("another");

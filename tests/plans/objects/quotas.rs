@@ -30,7 +30,7 @@ fn outcome(plan: &Plan) -> Option<(Outcome, &str)> {
 }
 
 #[test]
-fn members_that_do_not_fit_are_refused_with_the_numbers() {
+fn exceeded_resource_quota_blocks_the_plan_and_shows_the_amounts() {
     let too_little = [
         (("requests.cpu", "2", "1500m"), "3 members need 750m cpu, but quota `team` has only 500m of 2 left"),
         (("memory", "4Gi", "3Gi"), "3 members need 1536Mi memory, but quota `team` has only 1Gi of 4Gi left"),
@@ -68,7 +68,7 @@ fn members_that_do_not_fit_are_refused_with_the_numbers() {
 }
 
 #[test]
-fn members_that_are_there_are_counted_already() {
+fn running_cluster_needs_quota_only_for_additional_resources() {
     let full = [("requests.cpu", "750m", "750m"), ("pods", "3", "3"), ("requests.storage", "24Gi", "24Gi")];
     let world = with(World::founded(), &full);
     assert!(world.plan().is_empty());
@@ -96,7 +96,7 @@ fn members_that_are_there_are_counted_already() {
 }
 
 #[test]
-fn a_first_limit_needs_room_for_the_members_that_are_there() {
+fn adding_a_cpu_limit_needs_quota_for_all_existing_members() {
     let world = World::wanting("[resources]\nlimits = { cpu = \"1\" }\n");
     let reason =
         "the members would need an additional 3 of `limits.cpu`, but quota `team` has only 2 of 2 left";
@@ -104,7 +104,7 @@ fn a_first_limit_needs_room_for_the_members_that_are_there() {
 }
 
 #[test]
-fn what_a_limit_range_adds_is_counted_and_one_refusal_is_said_once() {
+fn quota_check_counts_limit_range_defaults_and_reports_a_shortage_once() {
     let mut world = with(World::with_namespace(), &[("limits.cpu", "2", "0")]);
     let mut pod: Object = world.desired.pod.clone();
     pod.body["spec"]["containers"][0]["resources"]["limits"]["cpu"] = json!("1");
@@ -119,7 +119,7 @@ fn what_a_limit_range_adds_is_counted_and_one_refusal_is_said_once() {
 }
 
 #[test]
-fn a_quota_counts_the_pods_in_its_scope() {
+fn scoped_resource_quota_applies_only_to_matching_pods() {
     let scope = |name: &str, operator: &str| Scope {
         name: name.into(),
         operator: operator.into(),
@@ -143,7 +143,7 @@ fn a_quota_counts_the_pods_in_its_scope() {
 }
 
 #[test]
-fn quotas_that_may_not_be_listed_are_not_checked() {
+fn quota_check_is_skipped_when_quotas_cannot_be_listed() {
     let mut world = World::with_namespace();
     world.live.quotas = Lookup::Failed("not allowed to list quotas".into());
     let plan = world.plan();
@@ -152,7 +152,7 @@ fn quotas_that_may_not_be_listed_are_not_checked() {
 }
 
 #[test]
-fn a_pod_that_admission_refuses_says_which_line_of_the_file_helps() {
+fn help_for_a_rejected_pod_names_the_stack_file_setting_to_change() {
     let table = [
         ("violates PodSecurity \"restricted:latest\": restricted volume types", "`[pod]`"),
         ("250m: must be less than or equal to cpu limit of 100m", "`[resources]`"),
@@ -172,7 +172,7 @@ fn a_pod_that_admission_refuses_says_which_line_of_the_file_helps() {
 }
 
 #[test]
-fn what_volumes_grow_by_must_fit_the_quota() {
+fn volume_expansion_must_fit_the_storage_quota() {
     let larger = || {
         let mut world = World::wanting("[storage]\nsize = \"16Gi\"\n");
         world.classes()[0].expandable = true;
@@ -195,7 +195,7 @@ fn what_volumes_grow_by_must_fit_the_quota() {
 }
 
 #[test]
-fn no_volume_is_deleted_for_a_larger_one_that_does_not_fit() {
+fn replacement_is_blocked_when_the_larger_pvc_would_exceed_the_quota() {
     for (hard, is_blocked) in [("65Gi", true), ("66Gi", false)] {
         let mut world =
             with(World::wanting("[storage]\nsize = \"50Gi\"\n"), &[("requests.storage", hard, "24Gi")]);
@@ -206,7 +206,7 @@ fn no_volume_is_deleted_for_a_larger_one_that_does_not_fit() {
 }
 
 #[test]
-fn a_default_memory_limit_that_is_refused_comes_with_a_lower_one() {
+fn plan_suggests_a_lower_memory_limit_when_the_default_is_rejected() {
     let line = "limits.memory = \"5Gi\"";
     let mut world = with(World::with_namespace(), &[("limits.memory", "15Gi", "0")]);
     assert!(world.plan().blocked[0].help.as_ref().is_some_and(|help| help.contains(line)));

@@ -37,7 +37,7 @@ const STORAGE: &str = "spec.volumeClaimTemplates[data].spec.resources.requests.s
 const CLASS_NAME: &str = "spec.volumeClaimTemplates[data].spec.storageClassName";
 
 #[test]
-fn a_larger_size_grows_the_claims_and_then_makes_the_stateful_set_anew() {
+fn larger_storage_size_expands_pvcs_then_recreates_the_stateful_set() {
     let plan = expandable(LARGER).plan();
     assert_eq!(reasons(&plan), []);
     is_made_anew(&plan, &[STORAGE]);
@@ -55,7 +55,7 @@ fn a_larger_size_grows_the_claims_and_then_makes_the_stateful_set_anew() {
 }
 
 #[test]
-fn the_new_stateful_set_has_the_live_replicas_and_the_cluster_and_is_absent_before() {
+fn recreated_stateful_set_keeps_its_replica_count_and_cluster_id() {
     let plan = expandable(LARGER).plan();
     let step = plan.steps.last().expect("a step");
     let [Action::Orphan { uid, replicas, .. }, Action::Apply { object, expects, .. }] =
@@ -69,7 +69,7 @@ fn the_new_stateful_set_has_the_live_replicas_and_the_cluster_and_is_absent_befo
 }
 
 #[test]
-fn what_else_differs_is_applied_before_and_restarts_come_after() {
+fn stateful_set_is_updated_then_recreated_and_its_members_restart() {
     let plan = expandable("[storage]\nsize = \"16Gi\"\n").plan();
     let titles = titles(&plan);
     assert_eq!(titles[0], "apply StatefulSet/etcd-orders/orders");
@@ -83,7 +83,7 @@ fn what_else_differs_is_applied_before_and_restarts_come_after() {
 }
 
 #[test]
-fn what_others_set_is_lost_and_shown() {
+fn recreating_a_stateful_set_reports_the_foreign_fields_it_loses() {
     let mut world = expandable(LARGER);
     let key = world.desired.names.stateful_set();
     let body = world.body(&key);
@@ -124,7 +124,7 @@ fn labelled(rest: &str) -> World {
 }
 
 #[test]
-fn what_admission_adds_to_claims_makes_nothing_anew() {
+fn metadata_that_admission_adds_to_pvc_templates_does_not_force_recreation() {
     let plan = labelled("").plan();
     assert!(plan.is_empty(), "{:?}", titles(&plan));
     is_made_anew(&labelled(LARGER).plan(), &[STORAGE]);
@@ -132,7 +132,7 @@ fn what_admission_adds_to_claims_makes_nothing_anew() {
 }
 
 #[test]
-fn another_class_is_for_new_volumes_and_the_plan_says_so() {
+fn new_storage_class_warns_that_existing_pvcs_keep_the_old_class() {
     let mut world = World::wanting(CLASS);
     for claim in world.claims() {
         claim.class = Some("slow".into());
@@ -152,7 +152,7 @@ fn another_class_is_for_new_volumes_and_the_plan_says_so() {
 }
 
 #[test]
-fn status_notes_an_old_class_without_asking_for_attention() {
+fn status_notes_an_old_storage_class_without_asking_for_attention() {
     let mut world = World::applied(CLASS);
     for (claim, class) in world.claims().iter_mut().zip(["slow", "local", "slow"]) {
         claim.class = Some(class.into());
@@ -166,13 +166,13 @@ fn status_notes_an_old_class_without_asking_for_attention() {
 }
 
 #[test]
-fn a_class_that_does_not_exist_is_found_out_before() {
+fn switching_to_a_nonexistent_storage_class_blocks_the_plan() {
     let plan = World::wanting("[storage]\nclass = \"fast\"\n").plan();
     assert_eq!(codes(&plan), ["plan::storage_class"]);
 }
 
 #[test]
-fn volumes_that_cannot_grow_are_named_with_the_ways_out() {
+fn pvcs_that_cannot_expand_block_the_plan_and_suggest_replacement() {
     let world = World::wanting(LARGER);
     let plan = world.plan();
     let has = |i| format!("PVC `data-orders-{i}` has 8Gi");
@@ -192,7 +192,7 @@ fn volumes_that_cannot_grow_are_named_with_the_ways_out() {
 }
 
 #[test]
-fn members_that_are_all_replaced_get_new_volumes_of_the_new_size() {
+fn replacing_all_members_allows_a_smaller_or_larger_storage_size() {
     for rest in ["[storage]\nsize = \"4Gi\"\n", LARGER] {
         let mut world = World::wanting(rest);
         world.intent.replace = ["orders-0", "orders-1", "orders-2"].map(str::to_owned).into();
@@ -207,7 +207,7 @@ fn members_that_are_all_replaced_get_new_volumes_of_the_new_size() {
 }
 
 #[test]
-fn a_volume_never_becomes_smaller() {
+fn smaller_storage_size_blocks_the_plan_because_pvcs_cannot_shrink() {
     let mut world = World::wanting("[storage]\nsize = \"4Gi\"\n");
     world.claims().truncate(3);
     world.claims()[2].requested = "4Gi".parse().ok();
@@ -222,7 +222,7 @@ fn a_volume_never_becomes_smaller() {
 }
 
 #[test]
-fn a_volume_that_is_larger_than_was_asked_for_need_not_grow() {
+fn pvc_with_enough_capacity_is_not_expanded() {
     let mut world = World::wanting(LARGER);
     for claim in world.claims() {
         claim.capacity = "20Gi".parse().ok();
@@ -232,7 +232,7 @@ fn a_volume_that_is_larger_than_was_asked_for_need_not_grow() {
 }
 
 #[test]
-fn a_claim_that_has_no_volume_yet_is_not_asked_to_grow() {
+fn pending_pvc_is_skipped_during_volume_expansion() {
     let mut world = expandable(LARGER);
     world.claims()[1].phase = "Pending".to_owned();
     let plan = world.plan();
@@ -245,7 +245,7 @@ fn a_claim_that_has_no_volume_yet_is_not_asked_to_grow() {
 }
 
 #[test]
-fn what_cannot_be_made_anew_either_is_refused_with_the_reason() {
+fn changed_service_name_or_selector_blocks_but_pod_management_policy_recreates() {
     let refused = |field: &str, value: Value| {
         let mut world = World::founded();
         let key = world.desired.names.stateful_set();
@@ -262,7 +262,7 @@ fn what_cannot_be_made_anew_either_is_refused_with_the_reason() {
 }
 
 #[test]
-fn a_service_that_was_made_headless_by_hand_is_deleted_and_created() {
+fn service_is_recreated_when_it_must_switch_to_or_from_headless() {
     let mut world = World::founded();
     let (client, peer) = (world.desired.names.client_service(), world.desired.names.peer_service());
     world.body(&client)["spec"]["clusterIP"] = json!("None");
@@ -279,7 +279,7 @@ fn a_service_that_was_made_headless_by_hand_is_deleted_and_created() {
 }
 
 #[test]
-fn a_secret_of_another_type_is_issued_anew_unless_it_is_an_authority() {
+fn secret_with_the_wrong_type_is_recreated_unless_it_holds_a_ca() {
     let mut world = World::founded();
     let key = world.desired.names.server_secret();
     world.body(&key)["type"] = json!("kubernetes.io/tls");
@@ -296,7 +296,7 @@ fn a_secret_of_another_type_is_issued_anew_unless_it_is_an_authority() {
 }
 
 #[test]
-fn what_others_keep_in_a_secret_does_not_go_with_its_certificate() {
+fn secret_with_extra_keys_is_not_recreated() {
     let mut world = World::founded();
     let key = world.desired.names.server_secret();
     world.body(&key)["type"] = json!("kubernetes.io/tls");
@@ -306,7 +306,7 @@ fn what_others_keep_in_a_secret_does_not_go_with_its_certificate() {
 }
 
 #[test]
-fn a_stateful_set_that_is_gone_is_created_around_its_pods() {
+fn deleted_stateful_set_is_recreated_to_adopt_its_running_pods() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.delete(&key);
@@ -321,7 +321,7 @@ fn a_stateful_set_that_is_gone_is_created_around_its_pods() {
 }
 
 #[test]
-fn pods_that_are_on_their_way_out_come_back_too() {
+fn recreating_a_deleted_stateful_set_brings_back_terminating_pods() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.delete(&key);
@@ -331,7 +331,7 @@ fn pods_that_are_on_their_way_out_come_back_too() {
 }
 
 #[test]
-fn one_that_is_gone_with_its_pods_comes_back_for_all_that_are_recorded() {
+fn stateful_set_deleted_with_its_pods_is_recreated_for_all_recorded_members() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
     let key = world.desired.names.stateful_set();
     world.delete(&key);
@@ -347,7 +347,7 @@ fn one_that_is_gone_with_its_pods_comes_back_for_all_that_are_recorded() {
 }
 
 #[test]
-fn where_record_and_claims_disagree_nothing_is_made() {
+fn recreating_a_deleted_stateful_set_needs_recorded_members_and_a_quorum_of_pvcs() {
     let gone = |change: &dyn Fn(&mut World)| {
         let mut world = World::founded();
         let key = world.desired.names.stateful_set();
@@ -377,7 +377,7 @@ fn where_record_and_claims_disagree_nothing_is_made() {
 }
 
 #[test]
-fn the_version_of_a_stateful_set_that_is_gone_is_that_of_its_members() {
+fn version_comes_from_pods_or_the_journal_when_the_stateful_set_is_deleted() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.delete(&key);
@@ -391,7 +391,7 @@ fn the_version_of_a_stateful_set_that_is_gone_is_that_of_its_members() {
 }
 
 #[test]
-fn the_right_to_delete_is_needed_only_for_what_is_made_anew() {
+fn delete_permission_is_needed_only_for_recreated_kinds() {
     assert_eq!(deletes(&expandable(LARGER).plan()), [Kind::StatefulSet].into());
     assert!(deletes(&World::founded().plan()).is_empty());
 }
@@ -413,7 +413,7 @@ fn full_disks_grow_even_without_a_quorum() {
 }
 
 #[test]
-fn a_dead_member_gets_the_new_size_while_the_others_grow() {
+fn pvcs_and_their_template_are_resized_before_a_dead_member_is_replaced() {
     let mut world = expandable(LARGER);
     world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
     world.intent.replace = ["orders-1".to_owned()].into();

@@ -29,7 +29,7 @@ fn notes(labels: &str, listed: Lookup<Vec<Prometheus>>) -> Vec<String> {
 }
 
 #[test]
-fn status_names_the_label_that_a_prometheus_wants_and_that_label_ends_the_note() {
+fn status_suggests_a_label_that_satisfies_the_prometheus_selector() {
     let exact = json!({ "matchLabels": { "release": "kps" } });
     let one_of =
         json!({ "matchExpressions": [{ "key": "release", "operator": "In", "values": ["kps", "old"] }] });
@@ -46,7 +46,7 @@ fn status_names_the_label_that_a_prometheus_wants_and_that_label_ends_the_note()
 }
 
 #[test]
-fn absent_selectors_choose_nothing_and_empty_ones_everything() {
+fn null_prometheus_selectors_miss_the_stack_and_empty_ones_match_it() {
     let elsewhere = json!({ "matchLabels": { "kubernetes.io/metadata.name": "other" } });
     for (objects, namespaces, expected) in [
         (json!({}), json!({}), 0),
@@ -60,13 +60,13 @@ fn absent_selectors_choose_nothing_and_empty_ones_everything() {
 }
 
 #[test]
-fn nothing_is_said_about_what_cannot_be_listed() {
+fn status_reports_a_missing_prometheus_only_if_listing_succeeds() {
     assert_eq!(notes("", Lookup::Failed("not allowed".into())), [""; 0]);
     assert!(notes("", Lookup::Found(Vec::new()))[0].ends_with("this Kubernetes cluster has none"));
 }
 
 #[test]
-fn on_openshift_a_thanos_ruler_counts_and_the_leaf_label_is_never_advised() {
+fn openshift_thanos_ruler_is_recognized_and_the_leaf_label_is_never_suggested() {
     let scope = |operator: &str| {
         let key = "openshift.io/prometheus-rule-evaluation-scope";
         let expression = json!({ "key": key, "operator": operator, "values": ["leaf-prometheus"] });

@@ -23,7 +23,7 @@ fn defragmentation_has_a_cpu_limit_only_if_the_members_have_one() {
 }
 
 #[test]
-fn a_refused_pod_is_reported_when_its_cron_job_is_new_or_changes() {
+fn rejected_cron_job_pod_is_reported_only_when_the_cron_job_is_new_or_changed() {
     let warns = |mut world: World, file: &str| {
         world.desired = settle(&stack(file), &world.live);
         let pod = ObjectKey { kind: Kind::Pod, ..world.desired.schedules[0].key.clone() };
@@ -38,7 +38,7 @@ fn a_refused_pod_is_reported_when_its_cron_job_is_new_or_changes() {
 }
 
 #[test]
-fn a_minimum_changes_only_cron_jobs_and_holds_while_limit_ranges_are_unknown() {
+fn limit_range_minimum_raises_only_cron_job_requests_and_survives_a_failed_read() {
     let file = format!("{DEFRAGMENT}[guard]\nimage = 'tool'\n");
     let mut world = World::applied(&file);
     let before = settle(&stack(&file), &world.live);

@@ -8,7 +8,7 @@ use crate::harness::worlds::{World, codes, stack};
 const ROOT: &str = "[pod]\nrun_as_user = 0\n";
 
 #[test]
-fn root_gets_one_capability_in_every_pod_that_writes_to_a_volume() {
+fn member_and_restore_pods_running_as_root_get_only_dac_override() {
     let desired = stack(ROOT);
     for pod in [desired.pod.clone(), restore_pod(&desired.stack, &desired.names, 0)] {
         let spec = &pod.body["spec"];
@@ -20,7 +20,7 @@ fn root_gets_one_capability_in_every_pod_that_writes_to_a_volume() {
 }
 
 #[test]
-fn leaving_root_is_warned_of() {
+fn plan_warns_when_members_stop_running_as_root() {
     let warns = |before: &str, after: &str| {
         let mut world = World::applied(before);
         world.desired = stack(after);
@@ -32,7 +32,7 @@ fn leaving_root_is_warned_of() {
 const PLATFORM: &str = "[pod]\nplatform_ids = true\n";
 
 #[test]
-fn no_pod_names_an_id_that_the_platform_is_to_assign() {
+fn platform_ids_omits_user_and_group_ids_from_pods() {
     let desired = stack(&format!("{PLATFORM}[maintenance]\ndefragment = \"0 3 * * *\"\n"));
     for object in [&desired.pod, &desired.schedules[0], &restore_pod(&desired.stack, &desired.names, 0)] {
         let text = object.body.to_string();
@@ -52,7 +52,7 @@ fn admitted(file: &str, change: fn(&mut Value)) -> World {
 }
 
 #[test]
-fn ids_are_only_left_to_a_platform_that_assigns_them() {
+fn platform_ids_blocks_the_plan_unless_admission_assigns_a_user_id() {
     assert_eq!(codes(&admitted(PLATFORM, |_| {}).plan()), ["plan::pod_refused"]);
     let assigns =
         |pod: &mut Value| pod["spec"]["containers"][0]["securityContext"]["runAsUser"] = json!(1_000_680_000);
@@ -60,7 +60,7 @@ fn ids_are_only_left_to_a_platform_that_assigns_them() {
 }
 
 #[test]
-fn an_administrator_of_openshift_is_warned_although_the_dry_run_passes() {
+fn plan_suggests_platform_ids_on_openshift_even_if_the_dry_run_passes() {
     let warns = |file: &str| {
         let world =
             admitted(file, |pod| pod["metadata"]["annotations"]["openshift.io/scc"] = json!("nonroot-v2"));

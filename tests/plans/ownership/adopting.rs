@@ -49,7 +49,7 @@ fn facts(plan: &Plan) -> Vec<(&str, &str)> {
 }
 
 #[test]
-fn an_object_of_others_is_a_card_that_says_who_made_it_and_the_way_out() {
+fn foreign_object_error_names_its_creator_and_the_adopt_flag() {
     let (mut world, key) = by_helm(|world| world.desired.names.client_service());
     let plan = world.plan();
     let reason = format!("`{key}` exists and does not belong to this stack: it is managed by `Helm`");
@@ -75,7 +75,7 @@ fn an_object_of_others_is_a_card_that_says_who_made_it_and_the_way_out() {
 }
 
 #[test]
-fn an_object_that_is_adopted_becomes_ours_before_it_is_applied() {
+fn adoption_takes_ownership_of_an_object_before_applying_it() {
     let (mut world, key) = by_helm(|world| world.desired.names.peer_service());
     adopt(&mut world, "Service/orders-peer");
     let plan = world.plan();
@@ -119,7 +119,7 @@ fn remembered(world: &mut World, plan: &Plan) {
 }
 
 #[test]
-fn a_run_that_goes_on_adopts_without_a_flag_and_no_other_object_of_that_name() {
+fn resumed_adoption_needs_no_flag_unless_the_object_was_recreated() {
     let (mut world, key) = by_helm(|world| world.desired.names.budget());
     adopt(&mut world, "poddisruptionbudget/orders");
     let first = world.plan();
@@ -154,7 +154,7 @@ fn a_run_that_goes_on_adopts_without_a_flag_and_no_other_object_of_that_name() {
 }
 
 #[test]
-fn what_cannot_be_adopted_says_why() {
+fn plan_explains_why_an_object_cannot_be_adopted() {
     let names = World::founded().desired.names;
     type Change<'a> = &'a dyn Fn(&mut Value);
     let stays: [(&str, ObjectKey, Change<'_>, &str); 10] = [
@@ -256,7 +256,7 @@ fn cannot_be_adopted(mut world: World, named: &str, why: &str) {
 }
 
 #[test]
-fn a_running_cluster_of_another_make_stays_where_it_is() {
+fn foreign_cluster_without_inherited_settings_is_blocked_even_with_adopt() {
     let mut world = World::with_namespace();
     let desired = stack("");
     for object in [desired.stateful_set.clone(), desired.bootstrap.clone()] {
@@ -273,7 +273,7 @@ fn a_running_cluster_of_another_make_stays_where_it_is() {
 }
 
 #[test]
-fn a_stateful_set_that_a_backup_tool_put_back_is_adopted_when_asked_for() {
+fn stateful_set_restored_by_velero_is_adopted_on_request() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.body(&key)["metadata"]["managedFields"] = json!([
@@ -289,7 +289,7 @@ fn a_stateful_set_that_a_backup_tool_put_back_is_adopted_when_asked_for() {
 }
 
 #[test]
-fn a_broken_leaf_in_an_adopted_secret_is_issued_anew_and_an_authority_never_is() {
+fn adoption_reissues_a_broken_leaf_certificate_but_blocks_on_a_broken_ca() {
     let (mut world, server) = by_helm(|world| world.desired.names.server_secret());
     adopt(&mut world, "Secret/orders-server");
     let kept = world.plan();
@@ -310,7 +310,7 @@ fn a_broken_leaf_in_an_adopted_secret_is_issued_anew_and_an_authority_never_is()
 }
 
 #[test]
-fn clients_are_served_by_an_adopted_service_only_once_the_cluster_is_sealed() {
+fn client_service_is_adopted_only_after_the_new_cluster_is_sealed() {
     let mut world = World::with_namespace();
     let service: Object = world.desired.client_service.clone();
     world.store(service.clone());
@@ -325,7 +325,7 @@ fn clients_are_served_by_an_adopted_service_only_once_the_cluster_is_sealed() {
 }
 
 #[test]
-fn nothing_is_adopted_that_is_the_stacks_or_is_not_there() {
+fn adopting_an_already_owned_or_missing_object_blocks_the_plan() {
     let mut world = World::founded();
     let key = world.desired.names.budget();
     world.body(&key)["metadata"]["managedFields"] = json!([
@@ -359,7 +359,7 @@ fn nothing_is_adopted_that_is_the_stacks_or_is_not_there() {
 }
 
 #[test]
-fn the_label_that_is_missing_is_named() {
+fn foreign_object_error_names_the_missing_label() {
     for label in ["app.kubernetes.io/managed-by", "etcdctl-stack/stack"] {
         let mut world = World::founded();
         let key = world.desired.names.budget();
@@ -371,7 +371,7 @@ fn the_label_that_is_missing_is_named() {
 }
 
 #[test]
-fn a_released_stateful_set_is_adopted_again() {
+fn released_stateful_set_can_be_adopted_again() {
     let set = stack("").names.stateful_set();
     let (mut world, _) = by_helm(|_| set.clone());
     world.live.journal = Lookup::Absent;

@@ -101,7 +101,7 @@ fn hook(needs: Option<Needs>) -> StopHook {
 }
 
 #[test]
-fn it_is_saved_recorded_and_disarmed_before_anything_changes() {
+fn adoption_first_saves_a_snapshot_records_the_cluster_and_disables_stop_hooks() {
     let mut world = theirs();
     world.live.former = helm(&[]);
     let plan = world.plan();
@@ -125,7 +125,7 @@ fn it_is_saved_recorded_and_disarmed_before_anything_changes() {
 }
 
 #[test]
-fn without_being_asked_to_nothing_is_adopted() {
+fn cluster_is_not_adopted_without_the_adopt_flag() {
     let mut world = theirs();
     world.intent.adopt.clear();
     let plan = world.plan();
@@ -135,7 +135,7 @@ fn without_being_asked_to_nothing_is_adopted() {
 }
 
 #[test]
-fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
+fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
     type Change<'a> = &'a dyn Fn(&mut World);
     let names = theirs().desired.names;
     let set = names.stateful_set();
@@ -246,7 +246,7 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
 }
 
 #[test]
-fn only_the_next_minor_version_can_be_reached() {
+fn adoption_cannot_skip_a_minor_etcd_version() {
     for (wanted, code) in [("3.5.35", None), ("3.6.16", Some("plan::upgrade"))] {
         let mut world = theirs();
         world.desired = settle(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
@@ -255,7 +255,7 @@ fn only_the_next_minor_version_can_be_reached() {
 }
 
 #[test]
-fn a_second_adoption_is_as_careful_as_the_first() {
+fn adopting_a_cluster_again_repeats_the_snapshot_and_the_checks() {
     let mut world = theirs();
     world.claims().iter_mut().for_each(|claim| claim.cluster_id = Some(crate::harness::worlds::CLUSTER));
     assert_eq!(titles(&world.plan())[0], "save a snapshot and verify it");
@@ -264,7 +264,7 @@ fn a_second_adoption_is_as_careful_as_the_first() {
 }
 
 #[test]
-fn a_password_that_was_never_sent_is_not_blamed() {
+fn adoption_auth_error_says_that_no_password_was_sent() {
     let mut world = theirs();
     world.desired =
         settle(&stack(&format!("{INHERITED}[tls.existing]\nclient_secret = \"theirs\"\n")), &world.live);
@@ -275,7 +275,7 @@ fn a_password_that_was_never_sent_is_not_blamed() {
 }
 
 #[test]
-fn the_plan_names_what_the_pods_lose() {
+fn adoption_warns_about_containers_and_flags_that_it_removes() {
     let mut world = theirs();
     assert!(!world.plan().warnings.concat().contains("no longer have"));
     let key = world.desired.names.stateful_set();
@@ -287,7 +287,7 @@ fn the_plan_names_what_the_pods_lose() {
 }
 
 #[test]
-fn a_claim_that_no_pod_uses_is_not_taken_for_the_data() {
+fn unmounted_pvc_is_not_mistaken_for_the_data_of_an_adopted_member() {
     let mut world = World::applied(INHERITED);
     for ordinal in [1, 2] {
         world.journal().members.remove(&format!("orders-{ordinal}"));
@@ -307,7 +307,7 @@ fn a_claim_that_no_pod_uses_is_not_taken_for_the_data() {
 }
 
 #[test]
-fn a_member_that_its_chart_added_again_still_gets_a_volume() {
+fn resumed_adoption_gives_a_volume_to_a_member_that_rejoined_with_a_new_id() {
     let mut world = World::applied(INHERITED);
     world.journal().members.remove("orders-1");
     world.claims()[1].cluster_id = None;
@@ -320,7 +320,7 @@ fn a_member_that_its_chart_added_again_still_gets_a_volume() {
 }
 
 #[test]
-fn members_without_volumes_must_be_able_to_join_again() {
+fn adopting_members_without_volumes_is_blocked_by_existing_pvcs_or_etcd_3_3() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
@@ -330,7 +330,7 @@ fn members_without_volumes_must_be_able_to_join_again() {
 }
 
 #[test]
-fn a_pod_that_waits_for_its_volume_is_not_stopped() {
+fn restore_and_destroy_are_blocked_while_an_adopted_pod_has_no_pvc() {
     let mut world = World::applied(INHERITED);
     world.pods()[2].mounts_no_claim = true;
     world.intent.restore = Some(Restore::Snapshot {
@@ -345,7 +345,7 @@ fn a_pod_that_waits_for_its_volume_is_not_stopped() {
 }
 
 #[test]
-fn pods_are_only_started_again_if_their_data_outlived_them() {
+fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
     let mut world = interrupted();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["replicas"] = json!(1);
@@ -364,7 +364,7 @@ fn pods_are_only_started_again_if_their_data_outlived_them() {
 }
 
 #[test]
-fn a_data_folder_that_cannot_be_checked_is_a_warning() {
+fn adoption_warns_when_the_data_directory_cannot_be_verified() {
     let mut world = theirs();
     let warns =
         |world: &World| world.plan().warnings.concat().contains("folder `default.etcd` on each volume");
@@ -374,7 +374,7 @@ fn a_data_folder_that_cannot_be_checked_is_a_warning() {
 }
 
 #[test]
-fn a_cluster_that_is_uninstalled_before_it_is_recorded_has_its_snapshot() {
+fn plan_suggests_a_restore_when_the_cluster_is_uninstalled_during_adoption() {
     let mut world = interrupted();
     world.journal().cluster_id = None;
     world.journal().run.as_mut().expect("a run").snapshot = crate::harness::records::saved();
@@ -386,7 +386,7 @@ fn a_cluster_that_is_uninstalled_before_it_is_recorded_has_its_snapshot() {
 }
 
 #[test]
-fn a_claim_template_takes_the_place_of_a_volume_with_its_name() {
+fn adoption_ignores_a_pod_volume_shadowed_by_a_pvc_template() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["template"]["spec"]["volumes"] =
@@ -395,7 +395,7 @@ fn a_claim_template_takes_the_place_of_a_volume_with_its_name() {
 }
 
 #[test]
-fn argo_cd_is_recognized_without_its_labels() {
+fn adoption_detects_argo_cd_by_its_field_manager() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();
     world.body(&key)["metadata"]["managedFields"][0]["manager"] = json!("argocd-controller");
@@ -403,7 +403,7 @@ fn argo_cd_is_recognized_without_its_labels() {
 }
 
 #[test]
-fn a_service_with_another_port_is_not_renumbered() {
+fn adoption_is_blocked_if_it_would_change_the_client_service_port() {
     let mut world = theirs();
     let mut service = world.desired.client_service.clone();
     service.body["spec"]["ports"][0]["port"] = json!(4001);
@@ -412,7 +412,7 @@ fn a_service_with_another_port_is_not_renumbered() {
 }
 
 #[test]
-fn an_upgrade_is_prepared_in_an_adoption_too() {
+fn adoption_that_upgrades_etcd_includes_the_upgrade_preparation() {
     for (runs, wanted, first) in [
         ("3.5.35", "3.6.16", "check that no member is wrongly marked as removed"),
         ("3.6.16", "3.7.3", "switch the data format to 3.5 and back"),

@@ -10,7 +10,7 @@ use crate::{
 };
 
 #[test]
-fn old_and_new_members_must_be_able_to_reach_each_other() {
+fn adoption_is_blocked_if_peer_tls_is_unknown_or_would_reject_the_new_ca() {
     let mut world = theirs();
     world.pods().iter_mut().for_each(|pod| pod.plain.clear());
     assert!(reasons(&world.plan())[0].1.contains("does not show how it listens"));
@@ -21,7 +21,7 @@ fn old_and_new_members_must_be_able_to_reach_each_other() {
 }
 
 #[test]
-fn only_self_signed_members_are_switched_while_one_is_lost() {
+fn adoption_with_a_member_down_disables_peer_tls_only_if_it_is_self_signed() {
     for (is_self_signed, expected) in [("true", vec![]), ("false", vec!["plan::peer_tls"])] {
         let mut world = interrupted();
         etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
@@ -44,7 +44,7 @@ fn only_self_signed_members_are_switched_while_one_is_lost() {
 }
 
 #[test]
-fn members_that_ignore_peer_auto_tls_are_not_taken_for_self_signed() {
+fn peer_auto_tls_is_ignored_with_plaintext_peers_or_an_explicit_certificate() {
     let says_so = |world: &World| format!("{:?}", reasons(&world.plan())).contains("self-signed");
     let mut world = interrupted();
     etcd(&mut world)["args"] = json!(["--peer-auto-tls"]);
@@ -56,7 +56,7 @@ fn members_that_ignore_peer_auto_tls_are_not_taken_for_self_signed() {
 }
 
 #[test]
-fn members_show_which_clients_they_accept_wherever_that_is_set() {
+fn adoption_detects_client_certificate_requirements_from_tls_handshakes() {
     let with = |more: &str, authority: Option<&str>| {
         let mut world = theirs();
         let ours = World::applied(INHERITED);

@@ -32,12 +32,12 @@ fn fields(drift: &Drift) -> Vec<Told> {
 }
 
 #[test]
-fn nothing_has_drifted_where_all_is_as_it_was_applied() {
+fn untouched_stack_has_no_drift() {
     assert!(told(&World::founded()).is_none(), "{:?}", told(&World::founded()));
 }
 
 #[test]
-fn a_field_is_told_with_both_values_and_who_set_it() {
+fn drift_reports_both_values_of_a_field_and_its_manager() {
     let mut world = World::founded();
     let key = world.desired.names.budget();
     let wanted = world.body(&key).clone();
@@ -66,7 +66,7 @@ fn a_field_is_told_with_both_values_and_who_set_it() {
 }
 
 #[test]
-fn a_field_that_somebody_added_since_is_told_and_an_older_one_is_not() {
+fn foreign_field_is_drift_only_if_added_since_the_last_apply() {
     let mut world = World::founded();
     let key = world.desired.names.budget();
     let body = world.body(&key);
@@ -86,7 +86,7 @@ fn a_field_that_somebody_added_since_is_told_and_an_older_one_is_not() {
 }
 
 #[test]
-fn what_was_scaled_or_opened_by_hand_is_drift_too() {
+fn manual_scaling_or_unsealing_is_reported_as_drift() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["replicas"] = json!(5);
@@ -102,7 +102,7 @@ fn what_was_scaled_or_opened_by_hand_is_drift_too() {
 }
 
 #[test]
-fn objects_and_members_that_came_or_went_are_told() {
+fn drift_reports_deleted_objects_and_added_or_removed_members() {
     let mut world = World::founded();
     let key = world.desired.names.budget();
     world.live.objects.insert(key.clone(), Lookup::Absent);
@@ -124,7 +124,7 @@ fn objects_and_members_that_came_or_went_are_told() {
 }
 
 #[test]
-fn what_no_run_has_made_is_not_gone() {
+fn object_that_was_never_created_is_not_reported_as_deleted() {
     let mut world = World::founded();
     let key = world.desired.names.budget();
     world.live.objects.insert(key.clone(), Lookup::Absent);

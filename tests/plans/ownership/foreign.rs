@@ -19,7 +19,7 @@ fn told(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn what_somebody_added_is_one_field_and_harmless_ones_are_kept() {
+fn harmless_foreign_fields_are_listed_once_each_and_kept() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     let annotations =
@@ -55,7 +55,7 @@ fn what_somebody_added_is_one_field_and_harmless_ones_are_kept() {
 }
 
 #[test]
-fn what_others_set_since_an_approval_is_told_from_what_it_showed() {
+fn foreign_fields_added_or_changed_after_approval_are_detected() {
     let mut world = World::founded();
     let key = world.desired.names.client_service();
     let note = |world: &mut World, name: &str, value: &str| {
@@ -77,7 +77,7 @@ fn what_others_set_since_an_approval_is_told_from_what_it_showed() {
 }
 
 #[test]
-fn what_kubernetes_writes_by_itself_and_what_is_ours_is_no_ones() {
+fn fields_set_by_kubernetes_or_the_stack_are_not_foreign() {
     let mut world = World::founded();
     let key = world.desired.names.client_service();
     world.body(&key)["metadata"]["finalizers"] = json!(["service.kubernetes.io/load-balancer-cleanup"]);
@@ -187,7 +187,7 @@ fn adds_container(world: &mut World, list: &str) {
 }
 
 #[test]
-fn each_dangerous_field_stops_the_plan_until_it_is_left_to_who_set_it() {
+fn dangerous_foreign_field_blocks_the_plan_until_it_is_tolerated() {
     const WITHOUT: &str = "[probes]\nliveness = false\n";
     for (change, field) in dangers() {
         let mut world = World::founded();
@@ -213,7 +213,7 @@ fn each_dangerous_field_stops_the_plan_until_it_is_left_to_who_set_it() {
 }
 
 #[test]
-fn objects_besides_the_stateful_set_have_dangerous_fields_too() {
+fn dangerous_field_on_a_config_map_secret_or_pdb_blocks_the_plan() {
     let names = World::founded().desired.names;
     let table: [(ObjectKey, &str, Value, Value); 4] = [
         (
@@ -255,7 +255,7 @@ fn merge(into: &mut Value, from: &Value) {
 }
 
 #[test]
-fn a_dangerous_field_is_a_card_with_who_set_it_and_what_it_means() {
+fn dangerous_field_error_shows_its_manager_effect_and_take_flag() {
     let mut world = World::founded();
     adds_env(&mut world, "ETCD_FORCE_NEW_CLUSTER", "true");
     let blocked = world.plan().blocked.remove(0);
@@ -276,7 +276,7 @@ fn a_dangerous_field_is_a_card_with_who_set_it_and_what_it_means() {
 }
 
 #[test]
-fn what_others_set_is_part_of_what_is_approved_and_when_they_did_is_not() {
+fn digest_covers_the_manager_and_value_of_a_foreign_field_but_not_its_time() {
     let digest = |manager: &str, value: &str, time: &str| {
         let mut world = World::wanting("labels = { team = \"db\" }\n");
         let key = world.desired.names.budget();
@@ -292,7 +292,7 @@ fn what_others_set_is_part_of_what_is_approved_and_when_they_did_is_not() {
 }
 
 #[test]
-fn other_numbers_of_members_end_the_first_and_start_one_without_data() {
+fn foreign_start_ordinal_on_the_stateful_set_blocks_the_plan() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["ordinals"] = json!({ "start": 1 });

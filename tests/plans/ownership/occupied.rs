@@ -39,7 +39,7 @@ fn said(plan: &Plan) -> String {
 }
 
 #[test]
-fn a_cluster_that_a_chart_runs_is_one_reason_and_no_step() {
+fn name_clash_with_a_helm_cluster_gives_one_error_and_no_steps() {
     for adopt in [None, Some("Service/orders")] {
         let mut world = chart();
         world.intent.adopt = adopt.into_iter().map(|named| named.parse().expect("an object")).collect();
@@ -65,7 +65,7 @@ fn a_cluster_that_a_chart_runs_is_one_reason_and_no_step() {
 
 /// Not even one of its claims, by name.
 #[test]
-fn nothing_of_it_is_destroyed() {
+fn destroy_deletes_nothing_from_a_foreign_cluster_with_the_same_name() {
     let mut world = chart();
     world.intent.end = Some(Ending::Destroy);
     world.intent.delete = ["PersistentVolumeClaim/data-orders-0".parse().expect("a claim")].into();
@@ -74,7 +74,7 @@ fn nothing_of_it_is_destroyed() {
 }
 
 #[test]
-fn a_pod_of_a_members_name_is_somebodys_too() {
+fn foreign_pod_with_a_member_name_blocks_the_plan() {
     let mut world = chart();
     let names = world.desired.names.clone();
     world.delete(&names.stateful_set());
@@ -86,7 +86,7 @@ fn a_pod_of_a_members_name_is_somebodys_too() {
 
 /// Nothing uses what a chart leaves behind once it is uninstalled.
 #[test]
-fn claims_that_nobody_uses_are_said_one_by_one() {
+fn each_pvc_left_by_an_uninstalled_chart_is_reported_separately() {
     let mut world = chart();
     let names = world.desired.names.clone();
     world.delete(&names.stateful_set());

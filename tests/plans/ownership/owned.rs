@@ -44,7 +44,7 @@ fn taken(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn a_field_of_another_manager_is_a_card_with_both_values_and_who_set_it() {
+fn field_conflict_shows_both_values_and_the_other_manager() {
     let mut world = World::founded();
     edited(&mut world);
     stops(
@@ -70,7 +70,7 @@ fn a_field_of_another_manager_is_a_card_with_both_values_and_who_set_it() {
 }
 
 #[test]
-fn a_field_that_is_named_is_taken_and_no_other_is() {
+fn take_flag_resolves_a_conflict_only_if_field_and_manager_match() {
     let mut world = World::founded();
     edited(&mut world);
     world.intent.take.insert(FIELD.parse().expect("a field"));
@@ -91,7 +91,7 @@ fn a_field_that_is_named_is_taken_and_no_other_is() {
 }
 
 #[test]
-fn what_the_server_refuses_once_a_field_is_taken_is_said_and_not_left_out() {
+fn rejected_or_failed_dry_run_of_a_taken_field_is_reported() {
     let mut world = World::founded();
     edited(&mut world);
     world.intent.take.insert(FIELD.parse().expect("a field"));
@@ -111,7 +111,7 @@ fn what_the_server_refuses_once_a_field_is_taken_is_said_and_not_left_out() {
 }
 
 #[test]
-fn an_image_that_somebody_else_wrote_is_not_what_the_members_run() {
+fn image_set_by_another_manager_does_not_determine_the_etcd_version() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     let runs = world.desired.stateful_set.clone();
@@ -132,7 +132,7 @@ fn an_image_that_somebody_else_wrote_is_not_what_the_members_run() {
 }
 
 #[test]
-fn the_stack_file_may_take_a_field_each_time_or_leave_it() {
+fn stack_file_can_take_or_tolerate_a_conflicting_field() {
     let table = |what: &str| {
         format!(
             "[[ownership.{what}]]\nobject = \"PodDisruptionBudget/orders\"\nfield = \"spec.minAvailable\"\n\
@@ -152,7 +152,7 @@ fn the_stack_file_may_take_a_field_each_time_or_leave_it() {
 }
 
 #[test]
-fn a_quantity_in_another_spelling_is_sent_as_it_stands_there() {
+fn equal_quantity_is_applied_in_the_notation_of_the_live_object() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     let live = &mut world.body(&key)["spec"];
@@ -170,7 +170,7 @@ fn a_quantity_in_another_spelling_is_sent_as_it_stands_there() {
 }
 
 #[test]
-fn a_flag_that_somebody_added_is_removed_by_the_apply_that_takes_the_arguments() {
+fn taking_the_container_args_removes_a_flag_added_by_another_manager() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     let body = world.body(&key);

@@ -31,7 +31,7 @@ fn removed(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn a_field_that_is_named_is_removed_first_and_members_restart_without_it() {
+fn taken_env_variable_is_removed_before_members_restart() {
     let mut world = World::founded();
     adds_env(&mut world, "ETCD_LOG_LEVEL", "(not shown)");
     world.takes_template_up("orders-7d");
@@ -56,7 +56,7 @@ fn a_field_that_is_named_is_removed_first_and_members_restart_without_it() {
 }
 
 #[test]
-fn it_goes_before_an_apply_of_the_same_object_and_without_a_restart_where_no_pod_is_meant() {
+fn taken_finalizer_is_removed_before_the_apply_without_a_restart() {
     let mut world = World::wanting("labels = { team = \"db\" }\n");
     let key = world.desired.names.stateful_set();
     world.body(&key)["metadata"]["finalizers"] = json!(["example.com/keep"]);
@@ -70,7 +70,7 @@ fn it_goes_before_an_apply_of_the_same_object_and_without_a_restart_where_no_pod
 }
 
 #[test]
-fn the_stack_file_may_ask_for_it_each_time() {
+fn ownership_take_in_the_stack_file_removes_a_foreign_field_when_present() {
     let table = format!(
         "[[ownership.take]]\nobject = \"StatefulSet/orders\"\nfield = '{ENV}'\nmanager = \"kubectl-edit\"\n"
     );
@@ -82,7 +82,7 @@ fn the_stack_file_may_ask_for_it_each_time() {
 }
 
 #[test]
-fn what_two_have_set_goes_when_both_are_named() {
+fn field_with_two_managers_is_removed_only_when_taken_from_both() {
     let mut world = World::founded();
     adds_env(&mut world, "ETCD_LOG_LEVEL", "debug");
     let item =
@@ -101,7 +101,7 @@ fn what_two_have_set_goes_when_both_are_named() {
 }
 
 #[test]
-fn only_all_of_what_they_added_is_removed() {
+fn taking_part_of_a_foreign_field_is_blocked_and_suggests_the_whole_field() {
     let mut world = World::founded();
     adds_env(&mut world, "ETCD_LOG_LEVEL", "debug");
     take(&mut world, &named(&format!("{ENV}.value"), "kubectl-edit"));
@@ -112,7 +112,7 @@ fn only_all_of_what_they_added_is_removed() {
 }
 
 #[test]
-fn what_cannot_be_removed_is_not_promised() {
+fn foreign_secret_data_and_immutable_flag_cannot_be_removed_with_take() {
     let mut world = World::founded();
     let key = world.desired.names.server_secret();
     // Values of Secrets are not read.

@@ -13,7 +13,7 @@ fn beside_payments() -> World {
 }
 
 #[test]
-fn a_new_stack_beside_one_that_no_file_describes_may_have_been_renamed() {
+fn new_stack_next_to_pvcs_without_a_stack_file_gets_a_rename_warning() {
     let world = beside_payments();
     let told = renamed(&world.desired, &world.live, |_| false);
     assert_eq!(
@@ -27,7 +27,7 @@ fn a_new_stack_beside_one_that_no_file_describes_may_have_been_renamed() {
 }
 
 #[test]
-fn several_stacks_in_one_namespace_are_nothing_to_speak_of() {
+fn no_rename_warning_if_the_other_stack_has_a_file_or_this_one_exists() {
     let world = beside_payments();
     assert_eq!(renamed(&world.desired, &world.live, |stack| stack == "payments"), None);
     // Once it has members of its own, it is not new.

@@ -43,7 +43,7 @@ fn told(sources: &[(&str, Source)]) -> Vec<(String, Source)> {
 }
 
 #[test]
-fn what_the_stack_asks_for_is_told_from_what_others_add() {
+fn changed_fields_are_attributed_to_stack_default_admission_or_other_manager() {
     let mut world = World::wanting("[service]\ntype = \"NodePort\"\nannotations = { note = \"ours\" }\n");
     let key = world.desired.names.client_service();
     let owners = json!([
@@ -71,7 +71,7 @@ fn what_the_stack_asks_for_is_told_from_what_others_add() {
 }
 
 #[test]
-fn a_field_of_ours_that_a_webhook_rewrites_is_its_doing() {
+fn stack_field_rewritten_by_a_webhook_is_attributed_to_admission() {
     let mut world = World::wanting("[service]\nannotations = { note = \"ours\" }\n");
     let key = world.desired.names.client_service();
     world.body(&key)["metadata"]["annotations"]["note"] = json!("old");
@@ -87,7 +87,7 @@ fn a_field_of_ours_that_a_webhook_rewrites_is_its_doing() {
 }
 
 #[test]
-fn what_goes_is_the_doing_of_whom_it_belonged_to() {
+fn removed_field_is_attributed_to_its_previous_owner() {
     let mut world = World::founded();
     let key = world.desired.names.client_service();
     let body = world.body(&key);
@@ -110,7 +110,7 @@ fn what_goes_is_the_doing_of_whom_it_belonged_to() {
 }
 
 #[test]
-fn an_argument_belongs_to_whom_all_of_them_belong() {
+fn container_argument_is_attributed_to_the_manager_of_the_args_list() {
     let mut world = World::wanting("[etcd]\nquota = \"1Gi\"\n");
     let key = world.desired.names.stateful_set();
     let container = json!({ "k:{\"name\":\"etcd\"}": { ".": {}, "f:args": {}, "f:name": {} } });
@@ -130,7 +130,7 @@ fn an_argument_belongs_to_whom_all_of_them_belong() {
 }
 
 #[test]
-fn what_admission_adds_to_a_new_object_is_all_that_is_said_of_its_fields() {
+fn new_object_lists_only_the_fields_added_by_admission() {
     let mut world = World::founded();
     let key = world.desired.names.client_service();
     world.delete(&key);
@@ -145,7 +145,7 @@ fn what_admission_adds_to_a_new_object_is_all_that_is_said_of_its_fields() {
 }
 
 #[test]
-fn what_nobody_was_asked_about_is_the_stacks() {
+fn changes_without_managed_fields_are_attributed_to_the_stack() {
     let mut world = World::founded();
     world.desired = stack("labels = { team = \"db\" }\n");
     let found = sources(&world);
@@ -153,7 +153,7 @@ fn what_nobody_was_asked_about_is_the_stacks() {
 }
 
 #[test]
-fn a_secret_is_shown_whole_without_values() {
+fn planned_secrets_contain_no_data_values() {
     let world = World::with_namespace();
     let plan = world.plan();
     let secrets: Vec<&Change> =

@@ -29,7 +29,7 @@ fn updated(rest: &str) -> World {
 }
 
 #[test]
-fn a_stateful_set_is_not_made_anew_without_a_field_that_is_left_to_others() {
+fn tolerated_field_blocks_recreating_the_stateful_set() {
     assert!(updated("").plan().is_empty());
     let plan = updated(LARGER).plan();
     assert_eq!(codes(&plan), ["plan::tolerated_field"]);
@@ -37,7 +37,7 @@ fn a_stateful_set_is_not_made_anew_without_a_field_that_is_left_to_others() {
 }
 
 #[test]
-fn one_that_is_gone_is_created_with_what_the_stack_file_has() {
+fn deleted_stateful_set_gets_the_stack_file_value_for_a_tolerated_field() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.delete(&key);

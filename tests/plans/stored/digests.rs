@@ -17,7 +17,7 @@ fn digest(world: &World) -> Digest {
 }
 
 #[test]
-fn what_changes_by_itself_or_for_the_reader_keeps_the_digest() {
+fn digest_ignores_volatile_state_and_who_runs_the_plan() {
     let names = World::founded().desired.names;
     let table: [(&str, Change<'_>); 7] = [
         ("resource versions", &|world| {
@@ -56,7 +56,7 @@ fn what_changes_by_itself_or_for_the_reader_keeps_the_digest() {
 }
 
 #[test]
-fn the_time_keeps_the_digest_until_it_changes_what_is_done() {
+fn passing_time_changes_the_digest_only_when_the_plan_changes() {
     let world = World::wanting(FIVE);
     let plan_at =
         |at| etcdctl_stack::plan::plan(&world.desired, &world.observed(), &Intent::default(), at).digest;
@@ -65,7 +65,7 @@ fn the_time_keeps_the_digest_until_it_changes_what_is_done() {
 }
 
 #[test]
-fn each_thing_that_a_reviewer_sees_changes_the_digest() {
+fn each_reviewable_change_alters_the_matching_parts_of_the_digest() {
     let names = World::founded().desired.names;
     use Part::{Cluster, Foreign, Members, Objects, Stack, Steps};
     let table: [(&str, &[Part], Change<'_>); 16] = [
@@ -131,7 +131,7 @@ fn accept(world: &mut World, object: etcdctl_stack::value::object::Object, warni
 }
 
 #[test]
-fn a_cluster_is_told_by_its_uid_while_the_namespace_is_not_there() {
+fn digest_uses_the_cluster_uid_when_the_namespace_does_not_exist() {
     let absent = |uid: &str| {
         let mut world = World::with_namespace();
         world.delete(&world.desired.namespace.key.clone());
@@ -143,7 +143,7 @@ fn a_cluster_is_told_by_its_uid_while_the_namespace_is_not_there() {
 }
 
 #[test]
-fn what_admission_says_of_the_first_pod_and_claim_is_approved_with_the_rest() {
+fn admission_warnings_for_the_first_pod_and_pvc_change_the_digest() {
     let pod = World::founded().desired.pod;
     let claim = World::founded().desired.claim.expect("one");
     let before = digest(&World::with_namespace());

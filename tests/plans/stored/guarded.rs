@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use crate::harness::worlds::World;
 
 #[test]
-fn the_first_formats_with_a_guard_open_whole() {
+fn first_file_formats_with_guard_state_remain_readable() {
     let text = include_str!("../../journals/1.3.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());
@@ -27,7 +27,7 @@ fn the_first_formats_with_a_guard_open_whole() {
 }
 
 #[test]
-fn a_guard_that_cannot_see_the_nodes_is_warned_about_with_the_commands_for_this_stack() {
+fn plan_suggests_rbac_commands_when_the_guard_cannot_read_nodes() {
     let file = "[guard]\nimage = \"tool\"\nrepairs = [\"lost-node\"]\nskip_snapshot = true\n";
     let warns = |mut world: World, view: ClusterView| {
         world.live.guard_view = view;

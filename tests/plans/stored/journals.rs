@@ -23,7 +23,7 @@ fn touched(plan: &Plan, place: &str) -> bool {
 }
 
 #[test]
-fn a_journal_of_another_namespace_stops_every_plan() {
+fn journal_copied_from_another_namespace_blocks_apply_destroy_and_release() {
     for end in [None, Some(Ending::Destroy), Some(Ending::Release)] {
         let mut world = World::founded();
         world.intent = Intent { end, ..Intent::default() };
@@ -46,7 +46,7 @@ fn a_journal_of_another_namespace_stops_every_plan() {
 }
 
 #[test]
-fn what_no_run_writes_down_is_ignored_and_said() {
+fn journal_entries_that_apply_never_writes_are_ignored_with_a_warning() {
     let claim = World::founded().desired.names.claim(0);
     let journal = World::founded().desired.names.journal();
     for end in [None, Some(Ending::Destroy), Some(Ending::Release)] {

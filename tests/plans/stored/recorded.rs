@@ -145,7 +145,7 @@ pub fn agreed(world: &World, plan: Plan) -> Plan {
 }
 
 #[test]
-fn the_same_world_is_the_same_bytes_and_what_changes_by_itself_is_not_in_it() {
+fn recording_is_deterministic_and_omits_volatile_state() {
     let world = World::founded();
     let text = |world: &World| recorded(world).unwrap().text();
     let mut later = World::founded();
@@ -166,7 +166,7 @@ fn the_same_world_is_the_same_bytes_and_what_changes_by_itself_is_not_in_it() {
 }
 
 #[test]
-fn what_is_written_is_read() {
+fn recording_round_trips_through_its_text_format() {
     for world in [World::founded(), World::of(5, ""), World::with_namespace()] {
         let recording = recorded(&world).unwrap();
         assert_eq!(Recording::read(&recording.text()), Ok(recording));
@@ -174,14 +174,14 @@ fn what_is_written_is_read() {
 }
 
 #[test]
-fn what_could_not_be_read_is_not_recorded() {
+fn recording_fails_when_members_cannot_be_queried() {
     let mut world = World::founded();
     world.members = Members::Failed("no route".into());
     assert_eq!(recorded(&world), Err(vec!["the members cannot be queried: no route".to_owned()]));
 }
 
 #[test]
-fn other_files_damaged_ones_and_later_formats_are_told_apart() {
+fn reading_a_recording_distinguishes_unrelated_damaged_and_newer_files() {
     let text = recorded(&World::founded()).unwrap().text();
     let why = |text: &str| match Recording::read(text) {
         Ok(_) => "fine",

@@ -55,7 +55,7 @@ fn worlds() -> Vec<World> {
 }
 
 #[test]
-fn a_plan_is_written_and_read_again_and_its_bytes_depend_on_nothing_else() {
+fn saved_plan_round_trips_to_identical_bytes_with_sorted_keys() {
     for world in worlds() {
         let one = saved(&world);
         let text = one.text();
@@ -73,7 +73,7 @@ fn a_plan_is_written_and_read_again_and_its_bytes_depend_on_nothing_else() {
 }
 
 #[test]
-fn a_file_that_the_first_version_wrote_is_read() {
+fn saved_plan_in_format_1_0_remains_readable() {
     let saved = Saved::read(FIRST).expect("formats stay readable");
     let made = saved.made().expect("a plan");
     assert_eq!((saved.tool_version.as_str(), saved.file.as_str()), ("0.1.0", "orders.toml"));
@@ -91,7 +91,7 @@ fn edited(change: impl FnOnce(&mut Value)) -> String {
 }
 
 #[test]
-fn what_is_no_whole_plan_of_a_known_format_is_refused_by_what_it_is() {
+fn reading_a_saved_plan_distinguishes_unrelated_damaged_and_newer_files() {
     let good = saved(&World::founded()).text();
     let error = |text: &str| Saved::read(text).expect_err("refused");
     let newer = edited(|value| value["format_version"] = json!("2.0"));
@@ -123,7 +123,7 @@ fn what_is_no_whole_plan_of_a_known_format_is_refused_by_what_it_is() {
 }
 
 #[test]
-fn a_plan_is_used_by_a_run_of_it_that_ended_since_it_was_made() {
+fn saved_plan_counts_as_used_once_a_later_run_with_its_digest_finishes() {
     let world = World::wanting("[cluster]\nmembers = 5\n");
     let mut one = made(&world);
     let digest = one.plan.digest.clone().expect("all was read").0;
@@ -146,7 +146,7 @@ fn a_plan_is_used_by_a_run_of_it_that_ended_since_it_was_made() {
 }
 
 #[test]
-fn one_approval_is_for_one_restart() {
+fn finished_run_changes_the_digest_of_a_restart_plan() {
     let mut world = World::founded();
     world.intent.restart = true;
     let before = world.plan().digest;
@@ -164,7 +164,7 @@ fn one_approval_is_for_one_restart() {
 }
 
 #[test]
-fn the_digest_is_of_what_the_file_says_and_not_of_how() {
+fn digest_ignores_the_formatting_of_the_stack_file() {
     let digest = |text: &str| {
         let mut world = World::founded();
         world.desired = etcdctl_stack::plan::settle(&stack(text), &world.live);
@@ -193,7 +193,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(7), ..ProptestConfig::with_cases(48) })]
 
     #[test]
-    fn the_order_of_keys_in_what_the_server_says_keeps_the_digest(seed in any::<u64>()) {
+    fn digest_ignores_key_order_in_api_server_responses(seed in any::<u64>()) {
         let world = World::wanting("[cluster]\nmembers = 5\n");
         let mut other = World::wanting("[cluster]\nmembers = 5\n");
         for lookup in other.live.objects.values_mut() {
@@ -205,7 +205,7 @@ proptest! {
     }
 
     #[test]
-    fn no_part_of_a_saved_plan_is_taken_for_a_whole_one(cut in 0.0..1.0f64, letter in any::<char>()) {
+    fn truncated_or_edited_saved_plan_is_rejected(cut in 0.0..1.0f64, letter in any::<char>()) {
         let text = saved(&World::founded()).text();
         let at = (text.len() as f64 * cut) as usize;
         let Some((before, after)) = text.split_at_checked(at) else { return Ok(()) };
@@ -220,7 +220,7 @@ proptest! {
 
 /// Format 1.1 added claims that Argo CD could prune, and the action that protects them.
 #[test]
-fn a_plan_and_a_recording_of_format_1_1_open_whole() {
+fn saved_plan_and_recording_in_format_1_1_remain_readable() {
     let read = |file: &str| {
         let text = std::fs::read_to_string(format!("{}/tests/{file}", env!("CARGO_MANIFEST_DIR")));
         text.expect("it is checked in")
@@ -232,14 +232,14 @@ fn a_plan_and_a_recording_of_format_1_1_open_whole() {
 }
 
 #[test]
-fn a_plan_of_format_1_7_opens_whole() {
+fn saved_plan_in_format_1_7_is_read_without_loss() {
     let text = include_str!("../../saved/1.7.json");
     let stored: serde_json::Value = serde_json::from_str(text).unwrap();
     assert_eq!(json!(Saved::read(text).unwrap())["content"], stored["content"]);
 }
 
 #[test]
-fn the_first_formats_with_a_move_open_whole() {
+fn first_file_formats_with_a_cluster_move_are_read_without_loss() {
     use etcdctl_stack::world::{observed::Journal, recording::Recording};
     let stored = |text| serde_json::from_str::<Value>(text).unwrap();
     let text = include_str!("../../saved/1.8.json");

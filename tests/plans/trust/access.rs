@@ -152,13 +152,13 @@ fn a_new_cluster_has_auth_before_clients_can_connect() {
 }
 
 #[test]
-fn nothing_is_left_after_an_apply() {
+fn applied_users_and_roles_need_no_further_changes() {
     let plan = after(ORDERS).plan();
     assert!(plan.is_quiet() && plan.access.is_empty(), "{:?}", plan.access);
 }
 
 #[test]
-fn a_stack_without_auth_does_not_look_at_users() {
+fn stack_without_auth_ignores_existing_etcd_users() {
     let mut world = World::founded();
     let strangers = [("somebody".to_owned(), User::default())];
     world.reading().auth = Lookup::Found(Auth { users: strangers.into(), ..Auth::default() });
@@ -167,7 +167,7 @@ fn a_stack_without_auth_does_not_look_at_users() {
 }
 
 #[test]
-fn access_is_raised_first_and_lowered_last() {
+fn role_permissions_are_granted_before_any_are_revoked() {
     let other = ORDERS.replace(
         r#"permissions = [{ access = "readwrite", prefix = "orders/" }]"#,
         r#"permissions = [
@@ -204,7 +204,7 @@ fn access_is_raised_first_and_lowered_last() {
 }
 
 #[test]
-fn another_version_of_a_secret_is_a_new_password() {
+fn new_secret_version_changes_the_password_of_the_etcd_user() {
     let mut world = after(ORDERS);
     world.live.passwords.insert("legacy-etcd".into(), Lookup::Found(password("2")));
     let plan = world.plan();
@@ -220,7 +220,7 @@ fn another_version_of_a_secret_is_a_new_password() {
 }
 
 #[test]
-fn a_user_that_gets_a_password_or_loses_it_is_created_again() {
+fn adding_or_removing_a_password_recreates_the_etcd_user() {
     let gets =
         ORDERS.replace("name = \"app\"\nroles", "name = \"app\"\npassword_secret = \"legacy-etcd\"\nroles");
     let loses = ORDERS.replace("password_secret = \"legacy-etcd\"\n", "");
@@ -250,7 +250,7 @@ fn a_restore_leaves_no_user_with_a_password_from_the_snapshot() {
 }
 
 #[test]
-fn no_user_is_deleted_for_a_password_that_etcd_would_refuse() {
+fn password_over_72_bytes_never_causes_a_user_to_be_deleted() {
     let plan = |stack: &str| {
         let mut world = after(stack);
         let long = Password { is_too_long: true, ..password("2") };
@@ -278,7 +278,7 @@ fn recreating_a_user_warns_about_open_watches() {
 }
 
 #[test]
-fn a_user_without_its_password_blocks_the_plan() {
+fn missing_password_secret_for_a_new_user_blocks_the_plan() {
     let mut world = before(ORDERS);
     let reason =
         |lacks: &str| format!("`Secret/legacy-etcd` {lacks}, but the user `legacy` needs a password from it");
@@ -295,7 +295,7 @@ fn a_user_without_its_password_blocks_the_plan() {
 }
 
 #[test]
-fn what_others_created_stays_unless_it_is_named() {
+fn foreign_etcd_users_and_roles_are_kept_unless_explicitly_deleted() {
     let mut world = after(ORDERS);
     let auth = there(&mut world);
     auth.users.insert("audit".into(), User { roles: BTreeSet::from(["audits".into()]), ..User::default() });
@@ -322,7 +322,7 @@ fn what_others_created_stays_unless_it_is_named() {
 }
 
 #[test]
-fn what_runs_created_goes_with_the_stack_file_and_needs_no_permission() {
+fn etcd_user_removed_from_the_stack_file_is_deleted_without_an_allowance() {
     let fewer = ORDERS.replace(
         "[[auth.users]]\nname = \"legacy\"\nroles = [\"orders\"]\npassword_secret = \"legacy-etcd\"\n",
         "",
@@ -333,7 +333,7 @@ fn what_runs_created_goes_with_the_stack_file_and_needs_no_permission() {
 }
 
 #[test]
-fn without_the_section_auth_is_disabled_before_its_users_go() {
+fn removing_the_auth_section_disables_auth_before_deleting_users() {
     let plan = after("[[tls.users]]\nname = \"app\"\n").plan();
     assert_eq!(
         changes(&plan),
@@ -386,7 +386,7 @@ fn auth_that_others_disabled_is_enabled_again_with_a_warning() {
 
 /// Someone has put another certificate into the operator's Secret.
 #[test]
-fn an_operator_that_etcd_refuses_gets_its_certificate_back_first() {
+fn operator_certificate_that_etcd_rejects_is_reissued_first() {
     let mut world = after(ORDERS);
     let operator = world.desired.names.operator_secret();
     world.certificate(&operator).subject = "app".into();
@@ -400,7 +400,7 @@ fn an_operator_that_etcd_refuses_gets_its_certificate_back_first() {
 }
 
 #[test]
-fn the_role_root_exists_if_a_user_has_it() {
+fn root_role_is_created_when_a_user_is_assigned_to_it() {
     let backup = "[[tls.users]]\nname = \"backup\"\n[[auth.users]]\nname = \"backup\"\nroles = [\"root\"]\n";
     assert_eq!(
         changes(&before(backup).plan()),
@@ -409,7 +409,7 @@ fn the_role_root_exists_if_a_user_has_it() {
 }
 
 #[test]
-fn users_wait_until_etcd_can_be_asked() {
+fn user_changes_are_not_planned_while_etcd_cannot_be_queried() {
     let mut world = before(ORDERS);
     world.reading().auth = Lookup::Failed("no voter could be asked".into());
     assert!(!world.plan().is_applicable());
@@ -434,7 +434,7 @@ fn auth_waits_until_every_member_asks_clients_for_a_certificate() {
 }
 
 #[test]
-fn a_root_that_others_created_is_named_before_auth_is_enabled() {
+fn plan_warns_about_a_foreign_root_user_before_enabling_auth() {
     let mut world = before(ORDERS);
     there(&mut world).roles.insert(ROOT.into(), BTreeMap::new());
     there(&mut world).users.insert(ROOT.into(), User { roles: [ROOT.to_owned()].into(), ..User::default() });
@@ -442,7 +442,7 @@ fn a_root_that_others_created_is_named_before_auth_is_enabled() {
 }
 
 #[test]
-fn a_user_that_is_created_again_shows_the_roles_that_it_loses() {
+fn recreating_an_etcd_user_shows_the_roles_it_loses() {
     let mut world = before(ORDERS);
     there(&mut world)
         .users
@@ -451,7 +451,7 @@ fn a_user_that_is_created_again_shows_the_roles_that_it_loses() {
 }
 
 #[test]
-fn auth_that_others_enabled_keeps_the_members_checking_certificates() {
+fn externally_enabled_auth_blocks_turning_off_client_certificate_checks() {
     let mut world = before("[tls.client]\nmode = \"server\"\n");
     assert_eq!(reasons(&world.plan()), []);
     there(&mut world).enabled = true;

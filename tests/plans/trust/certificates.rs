@@ -44,7 +44,7 @@ fn broken(why: &str) -> IssueReason {
 }
 
 #[test]
-fn a_leaf_is_renewed_for_each_reason_and_nothing_else_happens() {
+fn expiring_or_invalid_leaf_certificate_is_renewed_with_no_other_steps() {
     let server = World::founded().desired.names.server_secret();
     let table: [(IssueReason, Change<'_>); 10] = [
         (IssueReason::Expiring(119), &|world| world.certificate(&server).not_after = days(120) - second()),
@@ -88,7 +88,7 @@ fn second() -> jiff::SignedDuration {
 }
 
 #[test]
-fn a_leaf_with_all_of_its_time_for_renewal_left_is_good() {
+fn leaf_certificate_is_not_renewed_before_its_renewal_window() {
     let mut world = World::founded();
     let key = world.desired.names.server_secret();
     world.certificate(&key).not_after = days(120);
@@ -98,7 +98,7 @@ fn a_leaf_with_all_of_its_time_for_renewal_left_is_good() {
 }
 
 #[test]
-fn a_leaf_that_is_gone_is_issued_and_one_without_a_certificate_too() {
+fn leaf_certificate_is_issued_when_its_secret_is_missing_or_empty() {
     let mut world = World::founded();
     let key = world.desired.names.server_secret();
     world.live.secrets.insert(key.clone(), SecretFacts::default());
@@ -110,7 +110,7 @@ fn a_leaf_that_is_gone_is_issued_and_one_without_a_certificate_too() {
 }
 
 #[test]
-fn a_note_says_how_long_ago_a_certificate_ended_and_how_soon_one_ends() {
+fn renewal_note_says_when_the_certificate_expires_or_expired() {
     let table =
         [(-3, "it expired 3 days ago"), (-1, "it expired within the last day"), (5, "it expires in 5 days")];
     for (end, words) in table {
@@ -141,7 +141,7 @@ pub fn ending(world: &mut World, left: i64) {
 }
 
 #[test]
-fn an_authority_is_renewed_with_its_own_key_before_it_cuts_a_leaf_short() {
+fn ca_is_renewed_with_the_same_key_before_it_limits_leaf_validity() {
     let mut world = World::founded();
     ending(&mut world, 485);
     assert!(world.plan().is_empty());
@@ -164,7 +164,7 @@ fn an_authority_is_renewed_with_its_own_key_before_it_cuts_a_leaf_short() {
 }
 
 #[test]
-fn an_authority_that_is_hardly_valid_for_longer_than_its_leaves_is_not_renewed_each_time() {
+fn short_lived_ca_is_not_renewed_on_every_apply() {
     let mut world = World::founded();
     world.desired = stack("[tls.validity]\nca_days = 366\n");
     for (left, due) in [(365, false), (243, false), (242, true)] {
@@ -174,7 +174,7 @@ fn an_authority_that_is_hardly_valid_for_longer_than_its_leaves_is_not_renewed_e
 }
 
 #[test]
-fn leaves_follow_an_authority_that_was_renewed_by_a_run_that_broke_off() {
+fn leaf_certificates_are_reissued_after_an_interrupted_ca_renewal() {
     let mut world = World::founded();
     let names = world.desired.names.clone();
     world.certificate(&names.peer_authority()).sha256 = "newer".into();
@@ -182,7 +182,7 @@ fn leaves_follow_an_authority_that_was_renewed_by_a_run_that_broke_off() {
 }
 
 #[test]
-fn an_authority_that_another_one_signed_is_renewed_there() {
+fn expiring_intermediate_ca_gets_a_warning_instead_of_a_renewal() {
     let mut world = World::founded();
     let names = world.desired.names.clone();
     ending(&mut world, 5);
@@ -208,7 +208,7 @@ fn renewed(world: &mut World, left: i64) {
 }
 
 #[test]
-fn members_read_a_renewed_authority_in_the_last_months_of_the_one_that_they_have() {
+fn members_restart_to_load_a_renewed_ca_when_the_old_one_nears_expiry() {
     let rolling = [
         format!("restart orders-2{TAIL}"),
         format!("restart orders-1{TAIL}"),
@@ -247,7 +247,7 @@ fn status(world: &World) -> ClusterStatus {
 /// Somebody put another key into the Secrets of an authority and its leaves: files that fit
 /// each other, and members that have loaded neither.
 #[test]
-fn members_that_refuse_the_certificates_in_use_restart_together_and_status_says_so() {
+fn members_that_reject_current_certificates_are_unhealthy_and_restart_together() {
     let mut world = World::founded();
     for said in world.handshakes.values_mut() {
         said.get_mut(&Side::Peer).expect("it runs").refused = Some(Refused::Authority);
@@ -266,7 +266,7 @@ fn members_that_refuse_the_certificates_in_use_restart_together_and_status_says_
 }
 
 #[test]
-fn an_authority_that_has_ended_is_renewed_and_members_restart_together() {
+fn expired_ca_is_renewed_and_members_restart_together() {
     let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the CAs in \
                     use, and refuse new connections";
     let mut world = World::founded();
@@ -295,7 +295,7 @@ fn an_authority_that_has_ended_is_renewed_and_members_restart_together() {
 }
 
 #[test]
-fn another_authority_in_the_place_of_the_founding_one_stops_the_plan() {
+fn ca_that_did_not_issue_the_leaf_certificates_blocks_the_plan() {
     let names = World::founded().desired.names;
     for (authority, leaf) in
         [(names.peer_authority(), names.peer_secret()), (names.client_authority(), names.server_secret())]
@@ -320,7 +320,7 @@ fn patched(world: &mut World, key: &ObjectKey, parts: &[&str]) {
 }
 
 #[test]
-fn a_certificate_that_somebody_else_set_is_replaced_only_when_it_is_taken() {
+fn certificate_set_by_another_manager_is_reissued_only_with_take() {
     let mut world = World::founded();
     let key = world.desired.names.server_secret();
     patched(&mut world, &key, &["tls.crt"]);
@@ -343,7 +343,7 @@ fn a_certificate_that_somebody_else_set_is_replaced_only_when_it_is_taken() {
 }
 
 #[test]
-fn an_authority_is_never_made_twice() {
+fn ca_deleted_after_bootstrap_blocks_the_plan_and_is_not_recreated() {
     let names = World::founded().desired.names;
     for key in [names.client_authority(), names.peer_authority()] {
         let mut world = World::founded();
@@ -355,7 +355,7 @@ fn an_authority_is_never_made_twice() {
 }
 
 #[test]
-fn an_authority_that_cannot_sign_is_for_a_person_to_restore() {
+fn ca_that_cannot_sign_blocks_the_plan_after_bootstrap() {
     let key = World::founded().desired.names.client_authority();
     let table: [(&str, Change<'_>); 4] = [
         ("the Secret holds no `tls.crt`", &|world| {
@@ -382,7 +382,7 @@ fn an_authority_that_cannot_sign_is_for_a_person_to_restore() {
 }
 
 #[test]
-fn an_authority_keeps_its_name() {
+fn ca_with_a_different_subject_is_not_reissued() {
     let key = World::founded().desired.names.peer_authority();
     let mut world = World::founded();
     let authority = world.certificate(&key);
@@ -403,7 +403,7 @@ fn interrupted(filled: impl Fn(&Names, &SecretRequest) -> bool) -> World {
 }
 
 #[test]
-fn before_the_founding_an_empty_authority_is_filled() {
+fn empty_ca_secret_is_filled_before_bootstrap() {
     let mut world = interrupted(|_, secret| secret.authority.is_none());
     let key = world.desired.names.peer_authority();
     let leaves = ["orders-server", "orders-peer-tls", "orders-operator"];
@@ -416,7 +416,7 @@ fn before_the_founding_an_empty_authority_is_filled() {
 }
 
 #[test]
-fn before_the_founding_an_authority_with_values_that_cannot_sign_stays() {
+fn broken_ca_is_not_overwritten_even_before_bootstrap() {
     let mut world = interrupted(|_, _| true);
     let key = world.desired.names.peer_authority();
     world.certificate(&key).key_matches = false;
@@ -426,7 +426,7 @@ fn before_the_founding_an_authority_with_values_that_cannot_sign_stays() {
 }
 
 #[test]
-fn leaves_of_an_authority_that_is_made_anew_are_made_anew_with_it() {
+fn recreating_a_ca_reissues_its_leaf_certificates() {
     let why = "its CA is recreated";
     let expected = [
         ("orders-client-ca", IssueReason::Missing),
@@ -451,7 +451,7 @@ fn only_certificates(plan: &Plan, reason: IssueReason) {
 }
 
 #[test]
-fn without_the_operators_certificate_only_certificates_are_planned() {
+fn only_certificates_are_planned_when_the_operator_certificate_is_unusable() {
     let mut cut_off = World::wanting("[cluster]\nmembers = 3\n");
     cut_off.members = Members::Failed("certificate has expired".into());
     let key = cut_off.desired.names.operator_secret();
@@ -462,7 +462,7 @@ fn without_the_operators_certificate_only_certificates_are_planned() {
 }
 
 #[test]
-fn an_ended_certificate_is_renewed_even_when_its_names_change_too() {
+fn expired_certificate_is_renewed_even_when_its_names_also_change() {
     let mut world = World::founded();
     world.members = Members::Failed("certificate has expired".into());
     let key = world.desired.names.operator_secret();
@@ -472,7 +472,7 @@ fn an_ended_certificate_is_renewed_even_when_its_names_change_too() {
 }
 
 #[test]
-fn peers_without_a_certificate_have_no_quorum_before_it_is_renewed() {
+fn only_renewal_is_planned_when_an_expired_peer_certificate_breaks_quorum() {
     let mut world = World::founded();
     let key = world.desired.names.peer_secret();
     world.certificate(&key).not_after = days(-3);
@@ -481,7 +481,7 @@ fn peers_without_a_certificate_have_no_quorum_before_it_is_renewed() {
 }
 
 #[test]
-fn members_that_answer_are_planned_with_whatever_certificates_are_issued() {
+fn expired_certificate_does_not_defer_other_steps_while_members_respond() {
     let mut world = World::founded();
     let key = world.desired.names.peer_secret();
     world.certificate(&key).not_after = days(-3);
@@ -499,7 +499,7 @@ fn members_that_answer_are_planned_with_whatever_certificates_are_issued() {
 }
 
 #[test]
-fn members_that_are_silent_for_another_reason_are_not_excused() {
+fn unrelated_certificate_renewal_does_not_hide_unreachable_members() {
     let mut world = World::founded();
     world.members = Members::Failed("connection refused".into());
     let key = world.desired.names.operator_secret();
@@ -511,7 +511,7 @@ fn members_that_are_silent_for_another_reason_are_not_excused() {
 }
 
 #[test]
-fn clients_are_not_served_before_a_cluster_that_cannot_be_asked_is_sealed() {
+fn client_service_is_not_created_while_the_cluster_is_unsealed_and_unreachable() {
     let mut world = World::founded();
     world.members = Members::Failed("certificate has expired".into());
     let names = world.desired.names.clone();
@@ -526,7 +526,7 @@ fn clients_are_not_served_before_a_cluster_that_cannot_be_asked_is_sealed() {
 /// If the first member starts with an authority from a clock that was ahead, it never
 /// becomes the leader: it rejects every connection until its authority is valid.
 #[test]
-fn before_the_founding_an_authority_that_begins_in_the_future_is_renewed() {
+fn ca_that_is_not_yet_valid_is_renewed_before_bootstrap() {
     let mut world = interrupted(|_, _| true);
     for secret in world.desired.secrets.clone() {
         world.certificate(&secret.object.key).not_before = days(30);

@@ -66,7 +66,7 @@ fn running() -> World {
 type Change = dyn Fn(&mut Facts);
 
 #[test]
-fn a_certificate_that_would_not_work_blocks_the_plan_and_says_what_is_missing() {
+fn unusable_existing_certificate_blocks_the_plan_with_the_reason() {
     assert!(running().plan().is_empty(), "{:?}", running().plan().blocked);
     let table: [(&str, &Change); 6] = [
         ("the private key does not match", &|facts| facts.key_matches = false),
@@ -124,7 +124,7 @@ fn without_allowed_peers(world: &mut World) {
 }
 
 #[test]
-fn other_holders_of_the_peer_authority_are_kept_out_by_a_name_or_warned_of() {
+fn existing_peer_ca_gets_an_allowed_name_restriction_or_a_warning() {
     let options = |rest: &str| {
         let set = stack(rest).stateful_set;
         let arguments = set.etcd().expect("a container")["args"].as_array().expect("arguments").iter();
@@ -151,7 +151,7 @@ fn other_holders_of_the_peer_authority_are_kept_out_by_a_name_or_warned_of() {
 }
 
 #[test]
-fn with_auth_this_tool_needs_a_certificate_for_root() {
+fn auth_with_existing_certificates_requires_the_common_name_root() {
     let mut world = running();
     world.desired = stack(&format!("{BOTH}[auth]\nenabled = true\n"));
     let plan = world.plan();
@@ -171,7 +171,7 @@ fn with_auth_this_tool_needs_a_certificate_for_root() {
 }
 
 #[test]
-fn members_load_another_bundle_one_after_the_other() {
+fn changed_ca_bundle_causes_a_rolling_restart() {
     let mut world = running();
     for name in ["server-cert", "peer-cert"] {
         let facts = provided(&world, &["root", "next root"]);
@@ -183,7 +183,7 @@ fn members_load_another_bundle_one_after_the_other() {
 }
 
 #[test]
-fn members_load_an_authority_that_was_reissued_under_its_name() {
+fn ca_reissued_under_the_same_name_causes_a_rolling_restart() {
     let another_key = Authority { name: "root".into(), ..authority("next") };
     let renewed = Authority { not_before: days(-1), ..authority("root") };
     for (bundle, restarts) in
@@ -199,7 +199,7 @@ fn members_load_an_authority_that_was_reissued_under_its_name() {
 /// As when cert-manager gets another key for its authority, or a running stack first uses
 /// certificates of another program.
 #[test]
-fn members_that_refuse_the_certificates_in_use_restart_together() {
+fn existing_certificates_from_an_untrusted_ca_restart_all_members_together() {
     let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the CAs in \
                     use, and refuse new connections";
     let mut changed = running();
@@ -234,7 +234,7 @@ fn importing(change: &Change) -> World {
 }
 
 #[test]
-fn an_imported_authority_replaces_the_generated_one_without_cutting_off_anyone() {
+fn imported_ca_replaces_the_generated_ca_without_cutting_off_clients() {
     let plan = importing(&|_| {}).plan();
     assert!(codes(&plan).is_empty(), "{:?}", plan.blocked);
     assert_eq!(titles(&plan)[0], "create `Company Issuing`, and add it to the trusted CAs");
@@ -251,7 +251,7 @@ fn an_imported_authority_replaces_the_generated_one_without_cutting_off_anyone()
 }
 
 #[test]
-fn an_authority_that_cannot_sign_is_not_imported() {
+fn importing_an_unusable_ca_blocks_the_plan() {
     let table: [(&str, &Change); 4] = [
         ("it is not a CA certificate", &|facts| facts.usage = Usage::Client),
         ("the private key does not match", &|facts| facts.key_matches = false),
@@ -266,13 +266,13 @@ fn an_authority_that_cannot_sign_is_not_imported() {
 }
 
 #[test]
-fn another_imported_key_needs_another_approval() {
+fn digest_changes_with_the_key_of_the_imported_ca() {
     let other = importing(&|facts| (facts.sha256, facts.key_sha256) = ("x".into(), "y".into()));
     assert_ne!(importing(&|_| {}).plan().digest, other.plan().digest);
 }
 
 #[test]
-fn an_imported_authority_works_without_its_root() {
+fn imported_intermediate_ca_works_without_its_root() {
     for mut world in [World::wanting(CA), World::founded()] {
         let copy = world.desired.names.client_authority();
         let facts = world.certificate(&copy);
@@ -289,7 +289,7 @@ fn an_imported_authority_works_without_its_root() {
 }
 
 #[test]
-fn an_imported_authority_replaces_an_expired_one_at_once() {
+fn imported_ca_replaces_an_expired_ca_immediately() {
     let mut world = importing(&|_| {});
     world.members = Members::Failed("certificate has expired".into());
     ending(&mut world, -3);
@@ -305,7 +305,7 @@ fn an_imported_authority_replaces_an_expired_one_at_once() {
 }
 
 #[test]
-fn a_certificate_that_lacks_the_advertised_address_is_warned_of() {
+fn plan_warns_when_an_existing_certificate_lacks_the_advertised_address() {
     let warns = |name: &str| {
         let mut world = running();
         world.desired = stack(&format!("{BOTH}[service]\nadvertised_address = \"etcd.example.com\"\n"));

@@ -31,7 +31,7 @@ fn changed(from: &str, to: &str) -> World {
 }
 
 #[test]
-fn no_change_cuts_off_every_client_and_a_reviewer_hears_who_is_refused() {
+fn client_tls_change_warns_if_it_cuts_off_some_clients_and_blocks_if_all() {
     const MUTUAL: &str = "mode = \"mutual\"";
     const SERVER: &str = "mode = \"server\"";
     const OFF: &str = "mode = \"off\"";
@@ -78,7 +78,7 @@ fn order(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn members_have_two_peer_urls_while_they_restart_with_or_without_tls() {
+fn members_have_two_peer_urls_while_peer_tls_is_switched_on_or_off() {
     for (from, to, scheme) in [("", PLAIN, "http"), (PLAIN, "", "https")] {
         let plan = changed(from, to).plan();
         assert!(codes(&plan).is_empty(), "{:?}", plan.blocked);
@@ -96,7 +96,7 @@ fn members_have_two_peer_urls_while_they_restart_with_or_without_tls() {
 }
 
 #[test]
-fn an_interrupted_switch_resumes_with_what_is_left() {
+fn interrupted_peer_tls_switch_resumes_with_the_remaining_steps() {
     let mut world = changed("", PLAIN);
     let names = world.desired.names.clone();
     let set = world.desired.stateful_set.body["spec"].clone();
@@ -118,7 +118,7 @@ fn an_interrupted_switch_resumes_with_what_is_left() {
 }
 
 #[test]
-fn tls_between_members_stays_while_members_join_or_have_no_quorum() {
+fn peer_tls_switch_is_blocked_during_scale_up_or_without_quorum() {
     let growing = changed("", &format!("[cluster]\nmembers = 5\n{PLAIN}"));
     assert_eq!(codes(&growing.plan()), ["plan::peer_tls"]);
     for (from, to, advice) in [("", PLAIN, "without `mode = \"off\"`"), (PLAIN, "", "with `mode = \"off\"`")]
@@ -132,7 +132,7 @@ fn tls_between_members_stays_while_members_join_or_have_no_quorum() {
 }
 
 #[test]
-fn members_get_no_second_peer_url_while_one_is_down() {
+fn peer_tls_switch_is_blocked_while_a_member_is_down() {
     let mut world = World::applied(PLAIN);
     world.pods().iter_mut().for_each(|pod| pod.plain = [Side::Peer].into());
     world.desired = settle(&stack(""), &world.live);
@@ -143,7 +143,7 @@ fn members_get_no_second_peer_url_while_one_is_down() {
 }
 
 #[test]
-fn a_policy_that_limits_clients_is_announced_once() {
+fn plan_warns_only_when_a_network_policy_starts_restricting_clients() {
     let limited = "[network]\npolicy = true\nallow_clients = [{ podSelector = {} }]\n";
     let warned =
         |world: &World| world.plan().warnings.iter().any(|one| one.contains("network.allow_clients"));
@@ -156,7 +156,7 @@ fn a_policy_that_limits_clients_is_announced_once() {
 }
 
 #[test]
-fn a_reviewer_hears_who_gains_and_who_loses_access() {
+fn plan_warns_when_client_tls_or_port_changes_affect_who_can_connect() {
     let warnings = |file: &str| changed("", file).plan().warnings.concat();
     assert!(warnings("[tls.client]\nmode = \"server\"\n").contains("anyone"));
     assert!(warnings("[ports]\nclient = 3379\n").contains("port 2379 will be cut off"));

@@ -76,7 +76,7 @@ fn asked(sides: &[Side]) -> Intent {
 }
 
 #[test]
-fn the_authority_of_peers_is_replaced_in_one_plan() {
+fn peer_ca_is_rotated_in_a_single_plan() {
     let mut world = World::founded();
     world.intent = asked(&[Side::Peer]);
     let plan = world.plan();
@@ -96,7 +96,7 @@ fn the_authority_of_peers_is_replaced_in_one_plan() {
 }
 
 #[test]
-fn clients_restart_before_their_old_authority_is_retired() {
+fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
     let mut world = World::founded();
     world.desired = stack("[[tls.users]]\nname = \"app\"\nsecret = \"app-etcd\"\n");
     world.intent = asked(&[Side::Client]);
@@ -135,7 +135,7 @@ fn clients_restart_before_their_old_authority_is_retired() {
 /// A certificate is only presented to members that have loaded its authority, and an
 /// authority is only dropped when nobody presents its certificates.
 #[test]
-fn a_rotation_resumes_from_every_mixture_and_cuts_off_nobody() {
+fn peer_ca_rotation_resumes_in_a_safe_order_from_each_stage() {
     let mounted = World::founded().desired.names.peer_secret();
     let last = ["TakesOver orders-peer-ca", "Another orders-peer-tls"];
     let switch = [&["ByNext orders-peer-tls"][..], &last, &RESTARTS].concat();
@@ -157,7 +157,7 @@ fn a_rotation_resumes_from_every_mixture_and_cuts_off_nobody() {
 }
 
 #[test]
-fn members_unload_an_authority_that_was_dropped_by_a_run_that_broke_off() {
+fn members_restart_to_unload_a_ca_dropped_by_an_interrupted_run() {
     let mut world = begun(Side::Peer, &[], &["old", "next"]);
     let (names, next) = (world.desired.names.clone(), authority("next"));
     let key = names.peer_authority();
@@ -172,7 +172,7 @@ fn members_unload_an_authority_that_was_dropped_by_a_run_that_broke_off() {
 }
 
 #[test]
-fn a_certificate_that_is_due_is_signed_by_the_one_that_signed_it() {
+fn certificate_renewed_during_ca_rotation_keeps_its_issuer() {
     let names = World::founded().desired.names;
     for (by_next, wanted) in [(vec![], "Another"), (vec![names.operator_secret()], "ByNext")] {
         let mut world = begun(Side::Client, &by_next, &["old", "next"]);
@@ -182,7 +182,7 @@ fn a_certificate_that_is_due_is_signed_by_the_one_that_signed_it() {
 }
 
 #[test]
-fn each_successor_has_a_name_of_its_own() {
+fn each_ca_rotation_gives_the_new_ca_a_different_name() {
     for (present, next) in [
         ("orders peer authority", "orders peer authority 2"),
         ("orders peer authority 2", "orders peer authority 3"),
@@ -198,7 +198,7 @@ fn each_successor_has_a_name_of_its_own() {
 }
 
 #[test]
-fn retiring_one_authority_does_not_retire_its_successor() {
+fn unfinished_ca_retirement_does_not_carry_over_to_the_next_rotation() {
     let mut world = World::founded();
     let retire = Some("an earlier key".into());
     let intended = etcdctl_stack::world::observed::Intended { retire, ..Default::default() };

@@ -16,7 +16,7 @@ fn listed_at(scheme: &str) -> World {
 }
 
 #[test]
-fn the_pod_that_answers_as_a_member_is_that_member() {
+fn adoption_changes_ip_peer_urls_to_pod_dns_names() {
     let plan = listed_at("http").plan();
     assert_eq!(reasons(&plan), []);
     assert_eq!(titles(&plan)[0], "list orders-0 at the name of its pod instead of http://10.0.0.1:2380");
@@ -26,7 +26,7 @@ fn the_pod_that_answers_as_a_member_is_that_member() {
 }
 
 #[test]
-fn no_address_is_changed_to_one_that_the_others_may_not_reach() {
+fn ip_peer_urls_block_adoption_with_tls_or_without_a_peer_service() {
     let mut without_service = listed_at("http");
     without_service.delete(&without_service.desired.names.peer_service());
     for (world, help) in

@@ -31,7 +31,7 @@ fn helm_release_of(chart: &str) -> World {
 }
 
 #[test]
-fn helm_argo_cd_and_flux_get_the_same_values_for_a_known_parent() {
+fn helm_argo_cd_and_flux_get_the_same_values_for_a_known_parent_chart() {
     for (chart, external) in [
         ("apisix-2.14.0", r#"{"host":["http://orders.etcd-orders.svc:2379"],"user":""}"#),
         ("milvus-5.0.19", r#"{"enabled":true,"endpoints":["orders.etcd-orders.svc:2379"]}"#),
@@ -48,7 +48,7 @@ fn helm_argo_cd_and_flux_get_the_same_values_for_a_known_parent() {
 }
 
 #[test]
-fn apisix_is_given_the_secret_with_the_root_password() {
+fn suggested_apisix_values_reference_the_root_password_secret() {
     let mut world = helm_release_of("apisix-2.14.0");
     world.desired = settle(&stack(&format!("{INHERITED}root_password = 'login/key'\n")), &world.live);
     world.reading().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
@@ -58,7 +58,7 @@ fn apisix_is_given_the_secret_with_the_root_password() {
 }
 
 #[test]
-fn an_unknown_chart_or_version_gets_the_address_and_no_upgrade_command() {
+fn unknown_parent_chart_gets_the_etcd_address_but_no_upgrade_command() {
     for chart in ["shop-1.0.0", "apisix-1.3.0", "apisix-3.0.0", "apisix-dashboard-2.14.0"] {
         let warnings = helm_release_of(chart).plan().warnings.concat();
         assert!(warnings.contains("external etcd to orders.etcd-orders.svc:2379"), "{warnings}");
@@ -77,7 +77,7 @@ fn network_policies_are_protected_from_pruning_or_reported_as_unread() {
 }
 
 #[test]
-fn the_policy_of_the_old_chart_is_explained_as_left_over() {
+fn network_policy_of_the_old_chart_is_reported_as_an_adoption_leftover() {
     let mut world = World::applied(&format!("{INHERITED}[network]\npolicy = true\n"));
     let key = world.desired.network_policy.as_ref().unwrap().key.clone();
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
@@ -102,7 +102,7 @@ fn adoption(user: Option<i64>, pod: &str, host_path_pvcs: &[&str]) -> Plan {
 }
 
 #[test]
-fn a_change_of_user_is_announced() {
+fn adoption_warns_when_etcd_will_run_as_a_different_user() {
     let plan = adoption(Some(1001), "", &["another-pvc"]);
     assert_eq!(reasons(&plan), []);
     assert!(plan.warnings.concat().contains("etcd runs as user 1001, and will run as user 65532"));
@@ -110,7 +110,7 @@ fn a_change_of_user_is_announced() {
 }
 
 #[test]
-fn a_change_of_user_on_a_host_path_volume_is_blocked_until_the_file_sets_one() {
+fn adopting_host_path_volumes_of_another_user_requires_run_as_user() {
     let pvcs = ["datadir-orders-1"];
     for (user, fix) in [(Some(1001), "run_as_user = 1001"), (Some(0), "run_as_user = 0"), (None, "the owner")]
     {
@@ -155,7 +155,7 @@ fn releasing_an_unfinished_adoption_restores_the_peer_urls_first() {
 }
 
 #[test]
-fn peer_urls_stay_once_the_adoption_has_restarted_a_member() {
+fn release_keeps_peer_urls_once_the_adoption_has_restarted_a_member() {
     let mut world = going_back("http://POD.orders:2380");
     world.pods()[2].foreign = None;
     let plan = world.plan();

@@ -45,7 +45,7 @@ pub fn told(world: &World) -> String {
 }
 
 #[test]
-fn etcd_is_taken_out_of_a_larger_release_before_any_object_changes() {
+fn adoption_removes_etcd_from_its_parent_helm_release_before_changing_objects() {
     let plan = owned_by(None, None, Some(parent(true))).plan();
     assert_eq!(reasons(&plan), []);
     assert!(titles(&plan)[2].starts_with("take Secret/root, StatefulSet/orders out of every revision"));
@@ -54,7 +54,7 @@ fn etcd_is_taken_out_of_a_larger_release_before_any_object_changes() {
 }
 
 #[test]
-fn the_plan_names_the_hooks_that_go_and_those_that_stay() {
+fn adoption_lists_the_helm_hooks_it_removes_and_those_that_remain() {
     let mut release = parent(true);
     if let Some(part) = &mut release.part {
         (part.hooks, part.other_hooks) = (["Job/wipe".to_owned()].into(), ["Job/tidy".to_owned()].into());
@@ -66,7 +66,7 @@ fn the_plan_names_the_hooks_that_go_and_those_that_stay() {
 }
 
 #[test]
-fn a_mark_only_has_to_be_removed_by_hand_if_its_tool_cannot_be_asked() {
+fn user_must_remove_a_gitops_label_only_if_its_controller_cannot_be_queried() {
     for (label, keep, unmark) in [
         ("argocd.argoproj.io/instance", "Prune=false,Delete=false", "argocd.argoproj.io/instance-"),
         ("kustomize.toolkit.fluxcd.io/name", "prune=disabled", "kustomize.toolkit.fluxcd.io/name-"),
@@ -84,7 +84,7 @@ fn a_mark_only_has_to_be_removed_by_hand_if_its_tool_cannot_be_asked() {
 }
 
 #[test]
-fn the_manifest_says_whether_a_helm_release_of_flux_has_let_go() {
+fn helm_manifest_decides_whether_flux_still_manages_the_cluster() {
     let with = |release: HelmRelease| {
         owned_by(Some("helm.toolkit.fluxcd.io/name"), Some(GitOps::Applies("git/shop".into())), Some(release))
     };
@@ -104,7 +104,7 @@ fn the_manifest_says_whether_a_helm_release_of_flux_has_let_go() {
 
 /// Format 1.3 added both.
 #[test]
-fn a_plan_and_a_recording_of_a_part_of_a_release_open_whole() {
+fn helm_subchart_adoption_is_readable_from_format_1_3_plans_and_recordings() {
     assert!(
         Saved::read(include_str!("../../../saved/1.3.json")).unwrap().text().contains("take_out_of_release")
     );

@@ -20,7 +20,7 @@ fn policy<'a>(plan: &'a Plan, key: &ObjectKey) -> &'a Value {
 }
 
 #[test]
-fn every_object_of_an_adopted_cluster_is_kept() {
+fn objects_of_an_adopted_cluster_get_the_helm_keep_policy() {
     let mut world = theirs();
     let annotated = format!("{INHERITED}[service.annotations]\nteam = \"shop\"\n");
     world.desired = settle(&stack(&annotated), &world.live);
@@ -31,7 +31,7 @@ fn every_object_of_an_adopted_cluster_is_kept() {
 }
 
 #[test]
-fn a_stateful_set_that_an_interrupted_run_has_deleted_is_kept_again() {
+fn stateful_set_recreated_by_a_resumed_adoption_gets_the_helm_keep_policy() {
     let mut world = interrupted();
     world.intent.adopt.clear();
     let key = world.desired.names.stateful_set();
@@ -41,7 +41,7 @@ fn a_stateful_set_that_an_interrupted_run_has_deleted_is_kept_again() {
 }
 
 #[test]
-fn a_cluster_that_lost_the_annotation_gets_it_back_without_a_restart() {
+fn missing_helm_keep_policy_is_restored_without_a_restart() {
     let mut world = World::applied(INHERITED);
     assert_eq!(world.plan().changes, []);
     let keys = [world.desired.names.stateful_set(), world.desired.names.peer_service()];
@@ -54,7 +54,7 @@ fn a_cluster_that_lost_the_annotation_gets_it_back_without_a_restart() {
 }
 
 #[test]
-fn an_object_that_is_adopted_by_itself_stays_kept() {
+fn individually_adopted_object_retains_its_helm_keep_policy() {
     let mut world = World::founded();
     let key = world.desired.names.client_service();
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });

@@ -48,7 +48,7 @@ fn refusal(world: &World) -> String {
 }
 
 #[test]
-fn a_source_of_options_that_was_not_read_stops_the_adoption() {
+fn unread_source_of_etcd_options_blocks_adoption() {
     let from = json!({ "secretKeyRef": { "name": "tuning", "key": "log" } });
     for (field, value, source) in [
         ("envFrom", json!([{ "configMapRef": { "name": "tuning" } }]), "envFrom"),
@@ -62,7 +62,7 @@ fn a_source_of_options_that_was_not_read_stops_the_adoption() {
 }
 
 #[test]
-fn a_separate_log_folder_of_any_member_stops_the_adoption() {
+fn separate_wal_directory_on_any_member_blocks_adoption() {
     assert_eq!(reasons(&all_with(&[]).plan()), []);
     assert_eq!(reasons(&all_with(&[("wal-dir", "/var/run/etcd/default.etcd/member/wal/")]).plan()), []);
     let world = asked(theirs(), [started(&[]), started(&[]), started(&[("wal-dir", "/store/log")])]);
@@ -70,7 +70,7 @@ fn a_separate_log_folder_of_any_member_stops_the_adoption() {
 }
 
 #[test]
-fn a_log_folder_beside_the_data_is_kept_until_a_restore_and_never_moves() {
+fn inherited_wal_directory_cannot_change_and_is_dropped_by_a_restore() {
     let mut world = all_with(&[("wal-dir", "/var/run/etcd/log")]);
     assert!(refusal(&world).contains("set `inherited.wal_dir` to \"log\""));
     let file = format!("{INHERITED}wal_dir = \"log\"\n");
@@ -96,7 +96,7 @@ fn a_log_folder_beside_the_data_is_kept_until_a_restore_and_never_moves() {
 
 /// Format 1.2 added that.
 #[test]
-fn the_journal_remembers_the_log_folder_when_the_objects_are_gone() {
+fn journal_remembers_the_wal_directory_after_the_config_map_is_deleted() {
     let mut world = World::applied(INHERITED);
     *world.journal() = serde_json::from_str(include_str!("../../../journals/1.2.json")).expect("a journal");
     assert_eq!(world.journal().format(), "1.2");
@@ -105,7 +105,7 @@ fn the_journal_remembers_the_log_folder_when_the_objects_are_gone() {
 }
 
 #[test]
-fn the_data_is_where_the_members_say_it_is() {
+fn adoption_checks_the_data_directory_that_each_member_reports() {
     let other = [("data-dir", "/var/run/etcd/other")];
     assert!(refusal(&all_with(&other)).contains("the folder with its data is `other`, not `default.etcd`"));
     let world = asked(theirs(), [started(&[]), started(&other), started(&[])]);
@@ -113,7 +113,7 @@ fn the_data_is_where_the_members_say_it_is() {
 }
 
 #[test]
-fn members_that_cannot_be_asked_are_named_with_a_command_for_each() {
+fn adoption_suggests_kubectl_debug_for_each_member_with_unknown_options() {
     let said = refusal(&asked(theirs(), [unasked(), started(&[]), unasked()]));
     assert!(said.contains("the options of orders-0, orders-2 are unknown: `ConfigMap/tuning` may"), "{said}");
     let has_command =
@@ -122,25 +122,25 @@ fn members_that_cannot_be_asked_are_named_with_a_command_for_each() {
 }
 
 #[test]
-fn an_adoption_that_has_begun_resumes_without_the_answers() {
+fn interrupted_adoption_resumes_even_if_member_options_are_unknown() {
     let plan = asked(interrupted(), [unasked(), unasked(), unasked()]).plan();
     assert_eq!((reasons(&plan), plan.restarts().len()), (vec![], 3));
 }
 
 #[test]
-fn an_adoption_that_has_begun_stops_if_a_member_would_lose_its_log() {
+fn resumed_adoption_is_blocked_if_a_member_would_lose_its_wal() {
     let world = asked(interrupted(), [unasked(), started(&[("wal-dir", "/store/log")]), unasked()]);
     assert!(refusal(&world).contains("its write-ahead log is in a separate folder"));
 }
 
 #[test]
-fn warnings_know_options_that_the_stateful_set_does_not_show() {
+fn adoption_warns_about_dropped_options_set_outside_the_stateful_set() {
     let warnings = all_with(&[("peer-cert-allowed-cn", "member")]).plan().warnings.concat();
     assert!(warnings.contains("no longer have `--peer-cert-allowed-cn`"), "{warnings}");
 }
 
 #[test]
-fn a_recording_has_the_options_that_plans_read_and_no_others() {
+fn recording_keeps_only_the_etcd_options_that_planning_needs() {
     let world = all_with(&[("wal-dir", "/store/log"), ("initial-cluster-token", "hunter2")]);
     let text = Recording::of("orders", "etcd-orders", &world.observed()).expect("a recording").text();
     assert!(text.contains("/store/log") && !text.contains("hunter2"), "{text}");
@@ -148,7 +148,7 @@ fn a_recording_has_the_options_that_plans_read_and_no_others() {
 }
 
 #[test]
-fn an_older_recording_does_not_say_that_no_options_are_set() {
+fn older_recording_without_member_options_blocks_adoption() {
     let former = serde_json::from_value(json!({ "release": null, "budgets": [] })).expect("readable");
     let mut world = all_with(&[]);
     world.live.former = Lookup::Found(former);
@@ -156,7 +156,7 @@ fn an_older_recording_does_not_say_that_no_options_are_set() {
 }
 
 #[test]
-fn no_folder_in_the_stack_file_adopts_a_member_that_may_not_write_to_its_volume() {
+fn adoption_suggests_move_in_when_data_may_be_outside_the_volume() {
     for (path, why) in [
         ("/orders-0.etcd", "its data is in `/orders-0.etcd`, which is not on the volume"),
         ("orders-0.etcd", "orders-0 writes to `orders-0.etcd` in a working folder that cannot be read"),
@@ -169,7 +169,7 @@ fn no_folder_in_the_stack_file_adopts_a_member_that_may_not_write_to_its_volume(
 
 /// Someone has corrected the template, and the pods are still the old ones.
 #[test]
-fn the_mounts_of_the_pods_count_and_not_those_of_the_template() {
+fn adoption_checks_the_volume_mounts_of_pods_instead_of_the_template() {
     let unmounted = || started(&[]).map(|it| Started { data_mounts: Some(Vec::new()), ..it });
     assert!(
         refusal(&asked(theirs(), [started(&[]), unmounted(), started(&[])])).contains("not on the volume")
