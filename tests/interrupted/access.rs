@@ -91,7 +91,7 @@ fn auth_is_enabled_while_clients_are_connected() {
 }
 
 #[test]
-fn a_new_cluster_has_auth_before_any_client_and_restarts_nobody() {
+fn new_cluster_enables_auth_before_clients_can_connect() {
     let world = with_passwords(Simulator::new(stack(3, ACCESS)));
     all("a new cluster with auth", [("3".to_owned(), world.clone(), Goal { members: 3, ..Goal::default() })]);
     Goal { members: 3, ..Goal::default() }.reached_from(&world).expect("it is founded");
@@ -99,7 +99,7 @@ fn a_new_cluster_has_auth_before_any_client_and_restarts_nobody() {
 }
 
 #[test]
-fn access_and_passwords_change_while_the_cluster_grows_or_shrinks() {
+fn permissions_and_passwords_change_while_the_cluster_is_resized() {
     let before = with_auth(3);
     before.state.borrow_mut().passwords.insert("legacy".into(), password("2"));
     all(
@@ -112,13 +112,13 @@ fn access_and_passwords_change_while_the_cluster_grows_or_shrinks() {
 }
 
 #[test]
-fn auth_is_disabled_and_all_that_runs_made_is_deleted_if_the_file_no_longer_has_it() {
+fn removing_the_auth_section_disables_auth_and_deletes_managed_users_and_roles() {
     let world = wanting(&with_auth(3), 3, "");
     all("auth off", [("3".to_owned(), world, Goal { members: 3, ..Goal::default() })]);
 }
 
 #[test]
-fn auth_that_somebody_disabled_is_enabled_again() {
+fn manually_disabled_auth_is_enabled_again() {
     let world = with_auth(3);
     world.state.borrow_mut().change_auth(0, &Change::Disable, None).expect("anybody can");
     all("auth off by hand", [("3".to_owned(), world, Goal { members: 3, ..Goal::default() })]);

@@ -45,7 +45,7 @@ fn all(name: &str, world: &Simulator, keys: &[ObjectKey], usual: usize) {
 }
 
 #[test]
-fn objects_of_a_founded_cluster_are_adopted() {
+fn helm_objects_are_adopted_into_a_running_stack() {
     let world = founded(3);
     let names = &world.desired.names;
     let keys = [names.client_service(), names.peer_service(), names.budget(), names.server_secret()];
@@ -53,7 +53,7 @@ fn objects_of_a_founded_cluster_are_adopted() {
 }
 
 #[test]
-fn objects_that_were_there_before_the_founding_are_adopted() {
+fn existing_helm_services_are_adopted_during_bootstrap() {
     let world = Simulator::new(stack(3, ""));
     let names = &world.desired.names;
     let keys = [names.client_service(), names.peer_service()];

@@ -81,19 +81,19 @@ fn all(name: &str, members: usize, world: &Simulator, usual: usize) {
 }
 
 #[test]
-fn a_cluster_of_another_tool_is_adopted() {
+fn interrupted_adoption_of_another_tools_cluster_completes() {
     all("adopting 3", 3, &made_by_others(3), 1);
     all("adopting 5", 5, &made_by_others(5), 7);
 }
 
 #[test]
-fn members_that_keep_their_data_in_their_pods_get_volumes() {
+fn adoption_moves_members_without_volumes_onto_pvcs() {
     all("adopting 3 without volumes", 3, &without_volumes(3), 2);
 }
 
 /// The StatefulSet's controller stops at the first pod that lacks the claim of its template.
 #[test]
-fn a_pod_that_is_lost_before_the_others_have_volumes_is_created_by_the_run() {
+fn adoption_recreates_a_lost_pod_while_other_members_still_lack_pvcs() {
     let (world, goal) = half_adopted("apply StatefulSet", Fault::CrashAfter);
     world.delete_pod(2);
     world.let_time_pass(10);
@@ -102,7 +102,7 @@ fn a_pod_that_is_lost_before_the_others_have_volumes_is_created_by_the_run() {
 
 /// Its replacement needs a volume, and the other tool's StatefulSet cannot be changed to give it one.
 #[test]
-fn the_stateful_set_is_replaced_before_a_member_that_was_lost_with_its_pod() {
+fn adoption_replaces_the_stateful_set_before_a_member_that_lost_its_data() {
     for until in ["adopt Service", "orphan"] {
         let (world, goal) = half_adopted(until, Fault::CrashBefore);
         // The other tool's next pod has no volume either.
@@ -117,7 +117,7 @@ fn the_stateful_set_is_replaced_before_a_member_that_was_lost_with_its_pod() {
 }
 
 #[test]
-fn a_member_that_left_before_the_stateful_set_is_replaced_joins_again() {
+fn member_removed_early_in_an_adoption_rejoins_with_replace() {
     for ordinal in [1, 2] {
         let (world, mut goal) = half_adopted("disarm", Fault::CrashBefore);
         world.remove_member(ordinal);
@@ -128,7 +128,7 @@ fn a_member_that_left_before_the_stateful_set_is_replaced_joins_again() {
 }
 
 #[test]
-fn data_that_was_scaled_away_with_its_pods_comes_back_from_a_snapshot() {
+fn data_lost_by_a_scale_down_during_adoption_is_restored_from_a_snapshot() {
     // No certificate has been issued by then.
     let (world, goal) = half_adopted("adopt Service", Fault::CrashBefore);
     world.scale(1);
@@ -151,7 +151,7 @@ fn data_that_was_scaled_away_with_its_pods_comes_back_from_a_snapshot() {
 }
 
 #[test]
-fn authorities_that_never_existed_are_not_lost_with_the_stateful_set() {
+fn adoption_completes_if_the_stateful_set_is_deleted_before_any_ca_exists() {
     let (world, _) = half_adopted("disarm", Fault::CrashBefore);
     world.remove_member(1);
     world.let_time_pass(10);

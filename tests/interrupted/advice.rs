@@ -429,7 +429,7 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
 }
 
 #[test]
-fn the_advice_after_one_or_two_faults_works() {
+fn following_status_advice_resolves_one_or_two_incidents() {
     let mut worlds: Vec<(usize, Vec<Incident>)> = Vec::new();
     let clusters = [(3, true), (3, false), (1, true), (5, true)];
     for (index, (members, _)) in clusters.into_iter().enumerate() {
@@ -479,7 +479,7 @@ fn the_advice_after_one_or_two_faults_works() {
 }
 
 #[test]
-fn well_known_incidents_take_few_commands() {
+fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
     let pruned = incidents::all(3).into_iter().find(
         |one| matches!(one, Incident::Deleted(parts) if parts.len() > 9 && parts.contains(&Part::Claims)),
     );
@@ -517,7 +517,7 @@ fn well_known_incidents_take_few_commands() {
 }
 
 #[test]
-fn so_do_members_that_are_not_what_kubernetes_says() {
+fn advice_resolves_incidents_where_pod_or_node_readiness_is_misleading() {
     use Incident::{Foreign, KubeletDead, NodeLost, OnlyReady, Wiped};
     for (members, faults, commands) in [
         (3, vec![Foreign(0)], 2),

@@ -239,7 +239,7 @@ fn lives(world: &Simulator, mishaps: &[Mishap], wish: &Wish) -> Result<End, Stri
 }
 
 #[test]
-fn a_world_made_by_chance_ends_as_wanted_or_says_why_not() {
+fn apply_after_random_disruptions_converges_or_stops_safely() {
     let cases = u32::try_from(stride("CASES", 120)).expect("few");
     let seed = u8::try_from(stride("SEEDS", 0)).expect("below 256");
     let config = Config { cases, failure_persistence: None, max_shrink_iters: 60, ..Config::default() };

@@ -58,7 +58,7 @@ fn destroyed(world: &Simulator) {
 }
 
 #[test]
-fn an_interrupted_restore_of_a_cluster_with_users_starts_a_member_first() {
+fn resumed_restore_of_a_cluster_with_auth_starts_a_member_first() {
     let world = with_auth(3);
     half_restored(&world);
     let plan = world.plan();
@@ -66,7 +66,7 @@ fn an_interrupted_restore_of_a_cluster_with_users_starts_a_member_first() {
 }
 
 #[test]
-fn a_stack_that_was_destroyed_during_a_restore_comes_back() {
+fn apply_restarts_a_stack_that_was_destroyed_during_a_restore() {
     let world = founded(3);
     half_restored(&world);
     destroyed(&world);
@@ -74,7 +74,7 @@ fn a_stack_that_was_destroyed_during_a_restore_comes_back() {
 }
 
 #[test]
-fn a_restore_ends_an_unfinished_replacement() {
+fn restore_supersedes_an_unfinished_member_replacement() {
     let world = founded(3);
     save(&world);
     interrupted_after(&world, &replacing(2), |action| *action == Action::Snapshot);
@@ -94,7 +94,7 @@ fn replaces_a_lost_member(world: &Simulator, ordinal: usize) {
 }
 
 #[test]
-fn a_member_joins_only_once_a_downgrade_is_over() {
+fn member_replacement_during_a_downgrade_completes() {
     let restarts = |action: &Action| matches!(action, Action::Restart { .. });
     for (from, to) in [("3.7.3", "3.6.16"), ("3.6.16", "3.5.35")] {
         for restarted in 0..3 {
@@ -114,7 +114,7 @@ fn a_member_joins_only_once_a_downgrade_is_over() {
 }
 
 #[test]
-fn a_lost_member_is_replaced_while_tls_between_members_changes() {
+fn lost_member_is_replaced_during_a_peer_tls_change() {
     for wanted in [PEERS_WITHOUT_TLS, ""] {
         let world = wanting(&founded(3), 3, PEERS_WITHOUT_TLS);
         interrupted_after(&world, &Intent::default(), |action| matches!(action, Action::Restart { .. }));
@@ -125,7 +125,7 @@ fn a_lost_member_is_replaced_while_tls_between_members_changes() {
 }
 
 #[test]
-fn a_destroyed_stack_comes_back_without_one_of_its_claims() {
+fn destroyed_stack_restarts_with_one_pvc_missing() {
     let world = founded(3);
     destroyed(&world);
     world.state.borrow_mut().claims.remove(&0);
@@ -138,7 +138,7 @@ fn a_destroyed_stack_comes_back_without_one_of_its_claims() {
 }
 
 #[test]
-fn a_cluster_shrinks_past_a_member_that_was_being_replaced() {
+fn scale_down_does_not_re_add_a_partly_replaced_member() {
     let moments: [fn(&Action) -> bool; 3] = [
         |action| matches!(action, Action::RemoveMember { .. }),
         |action| matches!(action, Action::Empty { .. }),
@@ -155,7 +155,7 @@ fn a_cluster_shrinks_past_a_member_that_was_being_replaced() {
 }
 
 #[test]
-fn without_a_journal_a_destroyed_stack_comes_back_with_the_data_that_it_used_last() {
+fn destroyed_stack_without_a_journal_restarts_on_its_last_data_directory() {
     let folder = |world: &Simulator| {
         let state = world.read();
         data_folder(&state.objects[&world.desired.names.bootstrap()]).map(str::to_owned)
@@ -179,7 +179,7 @@ fn destroy_does_not_record_a_version_that_never_ran() {
 }
 
 #[test]
-fn tls_between_members_does_not_change_while_they_are_stopped() {
+fn peer_tls_change_is_blocked_while_members_are_stopped() {
     let mut world = wanting(&founded(3), 3, PEERS_WITHOUT_TLS);
     resumes(&world);
     destroyed(&world);
@@ -201,7 +201,7 @@ fn tls_between_members_does_not_change_while_they_are_stopped() {
 }
 
 #[test]
-fn the_place_of_the_data_does_not_change_while_members_are_stopped() {
+fn data_location_change_is_blocked_while_members_are_stopped() {
     let mut world = founded(3);
     destroyed(&world);
     for (key, edit) in [
@@ -218,7 +218,7 @@ fn the_place_of_the_data_does_not_change_while_members_are_stopped() {
 }
 
 #[test]
-fn the_addresses_of_members_do_not_change_while_they_are_stopped() {
+fn peer_url_change_is_blocked_while_members_are_stopped() {
     let mut world = founded(3);
     save(&world);
     destroyed(&world);
@@ -237,7 +237,7 @@ fn the_addresses_of_members_do_not_change_while_they_are_stopped() {
 }
 
 #[test]
-fn a_restore_can_be_undone_if_tls_between_members_changed_before_it() {
+fn restore_can_be_undone_after_an_earlier_peer_tls_change() {
     let world = wanting(&founded(3), 3, PEERS_WITHOUT_TLS);
     resumes(&world);
     world.state.borrow_mut().names = world.desired.names.clone().into();
@@ -247,7 +247,7 @@ fn a_restore_can_be_undone_if_tls_between_members_changed_before_it() {
 }
 
 #[test]
-fn a_cluster_does_not_hibernate_with_access_that_is_to_be_revoked() {
+fn hibernation_is_blocked_while_a_user_deletion_is_pending() {
     let mut world = with_auth(3);
     world.desired.stack.hibernate = true;
     assert_eq!(world.plan().blocked, []);
@@ -257,7 +257,7 @@ fn a_cluster_does_not_hibernate_with_access_that_is_to_be_revoked() {
 
 /// Each is replaced twice, and its second identity is unknown until the first replacement is done.
 #[test]
-fn members_in_memory_get_a_new_authority_in_two_plans() {
+fn peer_ca_rotation_of_an_in_memory_cluster_needs_a_second_plan() {
     let world = in_pods::founded(3);
     let plan = world.plan_with(&Intent { rotate: [Side::Peer].into(), ..Intent::default() });
     let ended = world.run(&plan);
@@ -277,7 +277,7 @@ fn destroy_forgets_the_version_of_an_upgrade_that_never_began() {
 
 /// As after a `--restore previous` that was abandoned in the middle of its step.
 #[test]
-fn a_claim_that_names_another_folder_is_corrected() {
+fn pvc_annotation_with_the_wrong_data_directory_is_corrected() {
     let world = founded(3);
     save(&world);
     restoring(snapshot(), 3).reached_from(&world).expect("without faults");
@@ -287,7 +287,7 @@ fn a_claim_that_names_another_folder_is_corrected() {
 }
 
 #[test]
-fn a_cluster_is_not_restored_before_it_is_adopted() {
+fn restore_is_blocked_until_the_cluster_is_adopted() {
     let adopt = ["StatefulSet/orders".parse().expect("an object")].into();
     let intent = Intent { adopt, ..restoring(snapshot(), 3).intent };
     let plan = crate::adopting_clusters::made_by_others(3).plan_with(&intent);
@@ -295,7 +295,7 @@ fn a_cluster_is_not_restored_before_it_is_adopted() {
 }
 
 #[test]
-fn a_restore_that_never_started_is_not_the_previous_one() {
+fn restore_previous_skips_a_restored_cluster_that_never_started() {
     let world = founded(3);
     half_restored(&world);
     let other = Restore::Snapshot {

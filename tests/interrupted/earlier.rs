@@ -19,7 +19,7 @@ fn unprotected(members: usize) -> Simulator {
 }
 
 #[test]
-fn existing_and_later_claims_are_protected() {
+fn existing_and_new_pvcs_of_an_older_stack_get_prune_protection() {
     let stays = Goal { members: 3, pods: Some(unprotected(3).pods()), ..Goal::default() };
     let replaces = Goal { members: 3, intent: replacing(1), data_loss: true, ..Goal::default() };
     let cases = [stays, Goal { members: 5, ..Goal::default() }, replaces];

@@ -99,7 +99,7 @@ fn left(world: &Simulator) -> Vec<String> {
 }
 
 #[test]
-fn a_stack_is_destroyed_and_its_data_stays() {
+fn destroy_keeps_the_pvcs_cas_and_journal_by_default() {
     for members in [1, 3] {
         let world = founded(members);
         world.write_a_key();
@@ -127,7 +127,7 @@ const EVERYTHING: [&str; 5] = [
 ];
 
 #[test]
-fn a_stack_is_destroyed_with_all_that_it_had() {
+fn destroy_that_names_all_pvcs_and_cas_leaves_only_the_namespace() {
     let world = founded(3);
     interrupted("destroy all", &world, &destroy(&EVERYTHING), &|world| {
         assert_eq!(left(world), Vec::<String>::new());
@@ -137,7 +137,7 @@ fn a_stack_is_destroyed_with_all_that_it_had() {
 }
 
 #[test]
-fn a_stack_is_destroyed_with_its_namespace() {
+fn destroy_that_also_names_the_namespace_leaves_nothing() {
     let named = [&EVERYTHING[..], &["Namespace/ns"]].concat();
     interrupted("destroy the namespace", &founded(3), &destroy(&named), &|world| {
         assert!(world.read().objects.is_empty() && left(world).is_empty());
@@ -145,7 +145,7 @@ fn a_stack_is_destroyed_with_its_namespace() {
 }
 
 #[test]
-fn a_founding_that_broke_off_is_destroyed() {
+fn destroy_cleans_up_an_interrupted_bootstrap() {
     let world = Simulator::new(stack(3, ""));
     world.fault(22, Fault::CrashAfter);
     let plan = world.plan();
@@ -162,7 +162,7 @@ fn a_founding_that_broke_off_is_destroyed() {
 /// After the plan was made, someone told the StatefulSet to delete its claims when it is
 /// deleted or scaled down.
 #[test]
-fn volumes_that_would_go_with_the_stateful_set_keep_it_there() {
+fn destroy_stops_if_the_pvc_retention_policy_changes_to_delete() {
     for (when, reasons) in [("whenDeleted", 2), ("whenScaled", 1)] {
         let world = founded(3);
         world.begin();
@@ -184,7 +184,7 @@ fn volumes_that_would_go_with_the_stateful_set_keep_it_there() {
 }
 
 #[test]
-fn members_that_came_back_are_not_deleted_by_the_rest_of_an_old_run() {
+fn unfinished_destroy_blocks_apply_unless_it_is_abandoned() {
     let world = founded(3);
     world.begin();
     world.fault(3, Fault::CrashAfter);
@@ -198,7 +198,7 @@ fn members_that_came_back_are_not_deleted_by_the_rest_of_an_old_run() {
 }
 
 #[test]
-fn a_stack_is_handed_over_as_it_is() {
+fn release_removes_the_labels_and_journal_but_keeps_specs_and_data() {
     let world = founded(3);
     let before = world.read().objects.clone();
     let whole = interrupted("release", &world, &release(), &|world| {

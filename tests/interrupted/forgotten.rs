@@ -49,7 +49,7 @@ fn comes_back(world: &Simulator, members: usize) {
 }
 
 #[test]
-fn members_come_back_by_what_their_claims_say() {
+fn members_restart_from_their_pvcs_after_the_journal_is_deleted() {
     for members in [1, 3] {
         comes_back(&forgotten(founded(members)), members);
     }
@@ -57,7 +57,7 @@ fn members_come_back_by_what_their_claims_say() {
 
 /// Claims of removed members look the same, but etcd does not let them in.
 #[test]
-fn members_that_left_before_do_not_come_back() {
+fn removed_members_do_not_rejoin_from_leftover_pvcs_without_a_journal() {
     let smaller = wanting(&founded(5), 3, "");
     Goal { members: 3, ..Goal::default() }.reached_from(&smaller).expect("shrinks");
     let world = forgotten(smaller);

@@ -21,7 +21,7 @@ fn calls(members: usize) -> usize {
 }
 
 #[test]
-fn every_call_may_lose_its_effect_or_its_answer_or_be_the_last() {
+fn bootstrap_completes_after_a_fault_at_any_call() {
     let (mut count, mut wrong) = (0, Vec::new());
     for members in [1, 3] {
         let name = format!("founding {members}");
@@ -36,7 +36,7 @@ fn every_call_may_lose_its_effect_or_its_answer_or_be_the_last() {
 /// Testing every pair takes more than a minute, so each run of this test takes some, and
 /// `PAIRS=1` takes all.
 #[test]
-fn two_calls_of_a_founding_and_a_join_may_fail_in_every_way() {
+fn two_member_bootstrap_completes_after_any_pair_of_faults() {
     let stride = stride("PAIRS", 211);
     let members = 2;
     // Faults count the calls of all runs, so the second one hits the resumed run.
@@ -60,7 +60,7 @@ fn two_calls_of_a_founding_and_a_join_may_fail_in_every_way() {
 }
 
 #[test]
-fn a_voter_that_loses_its_volume_stays_out_wherever_the_run_was_stopped() {
+fn voter_wiped_during_an_interrupted_bootstrap_cannot_rejoin() {
     let mut stayed_out = 0;
     for call in 0..calls(3) {
         let world = simulator(3);
@@ -84,7 +84,7 @@ fn a_voter_that_loses_its_volume_stays_out_wherever_the_run_was_stopped() {
 }
 
 #[test]
-fn a_founder_whose_claim_was_made_anew_is_not_founded_again_unseen() {
+fn resumed_bootstrap_is_blocked_if_the_first_pvc_was_recreated() {
     let whole = simulator(1);
     whole.run(&whole.plan());
     // Up to the call that records the cluster: by then, the first member runs.

@@ -110,7 +110,7 @@ fn killed_anywhere(start: &Person, before: &[Act], after: &[Act]) {
 }
 
 #[test]
-fn an_interrupted_restore_is_never_served_by_a_command_that_gives_it_up() {
+fn abandon_or_destroy_during_a_restore_causes_no_unapproved_rollback() {
     for members in [1, 3] {
         let person = Person::with(members, false);
         killed_anywhere(&person, &[Act::Apply, Act::Restore], &[Act::Abandon]);
@@ -119,21 +119,21 @@ fn an_interrupted_restore_is_never_served_by_a_command_that_gives_it_up() {
 }
 
 #[test]
-fn that_also_holds_without_the_journal() {
+fn deleting_the_journal_during_a_restore_causes_no_unapproved_rollback() {
     let person = Person::with(3, false);
     killed_anywhere(&person, &[Act::Apply, Act::Restore], &[Act::DeleteJournal, Act::Apply]);
     killed_anywhere(&person, &[Act::Apply, Act::Restore], &[Act::Destroy, Act::DeleteJournal, Act::Apply]);
 }
 
 #[test]
-fn the_way_back_without_the_journal_starts_every_member() {
+fn restore_previous_without_a_journal_starts_every_member() {
     let after = [Act::DeleteJournal, Act::Previous];
     killed_anywhere(&Person::with(3, false), &[Act::Apply, Act::Restore], &after);
 }
 
 /// Each once ended in advice that led nowhere, or in a false `status`.
 #[test]
-fn the_advice_ends_after_rare_histories() {
+fn advice_terminates_for_regression_seeds_with_killed_runs() {
     let grown_during_an_upgrade = [2195, 8004, 17514];
     let destroyed_while_created = [2859, 12140, 12920, 16855];
     let two_volumes_lost_without_a_journal = [9039, 16230, 18208, 19401];
@@ -155,21 +155,21 @@ fn the_advice_ends_after_rare_histories() {
 
 /// Each once ended in a dead end, or without a route back.
 #[test]
-fn the_advice_ends_after_rare_histories_with_hazards() {
+fn advice_terminates_for_regression_seeds_with_failed_steps_and_manual_edits() {
     let seeds = [93, 324, 1401, 1682, 2307, 6726, 7540, 8969, 10538, 11097, 11431, 14235, 17360, 19070];
     nothing_wrong(&seeds.into_iter().filter_map(|seed| history(seed).err()).collect::<Vec<_>>());
 }
 
 /// Both histories restore into a new stack, are killed, and then ask for a prefix.
 #[test]
-fn keys_are_not_put_back_into_a_restore_that_has_not_started() {
+fn prefix_is_not_restored_into_a_restored_cluster_that_never_started() {
     nothing_wrong(
         &[616, 3386].into_iter().filter_map(|seed| history_with_only_kills(seed).err()).collect::<Vec<_>>(),
     );
 }
 
 #[test]
-fn a_move_after_the_advised_way_back_has_the_writes_since() {
+fn second_move_includes_writes_made_after_returning_to_the_source() {
     let after = [Act::Destroy, Act::GoBackToSource, Act::Move];
     killed_anywhere(&Person::with(1, true), &[Act::Move], &after);
 }
@@ -192,7 +192,7 @@ fn does_all(person: &mut Person, caller: Caller, acts: &[Act]) {
 }
 
 #[test]
-fn an_old_bootstrap_config_map_does_not_wake_the_old_data_unasked() {
+fn stale_bootstrap_config_map_does_not_start_old_data_without_an_allowance() {
     for restorer in [Caller::Person, Caller::EarlierRelease] {
         for also in [&[][..], &[Act::Apply], &[Act::DeleteJournal]] {
             let mut person = after_a_restore(3, restorer);
@@ -205,7 +205,7 @@ fn an_old_bootstrap_config_map_does_not_wake_the_old_data_unasked() {
 }
 
 #[test]
-fn an_old_bootstrap_config_map_beside_running_members_is_corrected_first() {
+fn stale_bootstrap_config_map_of_a_running_cluster_blocks_the_plan_until_patched() {
     let mut person = after_a_restore(3, Caller::Person);
     person
         .world
@@ -218,7 +218,7 @@ fn an_old_bootstrap_config_map_beside_running_members_is_corrected_first() {
 }
 
 #[test]
-fn old_data_that_has_come_up_by_itself_is_not_kept_unasked() {
+fn keeping_manually_started_old_data_requires_allow_rollback() {
     let mut person = after_a_restore(1, Caller::Person);
     does_all(&mut person, Caller::Person, &[Act::StopByHand, Act::PutBackConfigMap]);
     person.world.scale(1);
@@ -229,7 +229,7 @@ fn old_data_that_has_come_up_by_itself_is_not_kept_unasked() {
 }
 
 #[test]
-fn an_old_journal_beside_an_old_config_map_loses_to_the_record() {
+fn pvc_annotation_overrides_a_stale_journal_and_bootstrap_config_map() {
     let mut person = Person::with(3, false);
     does_all(&mut person, Caller::Person, &[Act::Apply]);
     let old_journal = person.world.read().journal.clone();
@@ -240,7 +240,7 @@ fn an_old_journal_beside_an_old_config_map_loses_to_the_record() {
 }
 
 #[test]
-fn a_record_that_an_earlier_release_left_behind_does_not_decide() {
+fn pvc_annotation_left_stale_by_an_earlier_release_does_not_select_the_data() {
     let mut person = after_a_restore(1, Caller::Person);
     does_all(&mut person, Caller::EarlierRelease, &[Act::Previous, Act::Destroy]);
     // The journal shows that the earlier release has gone back.
@@ -250,7 +250,7 @@ fn a_record_that_an_earlier_release_left_behind_does_not_decide() {
 }
 
 #[test]
-fn a_restored_stack_wakes_without_an_allowance() {
+fn restored_stack_wakes_from_hibernation_without_allow_rollback() {
     for restorer in [Caller::Person, Caller::EarlierRelease] {
         let mut person = after_a_restore(3, restorer);
         let replace = Intent { replace: ["orders-0".to_owned()].into(), ..Intent::default() };
@@ -262,13 +262,13 @@ fn a_restored_stack_wakes_without_an_allowance() {
 }
 
 #[test]
-fn destroy_keeps_the_copy_of_a_move_that_someone_may_have_disarmed() {
+fn destroy_keeps_moved_data_that_may_have_accepted_writes() {
     let after = [Act::DisarmCopy, Act::StopByHand, Act::Destroy, Act::GoBackToSource, Act::Move];
     killed_anywhere(&Person::with(1, true), &[Act::Move], &after);
 }
 
 #[test]
-fn a_second_interrupted_restore_has_a_route_back() {
+fn original_data_is_recoverable_after_two_interrupted_restores() {
     let mut start = Person::with(1, false);
     does_all(&mut start, Caller::Person, &[Act::Apply]);
     let switched = (0..100).find_map(|call| {
@@ -281,13 +281,13 @@ fn a_second_interrupted_restore_has_a_route_back() {
 }
 
 #[test]
-fn the_advice_ends_after_the_first_volume_is_lost_in_a_restore_or_a_move() {
+fn advice_terminates_after_the_first_volume_is_lost_in_a_restore_or_move() {
     killed_anywhere(&Person::with(3, false), &[Act::Apply, Act::Restore], &[Act::LoseFirstVolume]);
     killed_anywhere(&Person::with(1, true), &[Act::Move], &[Act::LoseFirstVolume]);
 }
 
 #[test]
-fn a_cluster_without_volumes_is_not_opened_unasked_while_it_lacks_keys() {
+fn partly_restored_in_memory_cluster_does_not_serve_clients_without_approval() {
     killed_anywhere(&Person::in_memory(), &[Act::Restore], &[Act::DeleteJournal, Act::Apply]);
     killed_anywhere(&Person::in_memory(), &[Act::Restore], &[Act::PutBack]);
 }

@@ -46,12 +46,12 @@ fn all(name: &str, world: &Simulator, goal: &Goal) {
 }
 
 #[test]
-fn a_cluster_is_founded_in_memory() {
+fn interrupted_bootstrap_of_an_in_memory_cluster_completes() {
     all("founding 3 in memory", &Simulator::new(stack(3, MEMORY)), &goal(3));
 }
 
 #[test]
-fn members_get_another_template_and_keep_the_data() {
+fn in_memory_cluster_keeps_its_data_through_a_template_change_or_restart() {
     let mut world = founded(3);
     world.desired = stack(3, &format!("{MEMORY}[etcd]\nquota = \"100Mi\"\n"));
     all("another quota in memory", &world, &goal(3));
@@ -60,7 +60,7 @@ fn members_get_another_template_and_keep_the_data() {
 }
 
 #[test]
-fn a_lost_pod_is_replaced_by_a_copy_of_the_others() {
+fn in_memory_member_is_replaced_after_its_pod_is_lost() {
     for ordinal in [0, 2] {
         let world = founded(3);
         world.lose_pod(ordinal);
@@ -69,7 +69,7 @@ fn a_lost_pod_is_replaced_by_a_copy_of_the_others() {
 }
 
 #[test]
-fn a_cluster_in_memory_is_resized() {
+fn interrupted_resize_of_an_in_memory_cluster_completes() {
     for (from, to) in [(3, 5), (5, 3)] {
         let mut world = founded(from);
         world.desired = stack(to, MEMORY);

@@ -9,7 +9,7 @@ use crate::{
 };
 
 #[test]
-fn every_object_is_written_down_by_its_uid() {
+fn journal_records_the_uid_of_every_created_object() {
     let world = founded(3);
     let state = world.read();
     let inventory = &state.journal.as_ref().expect("a journal").inventory;
@@ -23,7 +23,7 @@ fn every_object_is_written_down_by_its_uid() {
 
 /// With every fault at every call.
 #[test]
-fn what_the_stack_file_no_longer_names_is_deleted() {
+fn objects_removed_from_the_stack_file_are_pruned() {
     let world = Simulator::new(stack(3, "[[tls.users]]\nname = \"app\"\nsecret = \"orders-user-app\"\n"));
     let goal = Goal { members: 3, deletes: true, ..Goal::default() };
     goal.reached_from(&world).expect("founded");

@@ -175,7 +175,7 @@ fn all(name: &str, world: Simulator, intent: Intent) {
 }
 
 #[test]
-fn a_prefix_comes_back_once_whatever_interrupts_the_run() {
+fn interrupted_prefix_restore_writes_each_key_at_most_once() {
     for overwrite in [false, true] {
         let (restore, prefix) = (Some(Restore::Revision(1)), Some(Key(b"/app/".to_vec())));
         all("a prefix", founded(3), Intent { restore, prefix, overwrite, ..Intent::default() });
@@ -183,7 +183,7 @@ fn a_prefix_comes_back_once_whatever_interrupts_the_run() {
 }
 
 #[test]
-fn so_do_all_keys_of_a_stack_without_volumes_also_when_it_is_created() {
+fn interrupted_restore_into_a_new_or_running_in_memory_stack_restores_all_keys() {
     let (running, intent) =
         (crate::in_pods::founded(3), Intent { restore: Some(snapshot()), ..Intent::default() });
     all("a new stack in memory", Simulator::new(running.desired.clone()), intent.clone());
@@ -191,7 +191,7 @@ fn so_do_all_keys_of_a_stack_without_volumes_also_when_it_is_created() {
 }
 
 #[test]
-fn the_survivor_of_a_stack_without_volumes_gives_its_keys_to_a_new_cluster() {
+fn in_memory_cluster_without_quorum_is_rebuilt_from_a_survivor_or_snapshot() {
     let world = crate::in_pods::founded(3);
     world.let_time_pass(5);
     [0, 1].into_iter().for_each(|ordinal| world.lose_pod(ordinal));

@@ -64,7 +64,7 @@ fn wanting(members: usize, wanted: usize, more: &str) -> Simulator {
 }
 
 #[test]
-fn a_voter_or_the_joiner_is_struck_while_a_member_joins() {
+fn member_failure_during_a_scale_up_is_handled_safely() {
     let case = |ordinal| {
         (format!("2 -> 3, {ordinal}"), wanting(2, 3, ""), Goal { members: 3, ..Goal::default() }, ordinal)
     };
@@ -72,7 +72,7 @@ fn a_voter_or_the_joiner_is_struck_while_a_member_joins() {
 }
 
 #[test]
-fn a_voter_is_struck_while_others_leave() {
+fn member_failure_during_a_scale_down_is_handled_safely() {
     let case = |ordinal| {
         (format!("5 -> 3, {ordinal}"), wanting(5, 3, ""), Goal { members: 3, ..Goal::default() }, ordinal)
     };
@@ -80,7 +80,7 @@ fn a_voter_is_struck_while_others_leave() {
 }
 
 #[test]
-fn a_voter_is_struck_while_others_restart() {
+fn member_failure_during_a_rolling_restart_is_handled_safely() {
     let case = |ordinal| {
         let world = wanting(3, 3, "[etcd]\nquota = \"1Gi\"\n");
         (format!("restart, {ordinal}"), world, Goal { members: 3, ..Goal::default() }, ordinal)
@@ -89,7 +89,7 @@ fn a_voter_is_struck_while_others_restart() {
 }
 
 #[test]
-fn a_voter_is_struck_while_the_cluster_is_upgraded() {
+fn member_failure_during_an_upgrade_is_handled_safely() {
     let case = |ordinal| {
         let world = wanting(3, 3, "version = \"3.7.3\"\n");
         (format!("upgrade, {ordinal}"), world, Goal { members: 3, ..Goal::default() }, ordinal)
@@ -98,7 +98,7 @@ fn a_voter_is_struck_while_the_cluster_is_upgraded() {
 }
 
 #[test]
-fn a_voter_is_struck_while_the_cluster_is_adopted() {
+fn member_failure_during_an_adoption_is_handled_safely() {
     let adopt = BTreeSet::from(["StatefulSet/orders".parse().expect("an object")]);
     let intent = Intent { adopt, ..Intent::default() };
     let case = |ordinal| {
@@ -110,7 +110,7 @@ fn a_voter_is_struck_while_the_cluster_is_adopted() {
 }
 
 #[test]
-fn a_voter_is_struck_while_another_is_replaced() {
+fn member_failure_during_a_replacement_is_handled_safely() {
     let replace = BTreeSet::from(["orders-1".to_owned()]);
     let intent = Intent { replace, ..Intent::default() };
     let case = |ordinal| {

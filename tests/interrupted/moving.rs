@@ -41,7 +41,7 @@ fn calls() -> (usize, usize) {
 }
 
 #[test]
-fn a_move_is_finished_after_every_fault_at_every_call() {
+fn move_completes_after_a_fault_at_any_call() {
     let all = (0..calls().0).flat_map(|call| Fault::ALL.map(|fault| (call, fault)));
     for (call, fault) in all.step_by(fault_stride(1)) {
         let (world, goal) = before();
@@ -51,7 +51,7 @@ fn a_move_is_finished_after_every_fault_at_every_call() {
 }
 
 #[test]
-fn a_killed_move_gives_the_source_back_until_its_stop_is_recorded_and_can_begin_again() {
+fn killed_move_can_be_abandoned_and_retried_until_the_source_is_recorded_as_stopped() {
     let (abandon, mut phases) = (Intent { abandon: true, ..Intent::default() }, Vec::new());
     for call in 0..=calls().1 {
         let (world, goal) = before();
@@ -79,7 +79,7 @@ fn a_killed_move_gives_the_source_back_until_its_stop_is_recorded_and_can_begin_
 }
 
 #[test]
-fn writes_after_someone_has_lifted_the_fence_are_copied_too() {
+fn move_copies_writes_made_after_the_source_alarm_is_manually_disarmed() {
     for call in 0..calls().1 {
         let (world, goal) = before();
         change_source(&world, |source| source.disarmed_at = Some(call));
@@ -92,7 +92,7 @@ fn writes_after_someone_has_lifted_the_fence_are_copied_too() {
 }
 
 #[test]
-fn a_snapshot_that_fails_behind_the_fence_is_tried_again_by_the_same_run() {
+fn move_retries_a_failed_source_snapshot_in_the_same_run() {
     let (whole, goal) = before();
     finish(&whole, &goal, "without faults");
     let (world, _) = before();

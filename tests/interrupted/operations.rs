@@ -43,7 +43,7 @@ pub fn replacing(ordinal: usize) -> Intent {
 }
 
 #[test]
-fn a_stack_is_resized() {
+fn interrupted_resize_completes_between_any_sizes_from_one_to_five() {
     let worlds = worlds();
     let pairs = (1..=5).flat_map(|from| (1..=5).map(move |to| (from, to)));
     all(
@@ -58,7 +58,7 @@ fn a_stack_is_resized() {
 }
 
 #[test]
-fn a_stack_is_resized_and_the_claims_go_too() {
+fn interrupted_scale_down_with_pvc_deletion_completes() {
     let worlds = worlds();
     let more = "[storage]\non_scale_down = \"delete\"\n";
     let pairs = [(5, 3), (3, 1), (5, 1), (2, 1)];
@@ -73,7 +73,7 @@ fn a_stack_is_resized_and_the_claims_go_too() {
 
 /// Claims are kept, and a joining member must not start on an old one.
 #[test]
-fn a_stack_shrinks_and_grows_again() {
+fn interrupted_scale_up_over_retained_pvcs_completes() {
     let worlds = worlds();
     let pairs = [(3, 1), (5, 3), (4, 3)];
     all(
@@ -92,7 +92,7 @@ fn a_stack_shrinks_and_grows_again() {
 }
 
 #[test]
-fn another_template_restarts_members_one_after_the_other() {
+fn pod_template_change_restarts_members_one_at_a_time() {
     let worlds = worlds();
     let sizes = [(1, true), (2, true), (3, false), (4, false), (5, false)];
     all(
@@ -110,7 +110,7 @@ fn another_template_restarts_members_one_after_the_other() {
 }
 
 #[test]
-fn members_are_restarted_because_somebody_asks() {
+fn interrupted_restart_request_completes_at_every_cluster_size() {
     let worlds = worlds();
     all(
         "--restart",
@@ -123,7 +123,7 @@ fn members_are_restarted_because_somebody_asks() {
 }
 
 #[test]
-fn another_template_and_another_size_at_once() {
+fn interrupted_resize_with_a_pod_template_change_completes() {
     let worlds = worlds();
     let pairs = [(3, 5), (5, 3), (3, 1), (1, 3)];
     all(
@@ -145,7 +145,7 @@ enum Is {
 }
 
 #[test]
-fn a_member_is_replaced() {
+fn interrupted_replacement_of_a_healthy_or_wiped_member_completes() {
     let worlds = worlds();
     let ways = [Is::Healthy, Is::Wiped, Is::WithoutClaim];
     let members = (2..=5).flat_map(|members| (0..members).map(move |ordinal| (members, ordinal)));
@@ -185,7 +185,7 @@ fn two_dead_members_of_five_are_replaced_at_once() {
 }
 
 #[test]
-fn pods_that_somebody_scaled_away_come_back() {
+fn apply_reverts_a_manual_scale_down() {
     let worlds = worlds();
     let takes: Owned = "StatefulSet/orders:spec.replicas@kubectl".parse().expect("a field");
     let pairs = (1..=5).flat_map(|members| (0..members).map(move |replicas| (members, replicas)));
@@ -204,7 +204,7 @@ fn pods_that_somebody_scaled_away_come_back() {
 }
 
 #[test]
-fn a_stack_that_somebody_scaled_down_is_then_resized() {
+fn cluster_shrinks_safely_after_a_manual_scale_down() {
     let worlds = worlds();
     let takes: Owned = "StatefulSet/orders:spec.replicas@kubectl".parse().expect("a field");
     for (members, to) in [(3, 1), (5, 1), (5, 3)] {
@@ -217,7 +217,7 @@ fn a_stack_that_somebody_scaled_down_is_then_resized() {
 }
 
 #[test]
-fn pods_that_somebody_added_by_scaling_go_again() {
+fn apply_reverts_a_manual_scale_up() {
     let worlds = worlds();
     let takes: Owned = "StatefulSet/orders:spec.replicas@kubectl".parse().expect("a field");
     all(
@@ -244,7 +244,7 @@ fn edited(world: &Simulator, to: usize) -> (Simulator, Intent) {
 }
 
 #[test]
-fn an_option_that_somebody_edited_in_is_removed_and_those_who_have_it_restart() {
+fn removing_a_foreign_env_var_restarts_the_pods_that_have_it() {
     let worlds = worlds();
     let sizes = [(1, 1), (3, 3), (5, 5), (3, 5), (5, 3)];
     all(
@@ -260,7 +260,7 @@ fn an_option_that_somebody_edited_in_is_removed_and_those_who_have_it_restart() 
 }
 
 #[test]
-fn an_option_that_nobody_has_taken_up_is_removed_without_a_restart() {
+fn removing_a_foreign_env_var_that_no_pod_has_restarts_nothing() {
     let worlds = worlds();
     all(
         "kubectl edit",
@@ -273,7 +273,7 @@ fn an_option_that_nobody_has_taken_up_is_removed_without_a_restart() {
 }
 
 #[test]
-fn a_learner_that_somebody_added_joins_or_goes() {
+fn manually_added_learner_is_promoted_or_removed() {
     let worlds = worlds();
     let learners = [(1, 1), (3, 3), (3, 5)];
     all(
@@ -287,7 +287,7 @@ fn a_learner_that_somebody_added_joins_or_goes() {
 }
 
 #[test]
-fn a_voter_that_somebody_added_joins_or_goes() {
+fn manually_added_voter_is_replaced_or_removed() {
     let worlds = worlds();
     let voters = [(3, 3), (3, 5)];
     all(
@@ -303,7 +303,7 @@ fn a_voter_that_somebody_added_joins_or_goes() {
 }
 
 #[test]
-fn a_voter_that_froze_a_single_member_is_let_in() {
+fn manually_added_second_voter_is_started_to_regain_quorum() {
     let world = wanting(&founded(1), 2, "");
     world.add_member(&world.desired.names.peer_url(1), Role::Voter);
     world.let_time_pass(10);
@@ -312,7 +312,7 @@ fn a_voter_that_froze_a_single_member_is_let_in() {
 }
 
 #[test]
-fn a_stranger_is_removed() {
+fn unknown_member_is_removed_on_request() {
     let world = founded(3);
     world.add_member("https://elsewhere.example:2380", Role::Voter);
     let stranger = world.read().furthest().and_then(|log| Some(log.members.last()?.id));
@@ -321,7 +321,7 @@ fn a_stranger_is_removed() {
 }
 
 #[test]
-fn a_dead_member_gets_its_volume_from_the_new_template() {
+fn stateful_set_gets_its_new_storage_class_before_a_dead_member_is_replaced() {
     let world = wanting(&founded(3), 3, "[storage]\nclass = \"local\"\n");
     world.wipe(2);
     world.let_time_pass(20);

@@ -8,7 +8,7 @@ use crate::{
 const OFF: &str = "[tls.peer]\nmode = \"off\"\n";
 
 #[test]
-fn tls_between_members_is_switched_off_and_on_again() {
+fn peer_tls_is_disabled_and_re_enabled_despite_interruptions() {
     all(
         "TLS between members",
         [1, 2, 3, 5].into_iter().flat_map(|members| {

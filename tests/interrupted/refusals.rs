@@ -44,7 +44,7 @@ fn not_now(text: &str) -> Result<(), Failure> {
 }
 
 #[test]
-fn a_voter_that_forgot_its_log_costs_acknowledged_writes() {
+fn simulator_loses_acknowledged_writes_if_a_wiped_voter_rejoins() {
     let world = founded(3);
     world.hold(2);
     world.let_time_pass(10);
@@ -62,7 +62,7 @@ fn a_voter_that_forgot_its_log_costs_acknowledged_writes() {
 }
 
 #[test]
-fn a_wiped_voter_stays_out_of_a_sealed_cluster_and_of_anothers_window() {
+fn simulated_wiped_voter_cannot_start_unless_the_initial_cluster_names_it() {
     let world = founded(3);
     world.wipe(1);
     world.let_time_pass(30);
@@ -78,7 +78,7 @@ fn a_wiped_voter_stays_out_of_a_sealed_cluster_and_of_anothers_window() {
 }
 
 #[test]
-fn membership_waits_for_five_seconds_of_connection() {
+fn simulator_rejects_member_add_until_voters_are_connected_for_five_seconds() {
     let world = founded(3);
     let url = world.desired.names.peer_url(3);
     let add = |world: &Simulator| world.state.borrow_mut().add(0, &url, Role::Learner);
@@ -97,7 +97,7 @@ fn membership_waits_for_five_seconds_of_connection() {
 }
 
 #[test]
-fn a_dead_voter_may_go_and_a_live_one_only_while_the_rest_is_a_quorum() {
+fn simulator_rejects_a_member_removal_that_would_lose_quorum() {
     let world = founded(3);
     world.hold(2);
     world.let_time_pass(10);
@@ -109,7 +109,7 @@ fn a_dead_voter_may_go_and_a_live_one_only_while_the_rest_is_a_quorum() {
 }
 
 #[test]
-fn without_a_quorum_nobody_changes_anything() {
+fn simulator_rejects_membership_changes_without_a_quorum() {
     let world = founded(3);
     world.hold(1);
     world.hold(2);
@@ -125,7 +125,7 @@ fn without_a_quorum_nobody_changes_anything() {
 }
 
 #[test]
-fn a_removed_member_ends_and_does_not_come_back() {
+fn simulated_member_exits_permanently_once_removed() {
     let world = founded(3);
     world.let_lead(0);
     world.let_time_pass(10);
@@ -138,7 +138,7 @@ fn a_removed_member_ends_and_does_not_come_back() {
 
 /// etcd checks what it once sent, not whether the learner still exists.
 #[test]
-fn a_dead_learner_is_promoted_and_that_is_written_down() {
+fn simulator_promotes_a_dead_learner_and_reports_a_violation() {
     for kill in [Simulator::hold, Simulator::cut] {
         let world = founded(3);
         world.add_member(&world.desired.names.peer_url(3), Role::Learner);
@@ -155,7 +155,7 @@ fn a_dead_learner_is_promoted_and_that_is_written_down() {
 }
 
 #[test]
-fn a_learner_that_never_started_is_not_promoted() {
+fn simulator_rejects_promoting_a_learner_that_never_started() {
     let world = founded(1);
     world.add_member(&world.desired.names.peer_url(1), Role::Learner);
     let id = world.id_at(1).expect("listed");
@@ -163,7 +163,7 @@ fn a_learner_that_never_started_is_not_promoted() {
 }
 
 #[test]
-fn a_voter_added_by_hand_freezes_a_single_member() {
+fn simulated_single_member_loses_quorum_when_a_voter_is_added() {
     let world = founded(1);
     world.add_member(&world.desired.names.peer_url(1), Role::Voter);
     world.let_time_pass(5);
@@ -172,7 +172,7 @@ fn a_voter_added_by_hand_freezes_a_single_member() {
 }
 
 #[test]
-fn founding_twice_with_one_token_gives_the_same_ids() {
+fn simulated_bootstraps_with_the_same_token_produce_the_same_ids() {
     let world = founded(1);
     let (id, cluster) = (world.id_at(0), world.status_of(0).map(|status| status.cluster_id));
     let names = &world.desired.names;
@@ -188,7 +188,7 @@ fn founding_twice_with_one_token_gives_the_same_ids() {
 }
 
 #[test]
-fn a_claim_goes_when_its_pod_does_and_comes_back_empty() {
+fn simulated_pvc_is_deleted_after_its_pod_and_recreated_empty() {
     let world = founded(3);
     let names = &world.desired.names;
     let (claim, pod) = (world.claim_of(2).expect("a claim"), world.pod_of(2).expect("a pod"));
@@ -204,7 +204,7 @@ fn a_claim_goes_when_its_pod_does_and_comes_back_empty() {
 }
 
 #[test]
-fn only_the_leader_hands_over_and_only_to_who_runs() {
+fn simulator_transfers_leadership_only_from_the_leader_to_a_running_member() {
     let world = founded(3);
     world.let_lead(0);
     world.hold(2);
@@ -220,7 +220,7 @@ fn only_the_leader_hands_over_and_only_to_who_runs() {
 }
 
 #[test]
-fn a_quorum_that_a_run_loses_is_seen() {
+fn simulator_reports_a_violation_when_a_run_loses_quorum() {
     let world = founded(3);
     world.let_time_pass(10);
     for ordinal in [1, 2] {

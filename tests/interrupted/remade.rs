@@ -29,7 +29,7 @@ fn same_pods(world: &Simulator, members: usize) -> Goal {
 }
 
 #[test]
-fn a_larger_size_grows_each_volume_and_touches_no_pod() {
+fn larger_storage_size_expands_every_pvc_without_restarts() {
     let worlds = worlds();
     all(
         "a larger size",
@@ -44,7 +44,7 @@ fn a_larger_size_grows_each_volume_and_touches_no_pod() {
 }
 
 #[test]
-fn another_class_is_a_matter_of_the_template_alone() {
+fn storage_class_change_restarts_no_pod() {
     let worlds = worlds();
     all(
         "another class",
@@ -57,7 +57,7 @@ fn another_class_is_a_matter_of_the_template_alone() {
 }
 
 #[test]
-fn a_larger_size_with_another_template_and_another_number_of_members() {
+fn volume_expansion_completes_alongside_a_template_change_and_resize() {
     let worlds = worlds();
     let pairs = [(3, 3), (3, 5), (5, 3), (1, 3)];
     all(
@@ -71,14 +71,14 @@ fn a_larger_size_with_another_template_and_another_number_of_members() {
 }
 
 #[test]
-fn a_larger_size_while_a_member_is_replaced() {
+fn volume_expansion_completes_alongside_a_member_replacement() {
     let world = wanting(&founded(3), 3, LARGER);
     let goal = Goal { members: 3, intent: replacing(1), data_loss: true, ..Goal::default() };
     all("a larger size and --replace", [("1 of 3".to_owned(), world, goal)]);
 }
 
 #[test]
-fn a_stateful_set_that_was_deleted_without_its_pods_is_created_around_them() {
+fn deleted_stateful_set_is_recreated_without_restarting_its_orphaned_pods() {
     let worlds = worlds();
     all(
         "kubectl delete --cascade=orphan",
@@ -92,7 +92,7 @@ fn a_stateful_set_that_was_deleted_without_its_pods_is_created_around_them() {
 }
 
 #[test]
-fn a_stateful_set_that_was_deleted_with_its_pods_brings_them_back() {
+fn stateful_set_and_pods_are_recreated_after_a_cascading_delete() {
     let worlds = worlds();
     all(
         "kubectl delete statefulset",
@@ -106,7 +106,7 @@ fn a_stateful_set_that_was_deleted_with_its_pods_brings_them_back() {
 }
 
 #[test]
-fn a_stateful_set_that_is_gone_is_made_for_all_before_any_leave() {
+fn deleted_stateful_set_is_recreated_for_all_members_before_a_resize() {
     let worlds = worlds();
     let pairs = [(5, 3), (3, 1), (3, 5)];
     let gone = |(from, to): (usize, usize), cascade| {
@@ -127,7 +127,7 @@ fn a_stateful_set_that_is_gone_is_made_for_all_before_any_leave() {
 }
 
 #[test]
-fn a_stateful_set_that_is_gone_amid_a_join_comes_back_with_the_joiner() {
+fn learner_finishes_joining_after_the_stateful_set_is_deleted() {
     let world = wanting(&founded(3), 4, "");
     world.add_member(&world.desired.names.peer_url(3), Role::Learner);
     world.delete_stateful_set(false);
@@ -137,7 +137,7 @@ fn a_stateful_set_that_is_gone_amid_a_join_comes_back_with_the_joiner() {
 }
 
 #[test]
-fn services_that_are_headless_or_not_by_hand_are_made_anew() {
+fn services_with_the_wrong_headless_setting_are_recreated() {
     let world = founded(3);
     let names = &world.desired.names;
     let address = |value: &str| {
@@ -151,7 +151,7 @@ fn services_that_are_headless_or_not_by_hand_are_made_anew() {
 }
 
 #[test]
-fn secrets_of_another_type_are_issued_anew() {
+fn certificate_secret_with_the_wrong_type_is_reissued() {
     let world = founded(3);
     let key = world.desired.names.server_secret();
     world.edit(&key, |body| body["type"] = json!("kubernetes.io/tls"));
@@ -160,7 +160,7 @@ fn secrets_of_another_type_are_issued_anew() {
 }
 
 #[test]
-fn a_scaled_stack_comes_back_before_its_stateful_set_is_made_anew() {
+fn manual_scale_down_is_reverted_before_the_stateful_set_is_recreated() {
     let world = wanting(&founded(3), 3, LARGER);
     world.scale(1);
     world.let_time_pass(20);
@@ -183,7 +183,7 @@ fn stops(world: &Simulator, plan: &Plan) -> bool {
 }
 
 #[test]
-fn what_changed_since_the_plan_keeps_the_stateful_set_where_it_is() {
+fn stateful_set_is_not_recreated_if_the_cluster_changed_after_planning() {
     let world = wanting(&founded(3), 3, "[storage]\nclass = \"fast\"\n");
     let plan = world.plan();
     let changed = |change: &dyn Fn(&Simulator)| {
@@ -204,7 +204,7 @@ fn what_changed_since_the_plan_keeps_the_stateful_set_where_it_is() {
 }
 
 #[test]
-fn what_others_set_since_the_plan_keeps_a_service_where_it_is() {
+fn service_is_not_recreated_if_a_foreign_field_was_added_after_planning() {
     let world = founded(3);
     let key = world.desired.names.peer_service();
     world.edit(&key, |body| body["spec"]["clusterIP"] = json!("10.0.0.7"));
@@ -238,7 +238,7 @@ fn ends_with(world: &Simulator, keys: &[ObjectKey]) {
 }
 
 #[test]
-fn what_was_made_anew_ends_with_the_stack_wherever_the_run_ended() {
+fn destroy_and_release_include_objects_recreated_by_an_interrupted_run() {
     let world = wanting(&founded(3), 3, "[storage]\nclass = \"fast\"\n");
     let names = &world.desired.names;
     world.edit(&names.peer_service(), |body| body["spec"]["clusterIP"] = json!("10.0.0.7"));
@@ -258,7 +258,7 @@ fn what_was_made_anew_ends_with_the_stack_wherever_the_run_ended() {
 }
 
 #[test]
-fn one_that_is_gone_is_not_made_with_too_few_replicas() {
+fn run_refuses_to_recreate_a_stateful_set_with_too_few_replicas() {
     let world = founded(3);
     world.delete_stateful_set(false);
     world.let_time_pass(5);

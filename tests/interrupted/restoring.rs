@@ -44,7 +44,7 @@ fn all(name: &str, world: &Simulator, goal: &Goal) -> Simulator {
 }
 
 #[test]
-fn a_running_cluster_goes_back_to_a_snapshot_and_returns() {
+fn restore_into_a_running_cluster_can_be_undone_and_redone() {
     let world = founded(3);
     (0..5).for_each(|_| world.write_a_key());
     let saved = save(&world);
@@ -63,7 +63,7 @@ fn a_running_cluster_goes_back_to_a_snapshot_and_returns() {
 }
 
 #[test]
-fn a_snapshot_is_sent_once_and_before_the_members_stop() {
+fn snapshot_is_sent_once_and_before_members_stop_unless_stop_first_is_set() {
     for stop_first in [false, true] {
         let (world, mut goal) = (founded(3), restoring(snapshot(), 3));
         goal.intent.stop_first = stop_first;
@@ -76,7 +76,7 @@ fn a_snapshot_is_sent_once_and_before_the_members_stop() {
 
 /// Its data is in a folder that later restores had left.
 #[test]
-fn a_member_that_left_a_restored_cluster_joins_again() {
+fn member_removed_after_several_restores_can_rejoin() {
     let mut world = founded(3);
     save(&world);
     for restore in [snapshot(), snapshot(), Restore::Previous] {
@@ -91,7 +91,7 @@ fn a_member_that_left_a_restored_cluster_joins_again() {
 }
 
 #[test]
-fn a_destroyed_stack_gets_a_snapshot_and_can_return_to_what_it_had() {
+fn restore_into_a_destroyed_stack_can_be_undone() {
     let world = founded(3);
     (0..5).for_each(|_| world.write_a_key());
     save(&world);
@@ -105,7 +105,7 @@ fn a_destroyed_stack_gets_a_snapshot_and_can_return_to_what_it_had() {
 }
 
 #[test]
-fn the_last_member_of_three_brings_the_cluster_back() {
+fn recovery_from_one_survivor_of_three_keeps_all_writes() {
     for left in [0, 2] {
         let world = founded(3);
         (0..5).for_each(|_| world.write_a_key());
@@ -120,7 +120,7 @@ fn the_last_member_of_three_brings_the_cluster_back() {
 }
 
 #[test]
-fn the_newest_database_on_a_volume_brings_the_cluster_back() {
+fn recovery_uses_the_newest_database_when_every_wal_is_damaged() {
     let world = founded(3);
     for ordinal in 0..3 {
         (0..2).for_each(|_| world.write_a_key());
@@ -133,7 +133,7 @@ fn the_newest_database_on_a_volume_brings_the_cluster_back() {
 }
 
 #[test]
-fn members_that_run_and_never_serve_are_stopped_and_recovered_also_onto_larger_volumes() {
+fn hung_members_are_recovered_onto_existing_or_larger_volumes() {
     let mut world = founded(3);
     (0..3).for_each(|_| world.write_a_key());
     let before = world.read().acknowledged.clone();
@@ -162,7 +162,7 @@ fn members_that_run_and_never_serve_are_stopped_and_recovered_also_onto_larger_v
 }
 
 #[test]
-fn a_lost_authority_is_replaced_and_the_members_restart_together() {
+fn lost_cas_are_replaced_and_all_members_restart_together() {
     let world = founded(3);
     Incident::Deleted(Side::BOTH.map(Part::Authority).into()).befalls(&world);
     let intent = Intent { allow_new_certificates: true, ..Intent::default() };
@@ -195,13 +195,13 @@ fn a_cluster_hibernates_and_wakes_with_all_keys() {
 }
 
 #[test]
-fn databases_are_maintained() {
+fn interrupted_database_maintenance_completes() {
     let intent = Intent { maintain: true, ..Intent::default() };
     all("maintain", &founded(3), &Goal { members: 3, intent, ..Goal::default() });
 }
 
 #[test]
-fn a_new_cluster_begins_with_a_snapshot() {
+fn new_cluster_is_bootstrapped_from_a_snapshot() {
     let world = Simulator::new(stack(3, ""));
     world.state.borrow_mut().folders.kept = vec![1, 2, 3];
     let restored = all("found 3 from a snapshot", &world, &restoring(snapshot(), 3));
@@ -209,7 +209,7 @@ fn a_new_cluster_begins_with_a_snapshot() {
 }
 
 #[test]
-fn a_snapshot_is_restored_without_a_quorum_and_with_another_size() {
+fn restore_without_a_quorum_completes_at_the_same_or_a_larger_size() {
     let mut world = founded(3);
     save(&world);
     (1..3).for_each(|ordinal| world.lose_claim(ordinal));

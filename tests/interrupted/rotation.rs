@@ -14,7 +14,7 @@ fn rotating(sides: &[Side]) -> Intent {
 }
 
 #[test]
-fn authorities_are_replaced_while_the_cluster_serves() {
+fn interrupted_rotation_of_both_cas_completes() {
     all(
         "new authorities",
         [1, 2, 3, 5].map(|members| {
@@ -26,7 +26,7 @@ fn authorities_are_replaced_while_the_cluster_serves() {
 }
 
 #[test]
-fn the_old_client_authority_is_retired_once_clients_have_moved() {
+fn old_client_ca_is_retired_on_request_after_a_rotation() {
     all(
         "the old client authority",
         [1, 3].map(|members| {
@@ -41,7 +41,7 @@ fn the_old_client_authority_is_retired_once_clients_have_moved() {
 }
 
 #[test]
-fn members_that_join_meanwhile_drop_the_old_authority_too() {
+fn members_added_during_a_rotation_also_drop_the_old_ca() {
     let mut world = founded(3);
     world.desired = crate::drive::stack(5, "");
     world.let_time_pass(10);

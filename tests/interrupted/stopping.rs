@@ -61,7 +61,7 @@ fn stopped(world: &Simulator, plan: &Plan, step: usize, fault: Fault) -> Option<
 }
 
 #[test]
-fn the_leader_is_not_replaced_whenever_an_obstacle_appears() {
+fn leader_replacement_stops_on_a_partition_webhook_failure_or_finalizer() {
     let (healthy, mut wrong) = (three(), Vec::new());
     let goal = Goal { members: 3, intent: replacing(LEADER), data_loss: true, ..Goal::default() };
     let plan = healthy.plan_with(&goal.intent);
@@ -87,7 +87,7 @@ fn the_leader_is_not_replaced_whenever_an_obstacle_appears() {
 }
 
 #[test]
-fn a_rolling_restart_stops_with_all_members_serving() {
+fn rolling_restart_that_becomes_unsafe_stops_with_all_members_serving() {
     let secret_gone: Fault = |state| {
         state.ailments.pruned = true;
         state.secrets.remove(&state.names.peer_secret());
@@ -112,7 +112,7 @@ fn a_rolling_restart_stops_with_all_members_serving() {
 }
 
 #[test]
-fn a_member_that_is_down_is_repaired_although_the_others_are_not_all_connected() {
+fn dead_member_is_replaced_despite_a_partition_between_two_others() {
     let world = founded(5);
     world.let_lead(LEADER);
     world.state.borrow_mut().obstacles.severed = [(0, 2)].into();
@@ -131,7 +131,7 @@ fn a_member_that_is_down_is_repaired_although_the_others_are_not_all_connected()
 }
 
 #[test]
-fn a_deleted_claim_is_not_called_recreated_without_its_pod() {
+fn replacement_timeout_names_the_pod_that_was_not_recreated() {
     let world = three();
     let plan = world.plan_with(&replacing(2));
     let empties = |action: &Action| matches!(action, Action::Empty { .. });
@@ -144,7 +144,7 @@ fn a_deleted_claim_is_not_called_recreated_without_its_pod() {
 }
 
 #[test]
-fn members_join_and_restart_in_a_cluster_that_nobody_writes_to() {
+fn members_join_and_restart_in_an_idle_cluster() {
     let restart = Intent { restart: true, ..Intent::default() };
     for (members, intent) in [(5, Intent::default()), (3, replacing(2)), (3, restart)] {
         let world = wanting(&three(), members, "");

@@ -20,7 +20,7 @@ fn with_days_left(members: usize, days: i32) -> Simulator {
 }
 
 #[test]
-fn an_authority_is_renewed_in_time_and_nobody_restarts() {
+fn cas_renewed_long_before_expiry_need_no_restart() {
     let worlds = (1..=3).map(|members| (members, with_days_left(members, 400)));
     all(
         "400 days before the end of the authorities",
@@ -32,7 +32,7 @@ fn an_authority_is_renewed_in_time_and_nobody_restarts() {
 }
 
 #[test]
-fn members_restart_one_after_the_other_before_their_authority_ends() {
+fn cas_close_to_expiry_are_renewed_with_a_rolling_restart() {
     all(
         "60 days before the end of the authorities",
         [(1, true), (2, true), (3, false), (5, false)].map(|(members, downtime)| {
@@ -42,7 +42,7 @@ fn members_restart_one_after_the_other_before_their_authority_ends() {
 }
 
 #[test]
-fn members_restart_together_once_their_authority_has_ended() {
+fn expired_cas_are_renewed_by_restarting_all_members_together() {
     all(
         "60 days after the end of the authorities",
         [1, 2, 3, 5].map(|members| {
@@ -54,7 +54,7 @@ fn members_restart_together_once_their_authority_has_ended() {
 
 /// As left by an older version, on a machine whose clock was ahead.
 #[test]
-fn a_founder_with_an_authority_of_the_future_founds_all_the_same() {
+fn resumed_bootstrap_completes_if_its_cas_are_not_yet_valid() {
     let world = Simulator::new(stack(3, ""));
     let plan = world.plan();
     let whole = world.clone();

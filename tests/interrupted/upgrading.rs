@@ -35,7 +35,7 @@ fn to(world: &Simulator, wanted: &str) -> Simulator {
 }
 
 #[test]
-fn members_that_keep_their_data_in_their_pods_are_upgraded_too() {
+fn interrupted_upgrade_of_an_in_memory_cluster_completes() {
     let memory = "[storage]\nkind = \"memory\"\n";
     let mut world = Simulator::new(stack(3, &format!("{}{memory}", version("3.6.16"))));
     let goal = Goal { members: 3, ..Goal::default() };
@@ -46,7 +46,7 @@ fn members_that_keep_their_data_in_their_pods_are_upgraded_too() {
 }
 
 #[test]
-fn a_cluster_goes_through_all_minor_versions_and_back() {
+fn cluster_upgrades_and_downgrades_through_every_minor_version() {
     let oldest = founded("3.5.35");
     let middle = to(&oldest, "3.6.16");
     let newest = to(&middle, "3.7.3");
@@ -54,7 +54,7 @@ fn a_cluster_goes_through_all_minor_versions_and_back() {
 }
 
 #[test]
-fn one_plan_goes_from_an_old_3_5_to_3_7_with_a_snapshot_before_each_minor() {
+fn one_plan_upgrades_3_5_to_3_7_with_a_snapshot_before_each_minor_version() {
     let mut world = founded("3.5.20");
     world.desired = stack(3, &version("3.7.3"));
     let plan = world.plan();

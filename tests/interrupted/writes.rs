@@ -106,7 +106,7 @@ impl State {
 
 /// A method that is left to the trait would refuse every plan that needs it, or do nothing.
 #[test]
-fn the_simulator_has_every_write_of_a_run() {
+fn simulator_implements_every_write_method_of_the_executor() {
     let held = include_str!("../../src/engine/execute/held.rs");
     let (_, writes) = held.split_once("    under_the_lock! {").expect("the list of writes");
     let names = writes.split("fn ").skip(1).filter_map(|rest| Some(rest.split_once('(')?.0));
@@ -123,7 +123,7 @@ fn after_every_fault(name: &str, world: &Simulator, goal: &Goal, usual: usize) {
 }
 
 #[test]
-fn an_application_gets_its_secret_and_loses_it_again() {
+fn application_secret_is_created_and_deleted_with_its_tls_user() {
     let mut world = founded(3);
     let goal = Goal { members: 3, deletes: true, ..Goal::default() };
     for (lines, secrets) in [(APPLICATION, 1), ("", 0)] {
@@ -134,7 +134,7 @@ fn an_application_gets_its_secret_and_loses_it_again() {
 }
 
 #[test]
-fn etcd_is_taken_out_of_a_larger_release() {
+fn adopting_a_subchart_removes_its_objects_from_the_parent_helm_release() {
     let world = made_by_others(3);
     let objects = ["StatefulSet/orders".to_owned()].into();
     let part = Some(PartOfRelease { objects, is_current: true, ..PartOfRelease::default() });

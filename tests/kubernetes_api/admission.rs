@@ -18,7 +18,7 @@ fn added(plan: &Plan) -> Vec<(String, Source)> {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn what_a_policy_adds_is_distinguished_from_the_stack_and_from_defaults() {
+async fn fields_added_by_a_policy_are_attributed_to_admission_and_change_the_digest() {
     let space = Space::new("admission");
     let desired = space.stack();
     cluster().await.writer().apply(&desired.peer_service, &Expect::Absent).await.expect("a new Service");

@@ -158,7 +158,7 @@ async fn adopted(writer: &Writer, wanted: &Object, before: &Object) -> Object {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn an_adoption_stores_what_was_predicted_whoever_made_the_object() {
+async fn adopted_object_matches_the_dry_run_for_every_previous_field_manager() {
     for maker in MAKERS {
         let space = Space::new("adopt");
         let cluster = cluster().await;
@@ -247,7 +247,7 @@ async fn an_object_that_was_modified_or_recreated_is_not_adopted() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_field_that_was_set_through_a_subresource_is_still_a_conflict() {
+async fn field_set_through_the_scale_subresource_conflicts_during_adoption() {
     let space = Space::new("adopt-scaled");
     let of_a_set = |objects: Vec<Object>| {
         let mut object = objects.into_iter().nth(4).expect("a StatefulSet");

@@ -46,7 +46,7 @@ fn failed(proposal: Proposal, words: &[&str]) {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_question_stores_nothing() {
+async fn dry_run_neither_creates_nor_modifies_an_object() {
     let space = Space::new("question");
     let absent = ask(&space.config("red")).await;
     assert!(matches!(absent, Proposal::Accepted { .. }), "{absent:?}");
@@ -62,7 +62,7 @@ async fn a_question_stores_nothing() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_question_about_a_secret_keeps_its_values_even_when_nothing_was_read_before() {
+async fn dry_run_of_an_unread_secret_does_not_conflict_with_its_values() {
     let space = Space::new("ask-secret");
     let secret =
         |labels: Value| space.object(Kind::Secret, "keys", json!({ "type": "Opaque", "labels": labels }));
@@ -79,7 +79,7 @@ async fn a_question_about_a_secret_keeps_its_values_even_when_nothing_was_read_b
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_question_about_a_secret_is_repeated_if_another_run_fills_it_meanwhile() {
+async fn dry_run_of_a_secret_is_retried_after_a_concurrent_write() {
     let space = Space::new("ask-filled");
     let secret = space.object(Kind::Secret, "keys", json!({ "type": "Opaque" }));
     let made = cluster().await.writer().apply(&secret, &Expect::Absent).await.unwrap();
@@ -104,7 +104,7 @@ async fn a_question_about_a_secret_is_repeated_if_another_run_fills_it_meanwhile
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_quantity_in_another_notation_is_a_conflict_unless_it_is_sent_as_stored() {
+async fn equal_quantity_conflicts_unless_sent_in_its_stored_notation() {
     let space = Space::new("quantity");
     let set = |cpu: &str| {
         let container =
@@ -152,7 +152,7 @@ async fn quantities_of_another_manager_are_sent_in_its_notation() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_pod_that_breaks_a_quota_or_a_standard_is_rejected_with_the_reason() {
+async fn pod_dry_run_reports_quota_and_pod_security_violations() {
     let space = Space::new("quota");
     let pod = space.pod("probe");
     let fine = eventually("the service account", async || match ask(&pod).await {
@@ -180,7 +180,7 @@ async fn a_pod_that_breaks_a_quota_or_a_standard_is_rejected_with_the_reason() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn warnings_of_admission_come_with_the_answer() {
+async fn dry_run_result_includes_admission_warnings() {
     let space = Space::new("warning");
     kubectl(&["label", "namespace", &space.namespace, "pod-security.kubernetes.io/warn=restricted"]);
     let pod = space.pod("probe");
@@ -212,7 +212,7 @@ async fn a_missing_namespace_is_distinguished_from_one_that_is_being_deleted() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_policy_rejects_and_a_dead_webhook_is_named() {
+async fn dry_run_distinguishes_a_policy_denial_from_an_unreachable_webhook() {
     let space = Space::new("policy");
     let here = json!({ "matchLabels": { "kubernetes.io/metadata.name": space.namespace } });
     let rules = json!([{ "apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["configmaps"] }]);
@@ -251,7 +251,7 @@ async fn until_not_accepted(object: &Object) -> Proposal {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn an_identity_without_permissions_sees_each_of_them_denied() {
+async fn reads_and_dry_runs_report_each_missing_permission() {
     let space = Space::new("nobody");
     let reader = space.nobody().await.reader();
     let denied = live(&reader, &space.stack()).await.unwrap();

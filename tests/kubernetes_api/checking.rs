@@ -44,7 +44,7 @@ const HOST: &str = "[[pod.extra_volumes]]\nname = \"host\"\nhostPath = { path = 
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_plan_is_blocked_if_pods_or_claims_are_refused_although_the_stateful_set_is_not() {
+async fn rejected_pod_or_pvc_blocks_the_plan_even_if_the_stateful_set_is_accepted() {
     let space = Space::new("pods");
     with_account(&space).await;
     assert_eq!(planned(&space.stack(), &Intent::default()).await.blocked, []);
@@ -64,7 +64,7 @@ async fn a_plan_is_blocked_if_pods_or_claims_are_refused_although_the_stateful_s
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn the_longest_name_of_a_stack_fits_every_object() {
+async fn every_object_is_accepted_with_the_longest_stack_name() {
     let space = Space::new("long");
     let text = format!(
         "[stack]\nname = \"{}\"\nnamespace = \"{}\"\n[inherited]\nlabels = {{ app = \"long\" }}\n\
@@ -85,7 +85,7 @@ async fn the_longest_name_of_a_stack_fits_every_object() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_command_in_a_pod_needs_every_permission_that_an_adoption_checks() {
+async fn adoption_checks_both_get_and_create_permissions_for_pod_exec() {
     let space = Space::new("exec");
     space.kubectl(&["create", "role", "exec", "--verb=create", "--resource=pods/exec"]);
     space.kubectl(&["create", "rolebinding", "exec", "--role=exec", "--user=creator"]);
@@ -105,7 +105,7 @@ async fn a_command_in_a_pod_needs_every_permission_that_an_adoption_checks() {
 /// The server cannot check an object in a namespace that does not exist.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn without_its_namespace_a_plan_only_predicts() {
+async fn changes_are_predicted_instead_of_verified_until_the_namespace_exists() {
     let space = Space::unmade("predicting");
     let confidences = async || {
         let plan = planned(&space.stack(), &Intent::default()).await;
@@ -120,7 +120,7 @@ async fn without_its_namespace_a_plan_only_predicts() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn only_the_plan_objects_to_a_missing_storage_class() {
+async fn missing_storage_class_blocks_the_plan_although_dry_runs_pass() {
     let space = Space::new("no-class");
     with_account(&space).await;
     let desired = space.stack_with("[storage]\nclass = \"nobody-made-this\"\n");
@@ -135,7 +135,7 @@ async fn only_the_plan_objects_to_a_missing_storage_class() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn warnings_of_admission_about_a_stateful_set_are_in_the_plan() {
+async fn plan_includes_admission_warnings_for_the_stateful_set() {
     let space = Space::new("warned");
     kubectl(&["label", "namespace", &space.namespace, "pod-security.kubernetes.io/warn=baseline"]);
     let desired = space.stack_with(HOST);
@@ -150,7 +150,7 @@ async fn warnings_of_admission_about_a_stateful_set_are_in_the_plan() {
 /// UIDs, times, addresses and ports of objects that do not exist yet.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn values_that_a_dry_run_invents_are_not_part_of_the_approval() {
+async fn values_generated_by_a_dry_run_do_not_affect_the_plan_digest() {
     let space = Space::new("made-up");
     with_account(&space).await;
     let desired = space.stack_with("[service]\ntype = \"NodePort\"\n");
@@ -175,7 +175,7 @@ async fn values_that_a_dry_run_invents_are_not_part_of_the_approval() {
 /// By their claims, which we are allowed to list anyway.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn other_stacks_in_the_namespace_are_found_by_their_data() {
+async fn other_stacks_in_the_namespace_are_found_by_their_pvcs() {
     let space = Space::new("stacks");
     let claim = |name: &str, stack: &str, cluster: Option<&str>| {
         json!({
@@ -199,7 +199,7 @@ async fn other_stacks_in_the_namespace_are_found_by_their_data() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn provisioned_volumes_are_read_or_reported_as_unread() {
+async fn provisioned_pvs_are_listed_or_the_missing_permission_is_reported() {
     let space = Space::new("provisioned");
     let (name, rbac) = (&space.namespace, "rbac.authorization.k8s.io");
     let metadata = json!({ "name": name });

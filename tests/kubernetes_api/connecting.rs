@@ -31,7 +31,7 @@ async fn error_of(space: &Space, options: &Connect) -> Error {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_kubeconfig_that_cannot_be_used_says_which_and_why() {
+async fn invalid_kubeconfig_error_names_the_file_context_or_user() {
     let space = Space::unmade("kubeconfig");
     let error = async |path| {
         let options = Connect { context: None, kubeconfig: Some(path), heard: None };
@@ -52,7 +52,7 @@ async fn a_kubeconfig_that_cannot_be_used_says_which_and_why() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn an_unreachable_or_untrusted_server_is_a_single_error() {
+async fn connection_and_tls_failures_are_distinguished_from_a_rejected_token() {
     let space = Space::unmade("unreachable");
     let dead =
         space.kubeconfig(|config| config["clusters"][0]["cluster"]["server"] = json!("https://127.0.0.1:1"));
@@ -74,7 +74,7 @@ async fn an_unreachable_or_untrusted_server_is_a_single_error() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_server_that_never_answers_is_a_timeout() {
+async fn request_to_an_unresponsive_api_server_times_out() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let server = format!("http://{}", listener.local_addr().unwrap());
     let space = Space::unmade("mute");
@@ -93,7 +93,7 @@ async fn a_server_that_never_answers_is_a_timeout() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_plugin_that_fails_is_named_with_its_error_and_never_its_output() {
+async fn failed_credential_plugin_is_reported_with_stderr_but_never_stdout() {
     let space = Space::unmade("plugin");
     let error = async |command: &str, arguments: &[&str]| {
         let exec = json!({ "apiVersion": "client.authentication.k8s.io/v1", "command": command, "args": arguments, "interactiveMode": "Never" });

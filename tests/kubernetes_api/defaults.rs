@@ -52,7 +52,7 @@ fn stack(text: &str, namespace: &str) -> Desired {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn the_table_of_defaults_is_what_the_server_sets() {
+async fn defaults_table_matches_the_api_servers_defaults() {
     let space = Space::new("defaults");
     let reader = cluster().await.reader();
     let mut found = Kinds::new();
@@ -92,7 +92,7 @@ fn says_the_same(minor: &str, found: &Kinds) {
 }
 
 #[test]
-fn volatile_fields_are_in_the_table() {
+fn defaults_module_lists_every_server_assigned_spec_field() {
     let text =
         fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/plan/model/defaults.rs")).unwrap();
     let chosen = VOLATILE.iter().filter(|path| path.starts_with("spec"));
@@ -146,7 +146,7 @@ fn is_identity(path: &str) -> bool {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn the_server_says_its_version() {
+async fn kubernetes_minor_version_is_read_from_the_api_server() {
     let space = Space::new("version");
     let version: Value = serde_json::from_str(&kubectl(&["get", "--raw", "/version"])).expect("JSON");
     let minor = live(&cluster().await.reader(), &space.stack()).await.unwrap().kubernetes;

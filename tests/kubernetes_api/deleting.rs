@@ -13,7 +13,7 @@ use crate::{
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn only_the_object_with_this_uid_is_deleted() {
+async fn delete_spares_a_recreated_object_with_a_different_uid() {
     let space = Space::new("delete");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let first = writer.apply(&space.config("red"), &Expect::Absent).await.unwrap();
@@ -31,7 +31,7 @@ async fn only_the_object_with_this_uid_is_deleted() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn deleting_a_pod_twice_changes_nothing() {
+async fn deleting_a_terminating_pod_keeps_its_grace_period() {
     let space = Space::new("delete-pod");
     let writer = cluster().await.writer();
     let mut pod = space.pod("probe");
@@ -72,7 +72,7 @@ async fn a_test_that_fails_while_its_finalizer_is_set_leaves_no_namespace() {
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#storage-object-in-use-protection>
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_claim_in_use_is_only_marked_and_deleted_after_its_pod() {
+async fn deleted_pvc_stays_terminating_until_its_pod_is_gone() {
     let space = Space::new("claim");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let names = space.stack().names;

@@ -88,7 +88,7 @@ async fn each_foreign_field_is_found_once_and_dangerous_ones_are_marked() {
 /// A list of arguments is a single value, while variables are separate ones.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_foreign_argument_is_a_conflict_and_a_foreign_variable_is_only_found_by_the_plan() {
+async fn foreign_argument_conflicts_but_only_the_plan_detects_a_foreign_env_var() {
     let space = Space::new("argument");
     let desired = space.stack();
     applied(&desired).await;
@@ -115,7 +115,7 @@ fn is_noted(space: &Space) -> bool {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_field_is_only_removed_from_the_object_and_version_that_were_seen() {
+async fn removing_a_field_requires_the_observed_uid_and_resource_version() {
     let space = Space::new("remove");
     let desired = space.stack();
     let made = applied(&desired).await;

@@ -58,7 +58,7 @@ async fn five_thousand_nodes_and_volumes_are_read_page_by_page() {
 }
 
 #[tokio::test]
-async fn a_list_that_breaks_off_or_never_ends_is_not_taken_for_the_whole() {
+async fn expired_or_endless_pagination_fails_instead_of_returning_a_partial_list() {
     let server = Loopback::start(|asked| {
         ready(match asked.query.contains_key("continue") && asked.path.ends_with("nodes") {
             true => refusal(410, "the provided continue parameter is too old"),
@@ -109,7 +109,7 @@ async fn hundreds_of_kinds_are_listed_a_few_at_a_time() {
 
 #[tokio::test]
 #[ignore = "waits for a timeout: make test-all"]
-async fn a_list_that_a_plan_can_do_without_may_time_out() {
+async fn timeout_of_an_optional_list_is_reported_without_a_fatal_error() {
     let server = Loopback::start(async |asked| {
         let slow = ["/api/v1/nodes", "/api/v1/persistentvolumes", "/apis/g1.test/v1/"];
         if slow.iter().any(|path| asked.path.starts_with(path)) {
@@ -139,7 +139,7 @@ async fn busy(code: u16, times: usize) -> Loopback {
 }
 
 #[tokio::test]
-async fn a_throttled_request_is_sent_again_but_no_write_that_may_have_been_stored() {
+async fn throttled_requests_are_retried_but_ambiguous_writes_are_not() {
     let write = async |code| {
         let server = busy(code, 1).await;
         let written = server.connect(&json!({})).await.writer().create(&server.space.config("blue")).await;

@@ -41,7 +41,7 @@ async fn applied(desired: &Desired) -> [Object; 3] {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_field_that_is_no_longer_sent_is_reset_so_the_stack_always_sends_it() {
+async fn omitting_a_field_from_an_apply_resets_it_except_for_cluster_ip() {
     let space = Space::new("left-out");
     let [set, peer, _] = applied(&space.stack()).await;
     let table = [
@@ -115,7 +115,7 @@ GODEBUG = "x"
 /// field without an owner.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn keys_that_are_removed_from_the_stack_file_leave_nothing_behind() {
+async fn settings_removed_from_the_stack_file_leave_no_fields_behind() {
     let (space, fresh) = (Space::new("taken-out"), Space::new("fresh"));
     applied(&space.stack_with(MUCH)).await;
     let desired = |space: &Space| {

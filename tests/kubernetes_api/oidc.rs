@@ -120,7 +120,7 @@ async fn an_expired_token_is_refreshed_and_only_the_tokens_change_in_the_kubecon
 }
 
 #[tokio::test]
-async fn a_kubeconfig_that_cannot_be_replaced_is_written_in_place_even_if_kubectl_has_left_its_lock() {
+async fn hard_linked_kubeconfig_is_updated_in_place_despite_a_leftover_lock_file() {
     let (_server, options) = expired(Provider::default(), |_| ()).await;
     let file = options.kubeconfig.as_ref().unwrap();
     let (other_name, lock) = (file.with_file_name("other"), file.with_added_extension("lock"));
@@ -145,14 +145,14 @@ async fn the_tool_warns_of_a_refresh_token_that_it_cannot_save() {
 }
 
 #[tokio::test]
-async fn runs_that_share_a_kubeconfig_do_not_spend_one_refresh_token_twice() {
+async fn concurrent_runs_sharing_a_kubeconfig_refresh_the_oidc_token_once() {
     let (server, options) = expired(Provider::default(), |_| ()).await;
     let results = tokio::join!(read(&options), read(&options), read(&options));
     assert_eq!((results, refreshes(&server)), ((Ok(()), Ok(()), Ok(())), 1));
 }
 
 #[tokio::test]
-async fn tokens_that_cannot_be_saved_last_for_the_run() {
+async fn refreshed_tokens_are_kept_in_memory_if_the_kubeconfig_is_read_only() {
     let (server, options) = expired(Provider::default(), |_| ()).await;
     let file = options.kubeconfig.as_ref().unwrap();
     fs::set_permissions(file, fs::Permissions::from_mode(0o400)).unwrap();
@@ -165,7 +165,7 @@ async fn tokens_that_cannot_be_saved_last_for_the_run() {
 }
 
 #[tokio::test]
-async fn a_rejected_token_is_refreshed_for_a_client_without_a_secret() {
+async fn rejected_oidc_token_is_refreshed_without_a_client_secret() {
     let public = Provider { is_public: true, ..Provider::default() };
     let (_server, options) = expired(public, |config| {
         config["id-token"] = json!(valid(99));
@@ -176,7 +176,7 @@ async fn a_rejected_token_is_refreshed_for_a_client_without_a_secret() {
 }
 
 #[tokio::test]
-async fn a_failed_refresh_says_why_and_shows_no_token() {
+async fn failed_oidc_refresh_reports_the_cause_without_leaking_tokens() {
     let table = [
         ("refresh-token", "old+TOPSECRET", "invalid_grant"),
         ("client-secret", "TOPSECRET", "invalid_client"),

@@ -144,7 +144,7 @@ async fn a_lock_is_taken_held_renewed_taken_over_and_released() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_lock_is_only_broken_while_the_run_that_was_shown_holds_it() {
+async fn force_unlock_fails_if_the_lock_was_released_or_reacquired() {
     let space = Space::new("broken");
     let (cluster, names) = (cluster().await, space.stack().names);
     let (reader, writer) = (cluster.reader(), cluster.writer());
@@ -177,7 +177,7 @@ async fn a_lock_is_only_broken_while_the_run_that_was_shown_holds_it() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn if_many_runs_take_a_lock_at_once_one_gets_it_and_the_others_learn_which() {
+async fn one_concurrent_run_gets_the_lock_and_the_rest_see_it_held() {
     let space = Space::new("race");
     let (cluster, names) = (cluster().await, space.stack().names);
     for round in 0..4 {
@@ -198,7 +198,7 @@ async fn if_many_runs_take_a_lock_at_once_one_gets_it_and_the_others_learn_which
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_released_lease_is_free_and_that_of_another_program_is_not_touched() {
+async fn released_lease_is_acquired_only_if_it_has_the_stack_label() {
     let space = Space::new("released");
     let (cluster, names) = (cluster().await, space.stack().names);
     let given_back = serde_json::json!({ "holderIdentity": "", "renewTime": "2027-01-15T08:00:00.000000Z", "leaseDurationSeconds": 1 });
@@ -213,7 +213,7 @@ async fn a_released_lease_is_free_and_that_of_another_program_is_not_touched() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_closed_port_is_reported_with_the_kubelets_reason() {
+async fn port_forward_to_a_closed_port_reports_the_kubelets_error() {
     let space = Space::new("forward");
     let reader = cluster().await.reader();
     let pod = space.key(Kind::Pod, "orders-0");
@@ -243,7 +243,7 @@ async fn a_closed_port_is_reported_with_the_kubelets_reason() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn the_newest_warnings_about_a_pod_are_read() {
+async fn image_pull_failure_is_read_from_pod_events_and_status() {
     let space = Space::new("events");
     let reader = cluster().await.reader();
     let mut pod = space.pod("orders-0");

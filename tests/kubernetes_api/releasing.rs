@@ -36,7 +36,7 @@ fn values(mut body: Value) -> Value {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn every_value_is_kept_and_other_managers_keep_their_fields() {
+async fn release_keeps_the_spec_and_other_field_managers() {
     let space = Space::new("release");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let desired = space.stack();
@@ -73,7 +73,7 @@ async fn every_value_is_kept_and_other_managers_keep_their_fields() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn an_object_without_other_managers_has_none_afterwards_and_a_secret_keeps_its_values() {
+async fn released_secret_keeps_its_values_and_has_no_field_managers() {
     let space = Space::new("release-alone");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let secret = space.stack().secrets[0].object.clone();
@@ -97,7 +97,7 @@ async fn an_object_without_other_managers_has_none_afterwards_and_a_secret_keeps
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn other_objects_in_a_namespace_are_found() {
+async fn namespace_scan_finds_objects_that_are_not_part_of_the_stack() {
     let space = Space::new("neighbours");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let desired = space.stack();
@@ -169,7 +169,7 @@ impl Drop for Defined {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_kind_in_an_older_version_of_its_group_is_found() {
+async fn namespace_scan_finds_a_kind_outside_its_groups_preferred_version() {
     let space = Space::new("versions");
     let reader = cluster().await.reader();
     let names = space.stack().names;

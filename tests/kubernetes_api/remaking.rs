@@ -41,7 +41,7 @@ async fn planned(reader: &Reader, wanted: &Desired) -> (Observed, Plan) {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_stateful_set_is_recreated_for_another_claim_size_and_the_rest_is_checked() {
+async fn storage_size_change_recreates_the_stateful_set_and_dry_runs_its_other_fields() {
     let space = Space::new("template");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     founded(&space, &space.stack()).await;
@@ -101,7 +101,7 @@ async fn the_server_does_not_name_an_immutable_field_but_the_plan_does() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_secret_that_cannot_be_filled_is_refused_by_the_server_and_recreated_by_the_plan() {
+async fn immutable_or_wrongly_typed_secret_is_planned_for_recreation() {
     let space = Space::new("frozen");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let wanted = space.stack();
@@ -132,7 +132,7 @@ async fn a_secret_that_cannot_be_filled_is_refused_by_the_server_and_recreated_b
 /// noticed.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn letting_the_controller_restart_pods_or_delete_claims_is_a_conflict() {
+async fn edited_update_strategy_or_pvc_retention_policy_is_a_conflict() {
     let space = Space::new("policies");
     let reader = cluster().await.reader();
     let wanted = space.stack();
@@ -151,7 +151,7 @@ async fn letting_the_controller_restart_pods_or_delete_claims_is_a_conflict() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_stateful_set_is_only_deleted_without_its_pods_if_it_has_not_changed() {
+async fn orphan_delete_requires_an_unchanged_stateful_set_and_keeps_its_pods() {
     let space = Space::new("orphan");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let pause = json!({ "name": "c", "image": "localhost/pause:1", "imagePullPolicy": "IfNotPresent" });
@@ -192,7 +192,7 @@ async fn a_stateful_set_is_only_deleted_without_its_pods_if_it_has_not_changed()
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_claim_is_only_expanded_if_it_has_not_changed() {
+async fn pvc_expansion_requires_the_observed_uid_and_resource_version() {
     let space = Space::new("grow");
     let writer = cluster().await.writer();
     let mut spec =
@@ -213,7 +213,7 @@ async fn a_claim_is_only_expanded_if_it_has_not_changed() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_service_that_became_headless_is_noticed_by_the_plan_and_not_by_the_server() {
+async fn plan_recreates_a_headless_client_service_that_an_apply_leaves_headless() {
     let space = Space::new("headless");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let wanted = space.stack();

@@ -87,7 +87,7 @@ fn in_seconds(seconds: i64) -> Value {
 }
 
 #[tokio::test]
-async fn an_expired_certificate_is_never_presented() {
+async fn expired_plugin_certificate_is_renewed_before_the_first_request() {
     let world = World::new().await;
     let mut status = world.server.authority.issue("first", LATER);
     status["expirationTimestamp"] = in_seconds(-1);
@@ -101,7 +101,7 @@ async fn an_expired_certificate_is_never_presented() {
 }
 
 #[tokio::test]
-async fn every_kind_of_request_continues_after_a_certificate_was_rejected() {
+async fn every_request_type_is_retried_after_renewing_a_rejected_certificate() {
     let world = World::new().await;
     world.rotate("first");
     let cluster = world.connect().await;
@@ -122,7 +122,7 @@ async fn every_kind_of_request_continues_after_a_certificate_was_rejected() {
 }
 
 #[tokio::test]
-async fn a_token_is_renewed_when_it_is_rejected_and_not_for_each_request_before_it_expires() {
+async fn plugin_token_is_reused_across_requests_and_renewed_when_rejected() {
     let world = World::new().await;
     world.print(&json!({ "token": "first", "expirationTimestamp": in_seconds(59) }));
     world.accept("Bearer first");
@@ -137,7 +137,7 @@ async fn a_token_is_renewed_when_it_is_rejected_and_not_for_each_request_before_
 }
 
 #[tokio::test]
-async fn a_cached_certificate_is_waited_out_if_the_clock_of_the_server_is_ahead() {
+async fn client_waits_for_a_cached_certificate_to_expire_if_the_server_clock_is_ahead() {
     let world = World::new().await;
     let [mut first, second] = ["first", "second"].map(|name| world.server.authority.issue(name, LATER));
     first["expirationTimestamp"] = in_seconds(2);
@@ -151,7 +151,7 @@ async fn a_cached_certificate_is_waited_out_if_the_clock_of_the_server_is_ahead(
 }
 
 #[tokio::test]
-async fn credentials_that_stay_rejected_are_an_error() {
+async fn request_fails_if_renewed_credentials_are_rejected_or_the_plugin_fails() {
     let world = World::new().await;
     world.rotate("first");
     let reader = world.connect().await.reader();

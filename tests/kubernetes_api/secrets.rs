@@ -137,7 +137,7 @@ fn printed(space: &Space, manager: &str) {
 /// Policies quote what they object to, and so does the server's own validation.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test"]
-async fn the_servers_objections_are_reported_without_the_values_that_they_quote() {
+async fn secret_values_quoted_in_api_server_errors_are_redacted() {
     let space = Space::new("quoted");
     let writer = cluster().await.writer();
     let mut pod = space.pod("pause");

@@ -33,7 +33,7 @@ async fn an_apply_creates_changes_and_removes_only_its_own_fields() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_write_is_refused_if_the_object_is_not_as_expected() {
+async fn write_is_rejected_if_its_existence_uid_or_version_precondition_fails() {
     let space = Space::new("expect");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let made = writer.apply(&space.config("red"), &Expect::Absent).await.unwrap();
@@ -59,7 +59,7 @@ async fn a_write_is_refused_if_the_object_is_not_as_expected() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_field_of_another_manager_is_a_conflict_with_its_name() {
+async fn apply_conflict_names_the_field_and_its_manager() {
     let space = Space::new("conflict");
     let writer = cluster().await.writer();
     let made = writer.apply(&space.config("red"), &Expect::Absent).await.unwrap();
@@ -138,7 +138,7 @@ async fn a_value_that_is_no_longer_sent_is_removed_from_a_secret() {
 /// does not exist: only the status code shows which it was.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn if_many_runs_create_an_object_at_once_one_succeeds_and_the_others_learn_so() {
+async fn one_concurrent_create_succeeds_and_the_rest_fail_as_stale() {
     let space = Space::new("at-once");
     let cluster = cluster().await;
     for round in 0..5 {
@@ -166,7 +166,7 @@ async fn labels_can_be_applied_to_an_empty_secret() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn an_error_of_the_server_names_the_field() {
+async fn api_server_validation_error_names_the_invalid_field() {
     let space = Space::new("invalid");
     let writer = cluster().await.writer();
     let wrong_port =

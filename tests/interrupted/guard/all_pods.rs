@@ -13,7 +13,7 @@ use crate::{
 const ALL: &str = "sizes = [3, 5]\nrepairs = [\"lost-pod\"]";
 
 #[test]
-fn a_guard_only_reports_that_all_pods_are_gone() {
+fn guard_only_reports_the_loss_of_all_in_memory_pods() {
     let world = guarded(MEMORY, ALL);
     lose_all_pods(&world);
     Guard::default().watches(&world, 20).has_only_reported(
@@ -25,7 +25,7 @@ fn a_guard_only_reports_that_all_pods_are_gone() {
 }
 
 #[test]
-fn no_empty_cluster_forms_at_any_moment_of_a_repair() {
+fn losing_all_pods_during_a_guard_repair_never_forms_an_empty_cluster() {
     let lost = guarded(MEMORY, ALL);
     let (first, grown, shrunk) = (lost.clone(), lost.clone(), lost.clone());
     lost.lose_pod(2);

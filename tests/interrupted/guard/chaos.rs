@@ -25,7 +25,7 @@ fn claims(world: &Simulator) -> Vec<String> {
 }
 
 #[test]
-fn a_healthy_stack_gets_no_write_and_no_event() {
+fn guard_makes_no_writes_or_events_for_a_healthy_stack() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     assert!(guard.round(&world));
     guard.watches(&world, 10);
@@ -33,7 +33,7 @@ fn a_healthy_stack_gets_no_write_and_no_event() {
 }
 
 #[test]
-fn every_node_is_drained_twice_with_and_without_a_spare() {
+fn guard_replaces_drained_in_memory_members_once_their_pods_are_scheduled() {
     for (size, members) in [("", 3), (FIVE, 5)] {
         let (world, mut guard) = (guarded(&format!("{MEMORY}{size}"), PODS), Guard::default());
         for (ordinal, has_spare) in
@@ -54,7 +54,7 @@ fn every_node_is_drained_twice_with_and_without_a_spare() {
 }
 
 #[test]
-fn a_member_joins_although_it_is_struck_before_any_call_of_its_repair() {
+fn guard_repair_completes_if_the_joining_member_is_evicted_or_wiped() {
     let world = guarded(MEMORY, PODS);
     world.lose_pod(2);
     let whole = world.clone();
@@ -76,7 +76,7 @@ fn a_member_joins_although_it_is_struck_before_any_call_of_its_repair() {
 }
 
 #[test]
-fn a_member_that_only_stops_answering_is_reported() {
+fn guard_only_reports_an_unresponsive_member_without_proof_of_data_loss() {
     let harms: [fn(&Simulator); 4] = [
         |world| Incident::OutOfMemory(1).befalls(world),
         |world| Incident::NodeLost(1).befalls(world),
@@ -94,7 +94,7 @@ fn a_member_that_only_stops_answering_is_reported() {
 }
 
 #[test]
-fn a_member_that_a_person_has_removed_stays_out() {
+fn guard_does_not_re_add_a_manually_removed_member() {
     let world = guarded("", ALL);
     Incident::Removed(1).befalls(&world);
     Guard::default().watches(&world, 20).has_only_reported(
@@ -105,7 +105,7 @@ fn a_member_that_a_person_has_removed_stays_out() {
 }
 
 #[test]
-fn a_killed_process_comes_back_by_itself() {
+fn guard_lets_a_killed_process_restart_without_intervening() {
     for (sections, repairs) in [("", ALL), (MEMORY, PODS)] {
         let world = guarded(sections, repairs);
         world.by_hand(|state| state.die(1, "killed"));
@@ -115,14 +115,14 @@ fn a_killed_process_comes_back_by_itself() {
 }
 
 #[test]
-fn corruption_is_left_to_a_person() {
+fn guard_only_reports_a_corrupt_member() {
     let world = guarded("", ALL);
     Incident::Corrupt(1).befalls(&world);
     Guard::default().watches(&world, 10).has_only_reported(&world, Reason::RepairBlocked, "left to a person");
 }
 
 #[test]
-fn what_the_guard_cannot_see_proves_nothing() {
+fn guard_makes_no_repair_if_it_cannot_read_the_cluster_state() {
     type Blind = (fn(&mut Observed), Reason, &'static str);
     let cases: [Blind; 5] = [
         (
@@ -145,7 +145,7 @@ fn what_the_guard_cannot_see_proves_nothing() {
 }
 
 #[test]
-fn a_deleted_node_is_given_up_after_the_wait_and_only_if_there_is_room() {
+fn guard_repairs_a_deleted_node_only_after_the_wait_and_with_a_spare_node() {
     let world = guarded("", ALL);
     let before = claims(&world);
     delete_node(&world, 1);
@@ -174,7 +174,7 @@ fn a_deleted_node_is_given_up_after_the_wait_and_only_if_there_is_room() {
 }
 
 #[test]
-fn a_volume_that_is_empty_for_one_mount_is_kept() {
+fn guard_keeps_a_pvc_that_appears_empty_for_one_mount() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     let (before, data) = (claims(&world), world.read().claims[&1].data.clone());
     world.wipe(1);
@@ -190,7 +190,7 @@ fn a_volume_that_is_empty_for_one_mount_is_kept() {
 }
 
 #[test]
-fn a_damaged_volume_is_replaced_after_a_second_pod_has_shown_that_for_five_minutes() {
+fn guard_replaces_a_damaged_volume_after_a_second_pod_fails_for_five_minutes() {
     for damage in [Damage::Log, Damage::LogDeleted, Damage::Database] {
         let (world, mut guard) = (guarded("", ALL), Guard::default());
         let before = claims(&world);
@@ -204,7 +204,7 @@ fn a_damaged_volume_is_replaced_after_a_second_pod_has_shown_that_for_five_minut
 }
 
 #[test]
-fn without_a_quorum_nothing_is_touched() {
+fn guard_replaces_no_member_without_a_quorum() {
     let (pods, volumes) = (guarded(MEMORY, PODS), guarded("", ALL));
     for ordinal in [0, 1] {
         pods.lose_pod(ordinal);
@@ -220,7 +220,7 @@ fn without_a_quorum_nothing_is_touched() {
 }
 
 #[test]
-fn no_claim_is_deleted_while_another_voter_is_down() {
+fn guard_deletes_no_pvc_while_another_voter_is_down() {
     let world = guarded(FIVE, ALL);
     world.wipe(1);
     world.hold(3);
@@ -232,7 +232,7 @@ fn no_claim_is_deleted_while_another_voter_is_down() {
 }
 
 #[test]
-fn no_claim_is_deleted_while_the_bucket_is_down() {
+fn guard_deletes_no_pvc_while_the_backup_bucket_is_down() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     let before = claims(&world);
     world.by_hand(|state| state.ailments.bucket_is_down = true);
@@ -247,7 +247,7 @@ fn no_claim_is_deleted_while_the_bucket_is_down() {
 }
 
 #[test]
-fn a_lost_pod_is_repaired_while_another_repair_waits_for_the_bucket() {
+fn guard_repairs_a_lost_pod_while_another_repair_waits_for_the_bucket() {
     let (world, mut guard) = (guarded(MEMORY, "repairs = [\"lost-pod\", \"history\"]"), Guard::default());
     world.by_hand(|state| state.ailments.bucket_is_down = true);
     Incident::Full.befalls(&world);
@@ -258,7 +258,7 @@ fn a_lost_pod_is_repaired_while_another_repair_waits_for_the_bucket() {
 }
 
 #[test]
-fn a_person_does_not_inherit_the_replacement_of_a_member_that_is_back() {
+fn plan_drops_a_failed_guard_replacement_once_the_member_recovers() {
     let world = guarded("", ALL);
     world.by_hand(|state| state.ailments.bucket_is_down = true);
     delete_node(&world, 1);
@@ -269,7 +269,7 @@ fn a_person_does_not_inherit_the_replacement_of_a_member_that_is_back() {
 }
 
 #[test]
-fn the_volume_of_a_former_claim_proves_nothing() {
+fn guard_ignores_a_released_pv_on_a_deleted_node() {
     let with_old_volume = |seen: &mut Observed| {
         let Lookup::Found(volumes) = &mut seen.live.volumes else { return };
         let nodes = serde_json::from_str(&volumes[1].nodes.to_string().replace("node-1", "deleted")).unwrap();
@@ -282,7 +282,7 @@ fn the_volume_of_a_former_claim_proves_nothing() {
 }
 
 #[test]
-fn only_a_volume_that_names_a_node_which_does_not_exist_is_lost_with_it() {
+fn guard_does_not_treat_unmatched_pv_affinity_as_a_deleted_node() {
     fn tie(seen: &mut Observed, key: &str, value: &str) {
         let Lookup::Found(volumes) = &mut seen.live.volumes else { return };
         let there = json!({ "key": key, "operator": "In", "values": [value] });
@@ -303,7 +303,7 @@ fn only_a_volume_that_names_a_node_which_does_not_exist_is_lost_with_it() {
 }
 
 #[test]
-fn a_pod_without_a_node_keeps_no_other_from_joining() {
+fn unschedulable_pod_does_not_block_the_guard_from_replacing_another_member() {
     for (waits, runs) in [(1, 3), (4, 0)] {
         let (world, mut guard) = (guarded(&format!("{MEMORY}{FIVE}"), PODS), Guard::default());
         world.lose_pod(waits);
@@ -322,7 +322,7 @@ fn a_pod_without_a_node_keeps_no_other_from_joining() {
 }
 
 #[test]
-fn a_decrease_that_costs_the_quorum_is_set_back() {
+fn guard_reverts_a_scale_down_that_loses_the_quorum() {
     let (world, mut guard) = (guarded("", "sizes = [3, 5]"), Guard::default());
     world.scale(5);
     guard.mends(&world, 5).unwrap();
@@ -333,7 +333,7 @@ fn a_decrease_that_costs_the_quorum_is_set_back() {
 }
 
 #[test]
-fn the_pod_of_a_new_member_is_recreated_too_before_its_volume_counts_as_lost() {
+fn guard_recreates_a_replacement_members_pod_before_declaring_its_volume_lost() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     let old = world.id_at(1);
     world.wipe(1);
@@ -349,7 +349,7 @@ fn the_pod_of_a_new_member_is_recreated_too_before_its_volume_counts_as_lost() {
 }
 
 #[test]
-fn leaves_are_renewed_without_a_restart_even_after_their_end() {
+fn guard_renews_expiring_and_expired_leaf_certificates_without_restarts() {
     for days in [350, 400] {
         let world = guarded("", ALL);
         let (pods, names) = (world.pods(), world.desired.names.clone());
@@ -369,14 +369,14 @@ fn leaves_are_renewed_without_a_restart_even_after_their_end() {
 }
 
 #[test]
-fn a_database_that_is_full_of_live_keys_is_only_reported() {
+fn guard_only_reports_a_database_full_of_live_keys() {
     let world = guarded("", ALL);
     Incident::Full.befalls(&world);
     Guard::default().watches(&world, 15).has_only_reported(&world, Reason::RepairNeeded, "does not name it");
 }
 
 #[test]
-fn making_space_deletes_no_history() {
+fn guard_space_repair_clears_the_alarm_without_compacting() {
     let world = guarded("", ALL);
     Incident::Bloated.befalls(&world);
     Guard::default().mends(&world, 3).unwrap();
@@ -384,7 +384,7 @@ fn making_space_deletes_no_history() {
 }
 
 #[test]
-fn a_full_database_and_a_dead_member_are_only_reported() {
+fn guard_only_reports_a_full_database_while_a_member_is_down() {
     let world = guarded("", ALL);
     Incident::Bloated.befalls(&world);
     world.hold(1);
@@ -396,7 +396,7 @@ fn a_full_database_and_a_dead_member_are_only_reported() {
 }
 
 #[test]
-fn only_listed_sizes_are_followed() {
+fn guard_resizes_the_cluster_only_to_listed_sizes() {
     let (world, mut guard) = (guarded("", "sizes = [3, 5]"), Guard::default());
     for (replicas, members) in [(1, 3), (5, 5), (4, 5), (2, 5), (3, 3), (7, 3), (0, 3)] {
         world.scale(replicas);
@@ -408,7 +408,7 @@ fn only_listed_sizes_are_followed() {
 }
 
 #[test]
-fn what_others_have_edited_holds_up_only_the_repairs_that_depend_on_it() {
+fn manual_edits_block_only_the_guard_repairs_that_depend_on_them() {
     let world = guarded(MEMORY, PODS);
     let (edited, deleted) = (world.clone(), world.clone());
     let service = world.desired.names.client_service();
@@ -434,7 +434,7 @@ fn what_others_have_edited_holds_up_only_the_repairs_that_depend_on_it() {
 }
 
 #[test]
-fn the_guard_stands_down_until_the_run_of_a_person_is_finished() {
+fn guard_is_inactive_while_a_users_run_is_unfinished() {
     let mut world = guarded(MEMORY, PODS);
     let (approved, mut guard) = (world.desired.clone(), Guard::default());
     world.desired = stack(&format!("{MEMORY}[service]\ntype = \"NodePort\"\n"), PODS);
@@ -451,7 +451,7 @@ fn the_guard_stands_down_until_the_run_of_a_person_is_finished() {
 }
 
 #[test]
-fn a_paused_guard_reports_and_repairs_once_the_pause_has_ended() {
+fn paused_guard_only_reports_until_the_pause_expires() {
     let world = guarded(MEMORY, PODS);
     let until = world.read().now + SignedDuration::from_mins(6);
     let mut guard = Guard { pause: Some(Pause { until, by: "ada".into() }), ..Guard::default() };
@@ -462,7 +462,7 @@ fn a_paused_guard_reports_and_repairs_once_the_pause_has_ended() {
 }
 
 #[test]
-fn a_repair_that_is_not_allowed_is_only_reported() {
+fn guard_only_reports_a_repair_that_is_not_enabled() {
     for (lines, why) in
         [(format!("{PODS}\nmode = \"report\""), "`guard.mode`"), (String::new(), "does not name it")]
     {

@@ -34,7 +34,7 @@ fn has_retried(world: &Simulator) -> bool {
 }
 
 #[test]
-fn a_volume_that_returns_at_any_time_of_the_wait_is_kept() {
+fn guard_keeps_a_pvc_whose_data_returns_during_the_wait() {
     let ((world, data), mut guard) = (unmounted(), Guard::default());
     for minutes in 1..=5 {
         guard.watches(&world, 1);
@@ -44,7 +44,7 @@ fn a_volume_that_returns_at_any_time_of_the_wait_is_kept() {
 }
 
 #[test]
-fn an_exit_that_has_aged_while_the_repair_was_held_up_deletes_nothing() {
+fn guard_deletes_no_pvc_on_evidence_that_went_stale_during_a_pause() {
     let ((world, data), mut guard) = (unmounted(), Guard::default());
     assert!((0..60).any(|_| !guard.round(&world) && has_retried(&world)), "{}", guard.story(&world));
     let until = world.read().now + SignedDuration::from_mins(8);
@@ -54,7 +54,7 @@ fn an_exit_that_has_aged_while_the_repair_was_held_up_deletes_nothing() {
 }
 
 #[test]
-fn a_pod_is_not_recreated_again_while_its_member_cannot_be_replaced() {
+fn guard_recreates_a_pod_only_once_while_its_replacement_is_blocked() {
     let (world, _) = unmounted();
     let mut guard = Guard {
         blind: Some(|seen| seen.live.nodes = Lookup::Failed("forbidden".into())),

@@ -194,16 +194,16 @@ fn all(cases: Vec<Case>) {
 }
 
 #[test]
-fn a_lost_member_is_replaced_once_whatever_interrupts_the_guard() {
+fn interrupted_guard_replaces_a_lost_member_exactly_once() {
     all(of_members());
 }
 
 #[test]
-fn certificates_space_and_replicas_are_repaired_once_whatever_interrupts_the_guard() {
+fn interrupted_guard_repairs_certificates_space_and_replicas_exactly_once() {
     all(of_the_cluster());
 }
 
 #[test]
-fn the_cluster_follows_a_scale_whatever_interrupts_the_guard() {
+fn interrupted_guard_resizes_the_cluster_to_match_the_replicas() {
     all(of_sizes());
 }

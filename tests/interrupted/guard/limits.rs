@@ -10,7 +10,7 @@ fn open_breakers(world: &Simulator) -> Vec<Repair> {
 }
 
 #[test]
-fn a_volume_that_is_lost_twice_opens_the_breaker_until_a_person_resumes() {
+fn volume_lost_twice_in_a_day_opens_the_breaker_until_guard_resume() {
     let (world, mut guard) = (guarded("", "repairs = [\"lost-volume\"]\nwait = \"20s\""), Guard::default());
     world.wipe(1);
     guard.mends(&world, 3).unwrap();
@@ -30,7 +30,7 @@ fn a_volume_that_is_lost_twice_opens_the_breaker_until_a_person_resumes() {
 }
 
 #[test]
-fn no_more_claims_are_given_up_in_a_day_than_were_approved() {
+fn guard_deletes_at_most_max_replacements_pvcs_a_day() {
     let world = guarded("", "repairs = [\"lost-volume\"]\nwait = \"20s\"\nmax_replacements = 2");
     for ordinal in [0, 1] {
         world.wipe(ordinal);
@@ -43,7 +43,7 @@ fn no_more_claims_are_given_up_in_a_day_than_were_approved() {
 }
 
 #[test]
-fn space_is_made_three_times_a_day_and_an_hour_apart() {
+fn guard_frees_space_at_most_hourly_and_three_times_a_day() {
     let (world, mut guard) = (guarded("", "repairs = [\"space\"]"), Guard::default());
     Incident::Bloated.befalls(&world);
     for _ in 0..3 {
@@ -58,7 +58,7 @@ fn space_is_made_three_times_a_day_and_an_hour_apart() {
 }
 
 #[test]
-fn the_guard_does_not_fight_over_the_replicas() {
+fn guard_stops_resetting_replicas_after_three_repairs_in_an_hour() {
     let (world, mut guard) = (guarded("", "repairs = [\"replicas\"]"), Guard::default());
     for _ in 0..3 {
         world.scale(2);
@@ -70,7 +70,7 @@ fn the_guard_does_not_fight_over_the_replicas() {
 }
 
 #[test]
-fn a_cluster_grows_once_an_hour_and_shrinks_at_once() {
+fn guard_scales_up_at_most_hourly_but_scales_down_immediately() {
     let (world, mut guard) = (guarded(MEMORY, "sizes = [3, 5]\nrepairs = [\"lost-pod\"]"), Guard::default());
     for size in [5, 3] {
         world.scale(size);
@@ -89,7 +89,7 @@ fn a_cluster_grows_once_an_hour_and_shrinks_at_once() {
 }
 
 #[test]
-fn a_lost_pod_that_cannot_join_is_tried_more_slowly_but_never_given_up() {
+fn guard_keeps_retrying_a_failed_lost_pod_repair_with_backoff() {
     let (world, mut guard) = (guarded(MEMORY, "repairs = [\"lost-pod\"]"), Guard::default());
     world.lose_pod(1);
     world.cut(1);
@@ -106,7 +106,7 @@ fn a_lost_pod_that_cannot_join_is_tried_more_slowly_but_never_given_up() {
 }
 
 #[test]
-fn repairs_do_not_push_the_runs_of_people_out_of_the_journal() {
+fn guard_repairs_do_not_evict_user_runs_from_the_journal() {
     let (world, mut guard) = (guarded(MEMORY, "repairs = [\"lost-pod\"]"), Guard::default());
     for round in 0..33 {
         world.lose_pod(round % 3);

@@ -31,7 +31,7 @@ fn gives_way(world: &Simulator, scale: fn(&Simulator), replicas: usize, sizes: &
 }
 
 #[test]
-fn a_growth_follows_a_scale_at_any_moment() {
+fn guard_scale_up_yields_to_a_concurrent_scale_down() {
     for (sections, lines) in STACKS {
         let world = guarded(sections, lines);
         world.scale(5);
@@ -44,7 +44,7 @@ fn a_growth_follows_a_scale_at_any_moment() {
 }
 
 #[test]
-fn a_growth_goes_on_after_a_size_that_is_not_listed() {
+fn guard_scale_up_resumes_after_a_concurrent_scale_to_an_unlisted_size() {
     for (sections, lines) in STACKS {
         let world = guarded(sections, lines);
         world.scale(5);
@@ -53,7 +53,7 @@ fn a_growth_goes_on_after_a_size_that_is_not_listed() {
 }
 
 #[test]
-fn a_shrink_follows_a_scale_at_any_moment() {
+fn guard_scale_down_yields_to_a_concurrent_scale_up() {
     for (sections, lines) in STACKS {
         let world = guarded(sections, lines);
         world.scale(5);
@@ -66,7 +66,7 @@ fn a_shrink_follows_a_scale_at_any_moment() {
 }
 
 #[test]
-fn other_repairs_give_way_to_a_scale_too() {
+fn guard_replica_and_lost_pod_repairs_yield_to_a_concurrent_scale() {
     let [volumes, memory] = STACKS.map(|(sections, lines)| guarded(sections, lines));
     volumes.scale(2);
     gives_way(&volumes, |world| world.scale(5), 5, &[5]);
@@ -75,7 +75,7 @@ fn other_repairs_give_way_to_a_scale_too() {
 }
 
 #[test]
-fn a_scaler_that_disturbs_every_run_opens_the_breaker() {
+fn scaling_during_every_guard_run_opens_the_breaker() {
     let (world, mut guard) = (guarded("", "repairs = [\"replicas\"]"), Guard::default());
     world.scale(1);
     world.let_time_pass(5);
