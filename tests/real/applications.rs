@@ -1,4 +1,4 @@
-//! Applications that get everything from one Secret, set up as the manual says.
+//! Tests applications that read all their connection settings from one Secret, set up as in the manual.
 
 mod cert_manager;
 mod patroni;

@@ -1,4 +1,4 @@
-//! The commands and the library, as people and programs use them.
+//! Tests the CLI commands, the Helm chart and the library API.
 
 pub mod advice;
 pub mod approved;

@@ -1,4 +1,4 @@
-//! Backups, restores, and the end of a stack.
+//! Tests backups, restores, `--move-in`, `destroy` and `release`.
 
 pub mod continuous;
 pub mod disagreeing;

@@ -1,4 +1,4 @@
-//! Runs that are killed or disturbed.
+//! Tests runs that are killed or disrupted by external faults.
 
 pub mod chaos;
 pub mod dying_server;

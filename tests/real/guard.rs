@@ -1,5 +1,5 @@
-//! Ring 3: a guard in its own pod, with the Role that `apply` gives it and clients writing. Nobody runs
-//! `apply` unless a test says so.
+//! Tests a guard that runs in its own pod, with the Role that `apply` creates for it, while clients write.
+//! The guard makes all repairs unless a test runs `apply` explicitly.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! What the tests on a real Kubernetes share.
+//! Shared helpers for tests on a real Kubernetes cluster.
 
 pub mod amid;
 pub mod argo_cd;

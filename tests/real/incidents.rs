@@ -1,5 +1,7 @@
-//! Ring 3: incidents from public bug reports, with clients writing. Whoever is paged types what the tool
-//! prints. Each test says which commands those were, and how many acknowledged writes are missing.
+//! Reproduces incidents from public bug reports while clients write.
+//!
+//! A simulated on-call engineer runs the commands that the tool suggests. The test log lists those commands
+//! and the number of acknowledged writes that were lost.
 
 mod broken_links;
 mod clients;

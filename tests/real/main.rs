@@ -1,7 +1,7 @@
-//! The tool on a real Kubernetes with real etcd: rings 2 and 3.
+//! Tests the tool on a real Kubernetes cluster with real etcd (rings 2 and 3 in `.github/CONTRIBUTING.md`).
 //!
-//! `tests/cluster/enter` gives the cluster; `make test` runs those in the table of `.github/promises.md`,
-//! and `tests/parts` says which part runs each of the others.
+//! `tests/cluster/enter` gives access to the cluster. `make test` runs the tests listed in the table in
+//! `.github/promises.md`, and `tests/parts` defines which part runs each of the others.
 
 #![expect(clippy::print_stdout, reason = "numbers that a reader of the log wants")]
 

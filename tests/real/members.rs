@@ -1,4 +1,4 @@
-//! Members that join, leave, restart and are upgraded.
+//! Tests adding, removing, restarting and upgrading members.
 
 pub mod clusters;
 pub mod earlier;

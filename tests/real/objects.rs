@@ -1,4 +1,4 @@
-//! Kubernetes objects, and what platforms do to them.
+//! Tests the stack's Kubernetes objects, and how platforms restrict or modify them.
 
 pub mod admission;
 pub mod autoscaler;

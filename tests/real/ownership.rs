@@ -1,4 +1,4 @@
-//! Fields, objects and clusters that belong to someone else.
+//! Tests fields, objects and etcd clusters that other tools or users manage.
 
 pub mod adopting;
 pub mod argo_cd;

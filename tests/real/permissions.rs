@@ -1,4 +1,4 @@
-//! What the tool asks of the API server, and what it needs for that.
+//! Tests which requests the tool sends to the API server, and which RBAC permissions they need.
 
 pub mod audit;
 pub mod least;

@@ -1,5 +1,5 @@
-//! The file of `init --production` among the programs that a platform runs it with. They come from
-//! `tests/cluster/build platform`.
+//! Tests the `init --production` stack file with the GitHub workflows and the Prometheus operator.
+//! `tests/cluster/build platform` provides the programs that these tests need.
 
 mod act;
 mod alerts;

@@ -1,4 +1,4 @@
-//! Certificates, TLS modes, and the users of etcd.
+//! Tests certificates, TLS modes and etcd authentication.
 
 pub mod access;
 pub mod credentials;

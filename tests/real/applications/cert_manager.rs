@@ -1,4 +1,4 @@
-//! The manual's manifests, with cert-manager's real controllers.
+//! Tests the manifests in `docs/tls.md` against real cert-manager controllers.
 
 use std::{
     env,

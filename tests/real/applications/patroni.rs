@@ -1,4 +1,4 @@
-//! A real Patroni with PostgreSQL, through everything that is done to its etcd.
+//! Runs Patroni and PostgreSQL while etcd is restarted, scaled, upgraded and given new certificates.
 
 use std::{
     process::Command,

@@ -1,4 +1,5 @@
-//! The file of `init --production`, and the alert that needs no guard.
+//! Tests the stack file that `init --production` writes, and the certificate expiry alert of a stack
+//! without a guard.
 
 use std::fs;
 

@@ -1,4 +1,5 @@
-//! An API server, CoreDNS and clients in Go and Python, through a restart, a new CA and a restore.
+//! Tests the manual's recipes for a Kubernetes API server, CoreDNS, and Go and Python clients across a
+//! restart, a CA rotation and a restore.
 
 use std::{env, net::UdpSocket, process::Command, time::Duration};
 

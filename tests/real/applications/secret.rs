@@ -1,4 +1,4 @@
-//! The copy of a user's Secret in another namespace.
+//! Tests copying an etcd user's Secret into an application's namespace.
 
 use serde_json::json;
 

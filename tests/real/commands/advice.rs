@@ -1,4 +1,4 @@
-//! What programs are told of a whole run, as the published schemas say.
+//! Checks the JSON output of `plan` and `apply` against the published schemas.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,7 @@
-//! A plan is approved, and then the world changes: what matters stops the
-//! apply with both sides shown, what does not is carried out.
+//! Tests changes that happen between approving a plan and applying it.
+//!
+//! If a change affects the plan, `apply` stops and shows both the approved and the current state. Otherwise
+//! it applies the plan.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! The Helm chart with real Helm, and the commands of someone who has no stack file.
+//! Tests the chart with real Helm, and commands that select a stack by name instead of by stack file.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! The engine without the command line: no terminal, and several runs in one process.
+//! Tests the engine as a library, with concurrent runs in one process and no terminal.
 
 use std::{cell::RefCell, fs, rc::Rc, time::Duration};
 

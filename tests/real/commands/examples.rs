@@ -1,5 +1,5 @@
-//! What the README and `stacks/` show is what happens. `make demo`, which is a
-//! ring of tests of its own, applies `stacks/quickstart.toml`.
+//! Checks the examples in the README, the manual and `stacks/` against a real cluster. `make demo` covers
+//! `stacks/quickstart.toml`.
 
 use std::fs;
 

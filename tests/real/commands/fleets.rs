@@ -1,4 +1,5 @@
-//! Folders of stacks with shared files: several API servers, waves, and approvals on a pull request.
+//! Tests directories of stacks that share settings: multiple Kubernetes clusters, rollout waves and pull
+//! request approvals.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! Who applied, and who holds the lock: `history` and `unlock`.
+//! Tests the `history` and `unlock` commands.
 
 use crate::harness::kubernetes::{Place, wait_until};
 use serde_json::json;

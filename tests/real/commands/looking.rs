@@ -1,4 +1,4 @@
-//! Ring 3: `status` and `connect` while members restart.
+//! Tests `status` and `connect` while members restart.
 
 use std::{
     io::{BufRead, BufReader},

@@ -1,5 +1,5 @@
-//! Recordings of a real cluster: the same while nothing happens, and a plan
-//! against one is the plan from the cluster.
+//! Checks that recordings of an idle cluster are identical, and that planning against a recording gives the
+//! same result as planning against the cluster.
 
 use std::{fs, process::Command, time::Duration};
 

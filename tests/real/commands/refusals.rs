@@ -1,5 +1,4 @@
-//! Bad input on a real Kubernetes: each is refused with what, where and what
-//! to do, the right exit code, and nothing written.
+//! Checks the messages and exit codes for bad input, cluster problems, signals and concurrent runs.
 
 use serde_json::Value;
 use std::{

@@ -1,4 +1,4 @@
-//! Several stacks applied together: each by itself, and none stops another.
+//! Checks that a blocked stack does not stop the other stacks of the same `apply`.
 
 use std::{fs, process::Command};
 

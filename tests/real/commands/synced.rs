@@ -1,4 +1,4 @@
-//! The Job of `deploy/sync`, started by a real Argo CD.
+//! Tests the Job in `deploy/sync` with a real Argo CD.
 
 use std::{fs, path::Path, process::Command};
 

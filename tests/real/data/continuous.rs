@@ -1,4 +1,4 @@
-//! A streamer in a pod, with TLS, users, encryption and a real S3 server.
+//! Tests continuous backup with a streamer pod, TLS, authentication, encryption and a real S3 server.
 
 use std::{fs, net::SocketAddr, path::PathBuf, process::Command, thread::sleep, time::Duration};
 

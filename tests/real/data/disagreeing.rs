@@ -1,4 +1,5 @@
-//! Records that disagree about which data is newest, and interrupted restores that meet a second fault.
+//! Tests conflicting records of which data directory is current, and interrupted restores that are followed
+//! by a second fault.
 
 use super::giving_up::{INTO_A_NEW_FOLDER, restored_until, runs};
 use crate::harness::{

@@ -1,5 +1,4 @@
-//! Ring 3: stacks that are destroyed or handed over, beside others in the same
-//! namespace.
+//! Tests `destroy` and `release`, including in a namespace that other stacks and objects share.
 
 use std::{
     collections::BTreeMap,

@@ -1,4 +1,5 @@
-//! Runs that are interrupted and not resumed: abandoned, destroyed, released, or without their journal.
+//! Tests interrupted runs that are not resumed. Instead, the user abandons the run, destroys or releases
+//! the stack, or deletes the journal.
 
 use crate::harness::{
     changing::{founded, members},

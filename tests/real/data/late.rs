@@ -1,4 +1,5 @@
-//! Pods that a packet filter admits late or never, and snapshots that have to take another way then.
+//! Tests backup pods whose connections are rejected, temporarily or permanently, and the fallback paths
+//! that get a snapshot into the bucket.
 
 use std::{
     io::{BufRead as _, BufReader},

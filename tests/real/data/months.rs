@@ -1,4 +1,4 @@
-//! Compressed and daily snapshots, beside those that were stored before the stack file asked for either.
+//! Tests enabling compression and daily retention for a bucket that already holds snapshots.
 
 use std::fs;
 

@@ -1,4 +1,6 @@
-//! Moves into a new stack, while clients write, hold a lease and watch at one address.
+//! Tests `--move-in` while clients write, hold a lease and watch through a single address.
+//!
+//! A move fences its source: it raises a CORRUPT alarm there to block writes.
 
 use std::{
     env, fs, io,

@@ -1,5 +1,5 @@
-//! Snapshots: saved, proven, restored and undone, with `apply` killed after each step; and a cluster
-//! that has lost most of its volumes.
+//! Tests saving and restoring snapshots, undoing a restore, recovering from quorum loss and clearing a
+//! NOSPACE alarm. Several tests kill `apply` after each step.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! Snapshots that pods move to and from a bucket of a real S3 server, on a schedule or on request.
+//! Tests pods that transfer snapshots to and from a real S3 server, on a schedule or on request.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! Backups that only pods can read, and snapshots as other tools save them.
+//! Tests backup stores that only pods can reach, and snapshot formats that other tools produce.
 
 use std::{fs, process::Command};
 

@@ -1,4 +1,5 @@
-//! Snapshots over links that are slow, stall or break, and pods that need room.
+//! Tests snapshot transfers over slow, stalled or broken connections, and the storage that transfer pods
+//! need.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! Keys that are put back while the cluster serves, by typing what the tool prints.
+//! Tests restoring keys into a running cluster with the commands that the tool prints.
 
 use serde_json::json;
 

@@ -1,4 +1,5 @@
-//! Disasters with more than one copy of the data, ended by typing what the tool prints.
+//! Tests disaster recovery when volumes, snapshots and change logs hold different versions of the data. The
+//! tests run the commands that the tool prints.
 
 use std::{
     env,

@@ -1,10 +1,10 @@
-//! Ring 3: what goes wrong from outside before or while `apply` changes the
-//! members, under load. Each run finishes, or stops and names the cause; later
-//! ones bring the cluster to what the file says, and nothing that was
-//! acknowledged is lost.
+//! Injects faults before or while `apply` changes the members, with clients writing.
 //!
-//! Tests whose names begin with `alone_` or `soak_` may break a node or the API server: no
-//! other test may run beside them.
+//! Each run must either finish or stop and report the cause. Later runs must bring the cluster in line with
+//! the stack file, and no acknowledged write may be lost.
+//!
+//! Tests whose names begin with `alone_` or `soak_alone_` may break a node or the API server, so they must
+//! not run in parallel with other tests.
 
 mod manual_edits;
 mod nodes;

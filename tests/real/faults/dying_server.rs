@@ -1,9 +1,7 @@
-//! The API server goes away half way: in the middle of a plan, and between two
-//! steps of an apply.
+//! Tests losing the API server during a plan, and between two steps of an apply.
 //!
-//! The server itself is real and stays up for the other tests; what dies is
-//! the way to it, a passage on loopback that ends every connection and accepts
-//! no more.
+//! The API server stays up for the other tests. The tool connects through a loopback proxy, which simulates
+//! the outage by closing all connections and accepting no new ones.
 
 use std::{
     io::{BufRead, BufReader, Read, Write},

@@ -1,8 +1,7 @@
-//! Ring 3: `apply` killed at every step boundary and at random moments, then
-//! run again; and volumes that lose their data while a window is open.
+//! Kills `apply` during bootstrap, after each step and at random moments, and then resumes it. Also tests
+//! wiping a volume while another member is joining.
 //!
-//! `KILLS` says how often to kill at random moments (the soak sets 60); the
-//! number done is printed.
+//! `KILLS` sets the minimum number of random kills (60 in the soak). The tests print the actual number.
 
 use std::{
     collections::BTreeMap,

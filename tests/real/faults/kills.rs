@@ -1,9 +1,7 @@
-//! Ring 3: `apply` killed at random moments while a running stack grows,
-//! shrinks, restarts and gets new members, under load, and run again each time
-//! with nothing but the permissions that it needs.
+//! Kills `apply` at random moments while it scales a stack, restarts it or replaces members under load.
+//! Each run is then resumed with only the allowances that it needs.
 //!
-//! `KILLS` says how often to kill (the soak sets 60); the number done is
-//! printed.
+//! `KILLS` sets the minimum number of kills (60 in the soak). The test prints the actual number.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,5 @@
-//! What a guard may not use although its repairs need it. Only the guard can find that out, and `status` asks it.
+//! Tests a guard that lacks access to a bucket or Secret that its repairs need. Only the guard can detect
+//! this, so `status` gets the information from the guard.
 
 use super::{MEMORY, bucket, guarded};
 use crate::harness::{

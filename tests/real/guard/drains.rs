@@ -1,4 +1,5 @@
-//! Nodes that are drained, cut off or deleted. None of these runs beside another test.
+//! Tests the guard when nodes are drained, partitioned or deleted. These tests must not run in parallel
+//! with others.
 
 use std::{thread, time::Duration};
 

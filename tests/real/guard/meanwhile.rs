@@ -1,4 +1,4 @@
-//! What changes while a guard waits or works: the replicas, a volume, all pods.
+//! Tests changes to replicas, volumes and pods while the guard is waiting or making a repair.
 
 use std::{fs, path::Path, time::Duration};
 

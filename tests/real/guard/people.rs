@@ -1,4 +1,4 @@
-//! A guard does what was approved and nothing else, and a person always wins.
+//! Checks that the guard makes only approved repairs and yields to a user's `apply`.
 
 use serde_json::json;
 

@@ -1,4 +1,5 @@
-//! A real Prometheus, set up as its operator would from what `[monitoring]` creates.
+//! Tests metrics and alerts with a real Prometheus. The tests configure it from the objects that
+//! `[monitoring]` creates, as the Prometheus operator would.
 
 use std::{
     collections::BTreeSet,

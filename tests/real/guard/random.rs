@@ -1,5 +1,5 @@
-//! Half an hour of seeded random faults, on a stack with volumes and on one without. `SEED` and `MINUTES`
-//! choose others.
+//! Injects seeded random faults into two guarded stacks, one with PVCs and one without. Set `SEED` (default
+//! 1) and `MINUTES` (default 30) to vary the test.
 
 use std::{
     fs, thread,

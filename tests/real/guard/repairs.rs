@@ -1,4 +1,4 @@
-//! The repairs that need no node to themselves.
+//! Tests guard repairs that disrupt no node and can therefore run in parallel.
 
 use std::{fs, time::Duration};
 

@@ -1,5 +1,5 @@
-//! A run of `apply` that something happens to, how it may end, and what a plan
-//! advises.
+//! Helpers that inject a fault during `apply`, check the outcome and extract the flags that a plan
+//! suggests.
 
 use std::{
     io::{BufRead, BufReader, Read},

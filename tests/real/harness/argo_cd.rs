@@ -1,4 +1,4 @@
-//! A real Argo CD for one test.
+//! Runs a real Argo CD for the duration of one test.
 
 use std::{
     io::{BufRead, BufReader},

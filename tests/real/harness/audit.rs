@@ -1,4 +1,4 @@
-//! What the API server's audit log shows.
+//! Reads write requests from the API server's audit log.
 
 use std::fs;
 

@@ -1,6 +1,5 @@
-//! What tests that change a running stack share: the file is edited and
-//! applied, and afterwards the cluster is as the file says, and no more was
-//! touched than had to be.
+//! Helpers for tests that change a running stack. They apply a stack file, then check that the cluster
+//! matches it and that only the expected pods changed.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! What a test has made is removed when it ends, also if it fails.
+//! Removes a test's resources when it finishes, even if it fails.
 
 use std::{
     process::{Command, Stdio},

@@ -1,4 +1,4 @@
-//! Volumes with a real ext4 file system on loop devices, which fill up as a cloud's disks do.
+//! Provides ext4 volumes on loop devices, which fill up the way cloud disks do.
 
 use std::{
     fs,

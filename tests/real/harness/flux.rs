@@ -1,4 +1,4 @@
-//! Flux's real controllers for one test, which plays its source controller.
+//! Runs real Flux controllers for one test. The test stands in for the source controller.
 
 use std::{
     fs,

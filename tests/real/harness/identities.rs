@@ -1,6 +1,5 @@
-//! The identities of `deploy/` on a real API server, made for one test: a
-//! token, a kubeconfig of its own, and every name that is cluster-wide changed
-//! to one of the test's.
+//! Creates the RBAC identities from `deploy/` for one test. Each gets its own token and kubeconfig, and
+//! cluster-scoped objects are renamed so that tests do not collide.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! Runs of `apply` that are killed at a step boundary, or at a random moment.
+//! Kills or interrupts `apply` at a chosen step or a random moment.
 
 use std::{
     io::{BufRead, BufReader},

@@ -1,7 +1,6 @@
-//! What tests on a real Kubernetes share: a namespace of their own, the tool
-//! run as a user runs it, and kubectl.
+//! Gives each test its own namespace, and runs the tool's binary and `kubectl` against it.
 //!
-//! The cluster is the one that KUBECONFIG names; `tests/cluster/enter` sets it.
+//! `KUBECONFIG` selects the cluster. `tests/cluster/enter` sets that variable.
 
 use std::{
     fs,

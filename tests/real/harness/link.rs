@@ -1,4 +1,4 @@
-//! A way to a server that is slow, can stall or break, and counts what passes.
+//! A TCP proxy that counts traffic and can throttle, stall or break connections.
 
 use std::{
     io::{Read as _, Write as _},

@@ -1,17 +1,17 @@
-//! Clients that write and read all the time while a test changes the cluster
-//! below them, and whether the cluster kept what it promised them.
+//! Runs clients that write and read continuously while a test changes the cluster, and checks for lost
+//! writes and stale reads.
 //!
 //! ```text
 //! let load = Load::start(&place);
 //! ...
-//! load.lap("scale 1 -> 3");   figures since the last lap
-//! load.finish();              every acknowledged key is read back
+//! load.lap("scale 1 -> 3");   // Reports the figures since the last lap.
+//! load.finish("scaling");     // Reads back every acknowledged key.
 //! ```
 //!
-//! Losing a leader drops the proposals in flight, whose writers would wait for
-//! seven seconds. So each write has half a second and is tried again under a
-//! new key; one without an answer may have happened or not, and is counted as
-//! ambiguous. Clients speak to pods directly, as clients in the cluster do.
+//! When etcd loses its leader, it drops the proposals in flight, and their writers would wait for seven
+//! seconds. Each write therefore times out after half a second and is retried under a new key. A write
+//! without a response may or may not have been committed, so it counts as ambiguous. Clients connect
+//! directly to pods, as in-cluster clients do.
 
 mod check;
 mod members;

@@ -1,4 +1,4 @@
-//! Nodes that are cut off or deleted, and that come back when the test ends.
+//! Helpers for partitioning or deleting a node. They bring the node back when the test finishes.
 
 use std::{fs, path::PathBuf};
 

@@ -1,4 +1,5 @@
-//! What only the tests' own cluster offers, and what a test leaves out on any other.
+//! Detects features that only the cluster from `tests/cluster` has, and reports the checks that a test
+//! skips on other clusters.
 
 use std::io::Write as _;
 

@@ -1,4 +1,4 @@
-//! Admission policies and other objects of the whole cluster, which last for one test.
+//! Creates admission policies and other cluster-scoped objects for the duration of one test.
 
 use std::fs;
 

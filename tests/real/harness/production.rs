@@ -1,4 +1,4 @@
-//! The file of `init --production`, filled in for the tests' own cluster.
+//! Generates the `init --production` stack file and fills in its placeholders for the test cluster.
 
 use crate::harness::{kubernetes::Place, s3::Server};
 

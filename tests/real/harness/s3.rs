@@ -1,4 +1,4 @@
-//! A real S3 server for one test, and what pods need to reach it.
+//! Runs a real S3 server for one test, and provides its credentials to the tool and to pods.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! A second API server.
+//! Runs a second Kubernetes API server for one test.
 
 use std::{
     env,

@@ -1,4 +1,4 @@
-//! Saving a snapshot, and losing the data that it has.
+//! Helpers for restore tests: save a snapshot, simulate lost volumes and read a key back.
 
 use crate::harness::kubernetes::Place;
 

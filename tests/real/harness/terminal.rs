@@ -1,4 +1,4 @@
-//! Ring 3: what a person sees in a real terminal, which is tmux. Uses the cluster of `looking`.
+//! Checks the tool's terminal output in tmux. `commands::looking` runs these checks on its stack.
 
 use std::process::Command;
 

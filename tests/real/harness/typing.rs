@@ -1,4 +1,4 @@
-//! Types what the tool has printed into a shell, as it was printed.
+//! Extracts suggested commands from the tool's output and runs them verbatim in a shell.
 
 use std::{env, iter, process::Command};
 

@@ -1,4 +1,5 @@
-//! A link that someone has broken by hand, so that no member answers or the wrong ones do.
+//! Tests manual edits to certificates, Services and bootstrap settings after which no member responds, or a
+//! different cluster does.
 
 use std::process::Command;
 

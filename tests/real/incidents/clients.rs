@@ -1,4 +1,4 @@
-//! Clients fail although the members are healthy.
+//! Tests how `probe` and `status` diagnose clients that fail while the members are healthy.
 
 use std::process::{Command, Stdio};
 

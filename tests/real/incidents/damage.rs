@@ -1,4 +1,4 @@
-//! Volumes whose files are damaged, and members that cannot start.
+//! Tests members that cannot start because their volumes are damaged, empty or not writable.
 
 use std::{fs, os::unix::fs::FileExt, path::PathBuf};
 

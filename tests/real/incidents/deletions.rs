@@ -1,4 +1,4 @@
-//! Objects of a stack that someone has deleted or changed.
+//! Tests recovery after a stack's namespace or objects are deleted, or its StatefulSet is scaled down.
 
 use super::on_call::OnCall;
 use crate::harness::{

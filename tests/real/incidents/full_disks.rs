@@ -1,4 +1,5 @@
-//! Real ext4 volumes that fill up. Nobody is led to delete data, and freeing the space is enough.
+//! Tests real ext4 volumes that fill up. The tool must not suggest deleting data, and freeing space must be
+//! enough to recover.
 
 use super::on_call::OnCall;
 use crate::harness::{

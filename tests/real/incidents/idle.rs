@@ -1,5 +1,5 @@
-//! A cluster that has had many writes, and now has none. Every other test of a join has clients, whose
-//! next write hides that a new member hangs without one.
+//! Tests adding a member to an idle cluster with a long write history. A new member can hang until the next
+//! write, which goes unnoticed in tests whose clients keep writing.
 
 use crate::harness::{
     changing::members,

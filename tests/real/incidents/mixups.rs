@@ -1,4 +1,4 @@
-//! Members on the volume of another member, or of another cluster.
+//! Tests members whose volumes hold the data of another member or another cluster.
 
 use std::{fs, process::Command};
 

@@ -1,5 +1,5 @@
-//! What would keep a member from coming back, or the others from carrying on without it. Clients write
-//! throughout, and nothing stops.
+//! Tests webhooks, finalizers, partitions and certificate mismatches that make it unsafe to stop a member.
+//! The tool must report them without causing downtime.
 
 use std::{fs, process::Command};
 

@@ -1,4 +1,4 @@
-//! Someone who knows nothing but what the tool prints.
+//! Simulates an on-call engineer who relies only on the tool's output.
 
 use crate::harness::{
     kubernetes::{Ended, Place, wait_until},

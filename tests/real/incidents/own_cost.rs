@@ -1,4 +1,4 @@
-//! What this tool's own backups, maintenance and recoveries cost.
+//! Tests the side effects of the tool's own backups, maintenance and recoveries on disk space and data.
 
 use std::{fs, process::Stdio};
 

@@ -1,4 +1,5 @@
-//! Members about which Kubernetes says one thing, and their peers or their logs another.
+//! Tests diagnosing members whose state in Kubernetes disagrees with their logs or with what their peers
+//! report.
 
 use std::{fs, net::TcpStream, os::unix::fs::FileExt as _};
 

@@ -1,4 +1,4 @@
-//! A namespace that a backup tool has brought back, and claims that such a tool selects by their labels.
+//! Tests namespaces restored by a backup tool such as Velero, and the PVC labels that such tools select by.
 
 use serde_json::json;
 

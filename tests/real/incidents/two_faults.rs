@@ -1,4 +1,4 @@
-//! Two faults, each of which stands in the way of the usual cure for the other.
+//! Tests pairs of faults in which each one blocks the usual fix for the other.
 
 use std::fs;
 

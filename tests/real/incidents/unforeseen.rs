@@ -1,5 +1,6 @@
-//! Members that do not serve although their data is intact. The evidence has the cause, and there is a way
-//! out that does not depend on it.
+//! Tests members that are unavailable because of their environment, such as a file lock, a DNS outage or a
+//! full disk. `status` must show evidence of the cause, and offer a last resort if the cause cannot be
+//! fixed.
 
 use std::{fs, path::PathBuf, process::Command, thread};
 

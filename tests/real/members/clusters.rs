@@ -1,6 +1,6 @@
-//! Ring 3: the tool on a real Kubernetes with real etcd, as a user runs it.
+//! Tests creating clusters of different sizes and etcd versions, and renewing their certificates.
 //!
-//! Each test has a namespace of its own, so that they run side by side.
+//! Each test has its own namespace, so the tests can run in parallel.
 
 use crate::harness::kubernetes::{Place, kubectl, says, wait_until};
 use serde_json::json;

@@ -1,5 +1,5 @@
-//! Stacks that the binary of an earlier release created. `tests/run soak-releases` builds those, in the
-//! folder `EARLIER_RELEASES`.
+//! Tests compatibility with earlier releases of the tool. `tests/run soak-releases` builds their binaries
+//! in the directory that `EARLIER_RELEASES` names.
 
 use std::{env, fs, path::PathBuf, process::Command};
 

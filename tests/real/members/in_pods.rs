@@ -1,4 +1,5 @@
-//! Members that keep their data in memory: it goes with a pod, and comes back from the others.
+//! Tests members with in-memory storage, which lose their data with their pod and get it back from their
+//! peers.
 
 use std::thread;
 

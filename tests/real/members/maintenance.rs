@@ -1,5 +1,5 @@
-//! Soak: one cluster goes through every operation of the runbook while clients write. The log has
-//! the figures of `docs/measured.md`.
+//! Takes one cluster through the runbook's operations while clients write. The test log provides figures
+//! for `docs/measured.md`.
 
 use std::fs;
 

@@ -1,9 +1,8 @@
-//! Ring 3: a running cluster grows, shrinks, restarts and loses volumes while
-//! clients write and read. Nothing that was acknowledged is lost, nothing old
-//! is read, and no pod is touched that did not have to be.
+//! Scales and restarts a cluster and replaces its members while clients write and read. The tests check for
+//! lost writes, stale reads and unnecessary pod restarts.
 //!
-//! Seconds, gaps and ambiguous writes are printed and not asserted: they are
-//! the machine's.
+//! Durations, gaps between writes and counts of ambiguous writes depend on the machine, so they are printed
+//! but not asserted.
 
 use std::fs;
 

@@ -1,5 +1,4 @@
-//! Members with a full database: the default memory limit holds it, and a member that is killed for
-//! memory is reported.
+//! Checks that the default memory limit is enough for a full database, and that OOM kills are reported.
 
 use std::process::Command;
 

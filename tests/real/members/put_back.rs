@@ -1,5 +1,4 @@
-//! A pod template that somebody edited, and that is put back: only members that
-//! had taken the edit up restart for it.
+//! Checks that reverting a pod template change restarts only the members that already run with that change.
 
 use serde_json::json;
 

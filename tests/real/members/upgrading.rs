@@ -1,5 +1,5 @@
-//! Through all minor versions of etcd and back, with hardly any data: then the logs still have
-//! what the first version wrote. `apply` is killed after each step.
+//! Tests upgrades and downgrades between minor versions of etcd, killing `apply` between steps. The
+//! clusters hold little data, so their logs still contain entries that the first version wrote.
 
 use crate::harness::{
     killing::{When, apply_killed, killed_after_each_step},

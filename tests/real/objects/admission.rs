@@ -1,5 +1,5 @@
-//! What the namespace and the cluster have against a stack, said at plan time:
-//! quotas, bounds, Pod Security, webhooks and policies.
+//! Checks that plans account for ResourceQuotas, LimitRanges, Pod Security, webhooks and admission
+//! policies.
 
 use std::fs;
 

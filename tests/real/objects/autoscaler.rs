@@ -1,5 +1,5 @@
-//! Ring 3: nodes that only come once a pod waits for them. The test is the autoscaler: it adds a node
-//! to a pool by labelling it.
+//! Tests node pools that grow only when a pod is pending. The tests simulate the autoscaler by labelling a
+//! node to add it to a pool.
 
 use std::process::Stdio;
 

@@ -1,4 +1,4 @@
-//! What the Prometheus operator gets, on an API server that knows its kinds.
+//! Tests the PodMonitor and PrometheusRule on an API server that has their CRDs.
 
 use std::{collections::BTreeSet, fs};
 

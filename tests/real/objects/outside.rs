@@ -1,4 +1,4 @@
-//! Ring 3: clients outside Kubernetes, which know the stack by another name.
+//! Tests clients outside Kubernetes, which reach the stack by an external name.
 
 use crate::harness::{
     changing::members,

@@ -1,4 +1,5 @@
-//! Ring 3: what platforms do to pods at admission, done here by policies of the API server.
+//! Uses admission policies to simulate how platforms such as Istio, OpenShift and GKE Autopilot modify or
+//! reject pods.
 
 use serde_json::{Value, json};
 

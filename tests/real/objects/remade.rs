@@ -1,6 +1,5 @@
-//! Ring 3: what never changes is made anew around what runs. Volumes grow, and
-//! a StatefulSet or a Service goes and comes back, while clients write and
-//! read: no pod restarts, and nothing that was acknowledged is lost.
+//! Tests expanding volumes and recreating StatefulSets and Services, whose immutable fields cannot be
+//! patched. Running pods must not restart, and no acknowledged write may be lost.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! Ring 3: volumes that belong to root and ignore `fsGroup`, as `hostPath` does.
+//! Tests root-owned volumes that ignore `fsGroup`, such as `hostPath` volumes.
 
 use std::{fs, os::unix::fs::chown, path::PathBuf};
 

@@ -1,5 +1,6 @@
-//! Every kind of the tool's pods, in a namespace with Pod Security `restricted`, a quota on all requests and
-//! limits, and a LimitRange whose minimum is what the members request.
+//! Runs every kind of pod that the tool creates in a restrictive namespace. The namespace has Pod Security
+//! `restricted`, a quota on all requests and limits, and a LimitRange whose minimum equals the members'
+//! requests.
 
 use std::process::Command;
 

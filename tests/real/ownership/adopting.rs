@@ -1,4 +1,4 @@
-//! Objects that others made, taken over by the tool as a user runs it.
+//! Tests adopting objects that Helm or `kubectl` created.
 
 use std::fs;
 

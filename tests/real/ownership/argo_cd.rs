@@ -1,4 +1,4 @@
-//! A stack beside a real Argo CD 2 that has an application with the stack's name.
+//! Tests a stack that has the same name as an Application of a real Argo CD 2.
 
 use serde_json::Value;
 

@@ -1,5 +1,7 @@
-//! Stack files from the values of older charts, with all their options, run. What they name that is
-//! not part of a stack is created here; `tests/shipped/charts.rs` says where each option arrives.
+//! Applies stack files converted from the values of older charts, with all options set.
+//!
+//! The test creates the external objects that those files refer to. `tests/shipped/charts.rs` checks how
+//! each option is converted.
 
 use std::{fs, path::Path, process::Command};
 

@@ -1,5 +1,5 @@
-//! What somebody edits into a running stack by hand: seen, in the way where it
-//! is dangerous, and gone once it is asked for by name.
+//! Checks that plans report foreign fields, and that a dangerous one blocks the plan until `--take` removes
+//! it.
 
 use serde_json::json;
 

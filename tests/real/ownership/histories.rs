@@ -1,8 +1,8 @@
-//! Whatever the history of an object's owners: an apply never changes a field
-//! that the plan did not show.
+//! Checks that `apply` changes only the fields that its plan showed, whichever field managers edited an
+//! object before.
 //!
-//! `HISTORIES=200` tries so many; each is a few edits by a few managers, then
-//! a plan and an apply of exactly that plan.
+//! Each random history consists of a few edits by different managers, a plan, and an apply of that plan.
+//! `HISTORIES` sets the number of histories (default 12).
 
 use std::{collections::BTreeMap, fs};
 

@@ -1,4 +1,4 @@
-//! Ring 3: clusters that older charts made are adopted in place, while clients write.
+//! Tests in-place adoption of clusters that older Helm charts created, while clients write.
 
 use std::{
     fs,

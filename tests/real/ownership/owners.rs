@@ -1,5 +1,5 @@
-//! Fields that somebody else set: the plan names each, nothing is forced that
-//! was not named, and a field that is left to others stays as they want it.
+//! Tests conflicts with other field managers. The plan reports each foreign field, `apply` takes only the
+//! fields that the user names, and tolerated fields keep their values.
 
 use std::fs;
 

@@ -1,5 +1,4 @@
-//! Ring 2: what the API server itself saw. A plan writes nothing; a second
-//! apply writes the lease and the journal and nothing else.
+//! Uses the API server's audit log to check which writes and dry runs `plan` and `apply` send.
 
 use std::fs;
 

@@ -1,5 +1,5 @@
-//! Every single permission of the identities in `deploy/` is needed: each is
-//! left out once, and then a run fails for it, or says less.
+//! Checks that the roles in `deploy/` grant no unnecessary permission. The tests remove each permission in
+//! turn and expect a command to fail or to report less.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! What the identities of `deploy/` can do, and what they cannot.
+//! Tests what the roles in `deploy/` allow and deny.
 
 use std::{collections::BTreeMap, fs};
 

@@ -1,7 +1,7 @@
-//! A repository with the shipped workflows, and `act` to run its jobs on this machine.
+//! Creates a repository with the shipped workflows and runs their jobs locally with `act`.
 //!
-//! The test cluster's network leads nowhere else, and every action is a local folder. Those of GitHub have
-//! stand-ins: uploads do nothing, and the base branch is an empty folder.
+//! The test cluster's network is isolated, so every action is a local directory. GitHub's own actions are
+//! replaced by stubs: uploads do nothing, and the base branch is an empty directory.
 
 use std::{
     fs,

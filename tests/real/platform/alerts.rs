@@ -1,4 +1,4 @@
-//! Whether the alerts of the production file are loaded, and fire, beside other people's settings.
+//! Checks that the alerts of the production stack file are loaded and fire in an existing monitoring setup.
 
 use std::fs;
 

@@ -1,5 +1,6 @@
-//! The Prometheus operator and kube-state-metrics as local processes, and a Prometheus that runs on what the
-//! operator writes. The nodes have no image of Prometheus, so the operator is asked for no replicas.
+//! Runs the Prometheus operator and kube-state-metrics as local processes, and starts Prometheus with the
+//! configuration that the operator generates. The nodes have no Prometheus image, so the Prometheus
+//! resource has zero replicas.
 
 use std::{
     env, fs,

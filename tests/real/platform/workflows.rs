@@ -1,4 +1,5 @@
-//! The shipped workflows and `action.yml`, from the pull request that adds them to a scale-down.
+//! Tests the shipped workflows and `action.yml` on pull requests that add the workflows, create a stack and
+//! scale it down.
 
 use std::fs;
 

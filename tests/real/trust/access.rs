@@ -1,4 +1,4 @@
-//! Ring 3: etcd's own users and roles, as their clients notice them.
+//! Tests etcd users and roles from a client's point of view.
 
 use std::{fs, path::PathBuf};
 

@@ -1,7 +1,7 @@
-//! A run that outlasts its client certificates.
+//! Tests a run during which its Kubernetes client certificates expire.
 //!
-//! The test cluster knows only tokens. So a proxy in front of it checks the certificates and passes
-//! requests on, as those of Pinniped and Teleport do.
+//! The test cluster accepts only tokens, so a proxy verifies the certificates and forwards the requests, as
+//! the Pinniped and Teleport proxies do.
 
 use std::{
     fs,

@@ -1,4 +1,4 @@
-//! Ring 3: certificates in the form in which cert-manager writes them.
+//! Tests externally issued certificates and CAs, in the Secret format that cert-manager uses.
 
 use std::process::Command;
 

@@ -1,5 +1,4 @@
-//! Ring 3: certificates that have expired or are gone are healed by what the tool says to
-//! type.
+//! Checks that the commands that the tool suggests repair expired or deleted certificates.
 
 use std::{collections::BTreeMap, fs, thread, time::Duration};
 

@@ -1,4 +1,4 @@
-//! Ring 3: a client of etcd's HTTP API that logs in with a password.
+//! Tests password login through etcd's HTTP API.
 
 use serde_json::Value;
 

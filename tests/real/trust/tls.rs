@@ -1,4 +1,4 @@
-//! Ring 3: `[tls.client]` and `[tls.peer]` change on a running cluster.
+//! Tests changing `[tls.client]` and `[tls.peer]`, and rotating the CAs, on a running cluster.
 
 use crate::harness::{
     changing::{founded, members},

@@ -1,4 +1,4 @@
-//! `tool.expect` binds the chart's Jobs to the plan that `plan -` printed.
+//! Tests `tool.expect`, which lets the chart's Jobs apply only the plan that `plan -` printed.
 
 use std::{path::Path, process::Command};
 

@@ -1,4 +1,4 @@
-//! The chart under the real Argo CD and the real Flux, while clients write.
+//! Tests the chart with real Argo CD and Flux controllers while clients write.
 
 use std::{
     fs,

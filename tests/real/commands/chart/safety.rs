@@ -1,4 +1,5 @@
-//! What Helm's events must not do to etcd, with Helm 3 and Helm 4 and while clients write.
+//! Checks that installs, upgrades, rollbacks and uninstalls with Helm 3 and Helm 4 cause no unapproved
+//! downtime or data loss.
 
 use std::{fs, process::Command};
 

@@ -1,4 +1,4 @@
-//! Plans that change before their run gets the lock.
+//! Tests plans that change while `apply` waits for the lock.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! An `apply` of several stacks stops when it is told to, and when it is killed.
+//! Tests interrupting and killing an `apply` of a directory of stacks.
 
 use std::{
     fs,

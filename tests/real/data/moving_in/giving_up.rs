@@ -1,4 +1,4 @@
-//! Moves that are interrupted and not resumed as they began.
+//! Tests interrupted `--move-in` runs whose stack, stack file or source changes before the next run.
 
 use std::fs;
 

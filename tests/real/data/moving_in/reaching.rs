@@ -1,4 +1,4 @@
-//! Sources and API servers with every kind of TLS, each asked by the usual client and by this tool.
+//! Compares the tool with `etcdctl` and `kubectl` on various TLS setups of move sources and API servers.
 
 use std::process::Command;
 

@@ -1,4 +1,5 @@
-//! Sources as people really have them. What would fail or surprise is said while the source still serves.
+//! Tests `--move-in` from sources with unusual members, settings or users. The plan must report such
+//! problems while the source still serves clients.
 
 use std::{fs, net::Ipv4Addr, process::Command};
 

@@ -1,6 +1,5 @@
-//! Somebody else's hand in the stack: the bootstrap list edited, the
-//! StatefulSet scaled, a member added. The plan names it and what to do, and
-//! that is enough.
+//! Tests manual changes to a stack: editing the bootstrap ConfigMap, scaling the StatefulSet and adding a
+//! member. The plan must report each change, and any fix that it suggests must work.
 
 use crate::harness::{
     amid::{advised, names_one_of},

@@ -1,5 +1,4 @@
-//! Nodes that are cut off, and an API server that starts again. None of these
-//! runs beside another test.
+//! Tests node partitions and API server restarts. These tests must not run in parallel with others.
 
 use std::{thread, time::Duration};
 

@@ -1,5 +1,4 @@
-//! Volumes that lose their data: the member stays out, whatever else happens,
-//! and never comes back as a new cluster.
+//! Checks that a member with a wiped volume neither rejoins by itself nor bootstraps a new cluster.
 
 use std::{thread, time::Duration};
 

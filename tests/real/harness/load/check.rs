@@ -1,4 +1,4 @@
-//! The load itself: it runs, and it sees what it is there to see.
+//! Checks that the load generator detects lost writes and stale reads.
 
 use serde_json::json;
 

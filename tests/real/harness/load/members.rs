@@ -1,5 +1,5 @@
-//! Where the members are: pods come and go, and get new addresses. A client
-//! goes to one of them until it is silent.
+//! Tracks member addresses as pods are recreated, and chooses a member for each load client. A client
+//! switches members periodically, and when its member stops responding.
 
 use std::{
     net::SocketAddr,

@@ -1,5 +1,5 @@
-//! How long a client pauses between two calls. On a slow machine, four loads at a fixed pace take most of the
-//! processors from the operations that they watch.
+//! Adapts the pause between a load client's calls. On a slow machine, four load generators at a fixed rate
+//! would take most of the CPU from the operations under test.
 
 use std::{mem, time::Duration};
 

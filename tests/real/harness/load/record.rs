@@ -1,8 +1,9 @@
-//! What clients were promised, and which promises were broken.
+//! Records the responses that load clients receive and detects consistency violations, without doing any
+//! network I/O.
 //!
-//! Knows nothing of connections. An ambiguous write may still happen at any
-//! later time, after newer ones too, so an older value alone proves nothing
-//! about it; revisions do: they never go back.
+//! An ambiguous write (one without a response) may be committed at any later time, even after newer writes.
+//! Reading its older value therefore does not prove that a read is stale. The checks also compare
+//! revisions, which must never decrease.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,4 +1,4 @@
-//! Members whose log takes more room than their database.
+//! Tests members whose write-ahead log uses more space than their database.
 
 use std::{fs, thread, time::Duration};
 

@@ -1,4 +1,4 @@
-//! A cluster from a manifest whose StatefulSet does not show etcd's options.
+//! Tests adopting clusters whose etcd options cannot all be read from the StatefulSet.
 
 use std::{fs, path::PathBuf};
 

@@ -1,4 +1,4 @@
-//! Clusters that Flux's real controllers apply. The tests play its source controller.
+//! Tests adopting clusters that real Flux controllers manage. The test stands in for the source controller.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! Clusters that Argo CD or Flux applies from Git.
+//! Tests adopting clusters that Argo CD or Flux deploys from Git.
 
 use std::{fs, path::Path, process::Command};
 

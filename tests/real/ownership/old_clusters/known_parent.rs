@@ -1,5 +1,5 @@
-//! Adopts the etcd of a parent chart that behaves like APISIX's: without its subchart, it falls back on a placeholder
-//! address and the user `root`, and reports no error.
+//! Tests adopting the etcd of a parent chart that behaves like APISIX's. When its subchart is disabled,
+//! that chart silently falls back to a placeholder address and the user `root`.
 
 use std::{fs, path::Path};
 

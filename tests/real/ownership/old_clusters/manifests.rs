@@ -1,4 +1,5 @@
-//! Manifests that people write by hand are adopted as they are, or `init` says why not.
+//! Tests adopting clusters from handwritten manifests. If a cluster cannot be adopted as it is, `init` must
+//! explain why.
 
 use std::fs;
 

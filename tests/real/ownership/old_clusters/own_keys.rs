@@ -1,4 +1,4 @@
-//! A cluster whose certificates are kept as kamaji-etcd keeps them.
+//! Tests adopting a cluster that stores two certificates in one Secret, as kamaji-etcd does.
 
 use std::{fs, process::Command};
 

@@ -1,4 +1,4 @@
-//! An adoption by someone who only types what the tool prints.
+//! Helpers that adopt a cluster using only the commands that the tool prints.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! etcd as a part of a larger Helm release.
+//! Tests adopting an etcd cluster that is a subchart of a larger Helm release.
 
 use std::fs;
 
