@@ -24,7 +24,7 @@ const ISSUER: &str = "
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_cert_manager_issues_and_renews_and_no_member_restarts() {
+fn soak_cert_manager_renews_certificates_without_restarting_members() {
     let part =
         |language| block(include_str!("../../../docs/tls.md"), "Certificates from another program", language);
     let place = Place::new("orders", part("toml"));

@@ -43,7 +43,7 @@ fn node(name: &str) -> Value {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_patroni_takes_inserts_through_every_change_without_a_failover() {
+fn soak_patroni_accepts_inserts_without_failover_during_etcd_maintenance() {
     let shop = shop();
     let file = |members: u8, version: &str, rest: &str| {
         let user = recipe("Patroni", "toml").replace("shop", &shop.namespace);

@@ -14,7 +14,7 @@ use crate::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_file_for_production_passes_its_check_and_runs() {
+fn soak_filled_in_production_stack_file_passes_check_and_applies() {
     let (mut place, server) = (Place::new("orders", ""), server());
     place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
     says(
@@ -37,7 +37,7 @@ fn soak_the_file_for_production_passes_its_check_and_runs() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_without_a_guard_the_alert_has_the_date_of_the_first_certificate() {
+fn soak_expiry_alert_without_a_guard_uses_the_earliest_certificate_expiry() {
     let place = Place::new("dated", "");
     kinds(&place);
     for validity in ["", "[tls.validity]\nleaf_days = 400\nrenew_before_days = 380\n"] {

@@ -83,7 +83,7 @@ fn all_work(place: &Place, shop: &Place, round: u8) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_recipes_work_through_a_restart_a_new_ca_and_a_restore() {
+fn soak_application_recipes_work_after_restart_ca_rotation_and_restore() {
     let shop = shop();
     let place = Place::new("orders", &recipe("Applications", "toml").replace("shop", &shop.namespace));
     place.apply(&[]);

@@ -37,7 +37,7 @@ fn put(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_pod_in_another_namespace_reads_with_one_secret_before_and_after_a_new_ca() {
+fn copied_secret_lets_a_pod_read_before_and_after_ca_rotation() {
     let shop = shop();
     let place = Place::new("pg", &file(&shop));
     let address = format!("https://pg.{}.svc:2379", place.namespace);
@@ -57,7 +57,7 @@ fn a_pod_in_another_namespace_reads_with_one_secret_before_and_after_a_new_ca() 
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_copy_needs_the_consent_of_its_namespace_and_outlives_the_stack_only_by_accident() {
+fn soak_copied_secret_needs_consent_and_keeps_its_password_when_the_stack_is_lost() {
     let shop = Place::new("app", "");
     let place = Place::new("pg", &file(&shop));
     let follow =

@@ -9,7 +9,7 @@ use crate::{harness::kubernetes::Place, valid};
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_run_is_told_line_by_line_and_the_plan_after_it_has_nothing_to_do() {
+fn json_output_of_plan_and_apply_matches_the_published_schemas() {
     let place = Place::new("told", "[cluster]\nmembers = 1\n");
     let plan = place.tool("plan", &["--json"]).expect(0).json();
     valid::plan(&plan);

@@ -79,7 +79,7 @@ fn edited(path: &str, change: impl FnOnce(&mut Saved, &mut Made)) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn what_was_approved_is_what_happens_or_nothing_does_and_both_are_shown() {
+fn approved_plan_is_refused_with_a_diff_only_after_a_relevant_change() {
     let place = founded("approved", 1);
     let service = ["service", "approved"];
 
@@ -170,7 +170,7 @@ fn what_was_approved_is_what_happens_or_nothing_does_and_both_are_shown() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_saved_plan_is_for_one_use() {
+fn saved_restart_plan_cannot_be_applied_twice() {
     let place = founded("once", 1);
     let path = place.file.with_file_name("restart.json").to_string_lossy().into_owned();
     let plan =
@@ -192,7 +192,7 @@ fn a_saved_plan_is_for_one_use() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_policy_that_changes_objects_since_the_approval_stops_it() {
+fn mutating_policy_added_after_approval_stops_the_apply() {
     let place = founded("policy", 1);
     let approved = place.approved("a");
     let writes = "Object{metadata: Object.metadata{labels: {\"injected\": \"by-policy\"}}}";
@@ -213,7 +213,7 @@ fn a_policy_that_changes_objects_since_the_approval_stops_it() {
 /// has joined since is not replaced again.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_saved_plan_goes_on_after_it_broke_off_and_replaces_nobody_twice() {
+fn killed_saved_plan_resumes_without_replacing_the_member_twice() {
     let place = founded("goeson", 3);
     let path = place.file.with_file_name("replace.json").to_string_lossy().into_owned();
     let asked = ["--replace", "goeson-1", "--out", &path, "--allow-data-loss", "data-goeson-1"];

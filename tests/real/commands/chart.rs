@@ -116,7 +116,7 @@ fn write(folder: &Path, files: &[(&str, &str)]) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_release_is_installed_named_in_commands_and_uninstalled_with_its_data_kept() {
+fn helm_release_is_managed_by_name_and_keeps_its_data_after_uninstall() {
     let place = place("one");
     let install = format!("install one {CHART} --set tool.image={IMAGE},cluster.members=1,storage.size=1Gi");
     let notes = place.helm(&install).expect(0).stdout;
@@ -146,7 +146,7 @@ fn a_release_is_installed_named_in_commands_and_uninstalled_with_its_data_kept()
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_parent_chart_is_scaled_upgraded_rolled_back_and_installed_again() {
+fn soak_parent_chart_loses_no_writes_across_scaling_upgrade_rollback_and_reinstall() {
     let place = place("shop");
     let values = json!({
         "cluster": { "members": 3, "version": "3.6.16" },
@@ -213,7 +213,7 @@ fn soak_a_parent_chart_is_scaled_upgraded_rolled_back_and_installed_again() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_parent_moves_from_the_subchart_of_bitnami_to_ours_while_clients_write() {
+fn soak_parent_chart_migrates_from_the_bitnami_subchart_under_load() {
     let place = place("cache");
     let own = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\n";
     let chart = place.parent(own, json!({}));
@@ -251,7 +251,7 @@ fn soak_a_parent_moves_from_the_subchart_of_bitnami_to_ours_while_clients_write(
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_member_is_replaced_with_the_text_of_an_event() {
+fn soak_command_in_a_guard_event_replaces_a_wiped_member() {
     let place = place("paged");
     place
         .helm(&format!("install paged {CHART} --set tool.image={IMAGE},storage.size=1Gi,guard.mode=report"))
@@ -272,7 +272,7 @@ fn soak_a_member_is_replaced_with_the_text_of_an_event() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_an_uninstall_stops_only_what_its_release_has_applied() {
+fn soak_helm_uninstall_stops_only_the_stack_of_its_own_release() {
     let place = place("mine");
     place.write("[cluster]\nmembers = 1\n[storage]\nsize = \"1Gi\"\non_destroy = \"delete\"\n");
     place.apply(&[]);
@@ -294,7 +294,7 @@ fn soak_an_uninstall_stops_only_what_its_release_has_applied() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_job_takes_a_snapshot_to_the_bucket_if_no_other_pod_can() {
+fn soak_chart_job_uploads_the_snapshot_when_the_backup_image_is_missing() {
     if !may_break("a bucket") {
         return;
     }

@@ -58,7 +58,7 @@ async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn two_stacks_are_planned_and_applied_at_once_by_the_engine_alone() {
+async fn engine_applies_two_stacks_concurrently_in_one_process() {
     let places = ["left", "right"].map(|name| Place::new(name, "[cluster]\nmembers = 1\n"));
     let steps = Rc::<RefCell<Vec<String>>>::default();
     let both = async {

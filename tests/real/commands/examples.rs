@@ -18,7 +18,7 @@ fn block(page: &'static str, first: &str) -> &'static str {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn the_plan_in_the_docs_is_what_the_tool_prints() {
+fn example_plan_in_the_docs_matches_the_real_output() {
     const PAGE: &str = include_str!("../../../docs/plans.md");
     let place = Place::new("readme", "");
     fs::write(&place.file, block(include_str!("../../../README.md"), "[stack]")).expect("a writable folder");
@@ -35,7 +35,7 @@ fn the_plan_in_the_docs_is_what_the_tool_prints() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn the_largest_example_is_taken_by_the_api_server() {
+fn production_example_passes_the_server_side_dry_run() {
     let place = Place::new("production", "");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     place.kubectl(&["create", "serviceaccount", "etcd"]).expect(0);
@@ -56,7 +56,7 @@ fn the_largest_example_is_taken_by_the_api_server() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_folder_gives_a_plan_for_each_file_and_a_summary() {
+fn planning_a_directory_reports_each_file_once_and_prints_a_summary() {
     let place = Place::new("many", "[cluster]\nmembers = 1\n");
     fs::write(place.file.with_file_name("broken.toml"), "[stack]\nname = 7\n").expect("a writable folder");
     let elsewhere = "[stack]\nname = \"elsewhere\"\nnamespace = \"elsewhere\"\ncontext = \"nowhere\"\n";
@@ -70,7 +70,7 @@ fn a_folder_gives_a_plan_for_each_file_and_a_summary() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn the_commands_of_the_tutorial_print_what_it_says() {
+fn tutorial_commands_print_the_documented_output() {
     let place = Place::new("orders", "");
     let shop = Place::new("app", "");
     let page = include_str!("../../../docs/tutorial.md")

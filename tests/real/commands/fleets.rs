@@ -87,7 +87,7 @@ impl Fleet {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_its_own() {
+fn stacks_with_the_same_name_in_two_clusters_apply_and_fail_independently() {
     if crate::harness::own_cluster::own("CLUSTER_SECOND", "a second API server").is_none() {
         return;
     }
@@ -150,7 +150,7 @@ fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn two_names_for_one_cluster_do_not_make_two_stacks() {
+fn duplicate_stack_through_two_contexts_of_one_cluster_is_rejected() {
     let mut fleet = Fleet::new("aliases");
     let config = kubeconfig(&fleet.place, |config| {
         let current = config["contexts"].as_array().into_iter().flatten();
@@ -174,7 +174,7 @@ fn two_names_for_one_cluster_do_not_make_two_stacks() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_bad_image_in_a_shared_file_stops_at_the_canary_also_on_the_second_run() {
+fn failed_canary_holds_back_later_waves_on_every_run() {
     let fleet = Fleet::new("waves");
     fleet.stack("eu", "canary", "wave = 1\n[cluster]\nmembers = 3\n");
     fleet.stack("eu", "orders", "wave = 2\n");
@@ -219,7 +219,7 @@ fn a_bad_image_in_a_shared_file_stops_at_the_canary_also_on_the_second_run() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn one_comment_approves_a_folder_and_stays_until_all_of_it_is_applied() {
+fn combined_plan_comment_stays_unchanged_until_all_approved_stacks_are_applied() {
     let (mut fleet, server) = (Fleet::new("reviewed"), Server::start(GitHub::default()));
     kubectl(&["create", "namespace", &fleet.place.namespace]).expect(0);
     wait_until("the service account", 60, || {
@@ -258,7 +258,7 @@ fn one_comment_approves_a_folder_and_stays_until_all_of_it_is_applied() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_of_each_version_join_at_their_first_start() {
+fn soak_members_of_each_etcd_version_join_without_a_container_restart() {
     for version in ["3.5.35", "3.6.16", "3.7.3"] {
         let place = Place::new("joins", &format!("[cluster]\nmembers = 3\nversion = \"{version}\"\n"));
         place.apply(&[]);

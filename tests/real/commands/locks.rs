@@ -19,7 +19,7 @@ fn locked_by(place: &Place, holder: &str, seconds: u32) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn past_applies_are_told_and_a_stuck_lock_is_freed_by_name_alone() {
+fn history_lists_past_runs_and_unlock_requires_the_name_of_the_holder() {
     let place = Place::new("locks", "[cluster]\nmembers = 1\n");
     let before = place.tool("history", &[]).expect(0);
     assert!(before.stdout.contains("no applies recorded"), "{}", before.stdout);
@@ -52,7 +52,7 @@ fn past_applies_are_told_and_a_stuck_lock_is_freed_by_name_alone() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_run_whose_lock_was_broken_stops() {
+fn apply_stops_when_its_lock_is_forcibly_released() {
     let place =
         Place::new("broken", "[cluster]\nmembers = 1\n[image]\nrepository = \"localhost/no-such-etcd\"\n");
     let mut child = place.spawn_apply();

@@ -29,7 +29,7 @@ fn lines(child: &mut Child) -> impl Iterator<Item = String> + use<> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn status_and_connect_go_on_while_members_restart_and_end_cleanly() {
+fn status_and_connect_survive_member_restarts_and_exit_cleanly() {
     let place = Place::new("looking", "[cluster]\nmembers = 3\n");
     terminal::apply_shows_members_and_leaves_a_clean_transcript(&place);
     terminal::status_follows_the_size_of_the_window(&place);

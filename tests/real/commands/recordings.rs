@@ -70,7 +70,7 @@ fn codes(plan: &Value) -> Vec<&str> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_plan_against_a_recording_is_the_plan_from_the_cluster() {
+fn plan_against_a_recording_matches_the_plan_against_the_live_cluster() {
     let place = Place::new("offline", &steady(3));
     place.apply(&[]);
     assert_eq!(steps(&agree(&place, "nothing to do", &[])), 0);
@@ -161,7 +161,7 @@ fn a_plan_against_a_recording_is_the_plan_from_the_cluster() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn while_nothing_happens_a_recording_stays_the_same_to_the_byte() {
+fn recordings_of_an_idle_cluster_are_byte_identical() {
     let place = Place::new("recorded", &steady(3));
     place.apply(&[]);
     let folder = place.file.parent().expect("a folder").to_owned();

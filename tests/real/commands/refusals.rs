@@ -13,7 +13,7 @@ use crate::harness::kubernetes::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn no_kubeconfig_a_wrong_context_and_a_dead_server_are_told_apart() {
+fn missing_kubeconfig_unknown_context_and_unreachable_server_give_distinct_errors() {
     let place = Place::new("config", "[cluster]\nmembers = 1\n");
     let empty = place.file.with_file_name("home");
     fs::create_dir(&empty).expect("a writable folder");
@@ -32,7 +32,7 @@ fn no_kubeconfig_a_wrong_context_and_a_dead_server_are_told_apart() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_token_that_is_not_accepted_is_one_clear_error() {
+fn rejected_token_gives_a_single_credentials_error() {
     let place = Place::new("token", "[cluster]\nmembers = 1\n");
     let path = kubeconfig(&place, |config| {
         for user in config["users"].as_array_mut().into_iter().flatten() {
@@ -47,7 +47,7 @@ fn a_token_that_is_not_accepted_is_one_clear_error() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn missing_rights_are_all_listed() {
+fn plan_lists_all_missing_rbac_permissions() {
     let place = Place::new("rights", "[cluster]\nmembers = 1\n");
     let path = as_service_account(&place);
     let refused = run(place.command("plan", &[]).env("KUBECONFIG", path)).expect(1);
@@ -64,7 +64,7 @@ fn missing_rights_are_all_listed() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_namespace_that_is_being_deleted_is_waited_for_by_a_person() {
+fn plan_is_blocked_while_the_namespace_is_terminating() {
     let place = Place::new("going", "[cluster]\nmembers = 1\n");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     // A finalizer keeps something in it, and so the namespace itself.
@@ -114,7 +114,7 @@ fn a_missing_storage_class_and_a_foreign_object_block_the_plan() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn an_image_that_cannot_be_pulled_stops_the_apply_with_the_kubelets_words() {
+fn image_pull_failure_stops_apply_with_the_kubelet_message() {
     let rest = "[cluster]\nmembers = 1\n[image]\nrepository = \"localhost/no-such-etcd\"\n";
     let place = Place::new("image", rest);
     let stopped = place.tool("apply", &["--auto-approve", "--step-timeout", "25s"]).expect(5);
@@ -131,7 +131,7 @@ fn an_image_that_cannot_be_pulled_stops_the_apply_with_the_kubelets_words() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_pod_that_cannot_be_scheduled_stops_the_apply_with_the_schedulers_words() {
+fn unschedulable_pod_stops_apply_with_the_scheduler_message() {
     let place = Place::new("full", "[cluster]\nmembers = 5\n");
     let plan = place.tool("plan", &[]).expect(0);
     says(&plan, &["5 members need one each"]);
@@ -146,7 +146,7 @@ fn a_pod_that_cannot_be_scheduled_stops_the_apply_with_the_schedulers_words() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn an_interrupt_stops_cleanly_and_the_next_apply_goes_on() {
+fn sigint_stops_apply_cleanly_and_the_next_apply_resumes() {
     let place = Place::new("signal", "[cluster]\nmembers = 1\n");
     let mut child = place.spawn_apply();
     wait_until("the StatefulSet exists", 60, || place.kubectl(&["get", "statefulset", "signal"]).code == 0);
@@ -165,7 +165,7 @@ fn an_interrupt_stops_cleanly_and_the_next_apply_goes_on() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn two_interrupts_end_at_once_and_standard_output_may_close_early() {
+fn second_sigint_exits_mid_step_and_closed_stdout_causes_no_panic() {
     let place =
         Place::new("twice", "[cluster]\nmembers = 1\n[image]\nrepository = \"localhost/no-such-etcd\"\n");
     let mut child = place.spawn_apply();
@@ -193,7 +193,7 @@ fn two_interrupts_end_at_once_and_standard_output_may_close_early() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn two_applies_at_once_are_not_possible() {
+fn second_apply_is_refused_while_the_first_holds_the_lock() {
     let place = Place::new("lock", "[cluster]\nmembers = 3\n");
     let mut first = place.spawn_apply();
     wait_until("the first has begun", 60, || place.kubectl(&["get", "configmap", "lock-journal"]).code == 0);

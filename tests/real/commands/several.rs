@@ -8,7 +8,7 @@ use crate::harness::kubernetes::{Place, run, says};
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn of_a_folder_of_stacks_each_is_applied_that_can_be() {
+fn applying_a_directory_skips_the_blocked_stack_and_applies_the_rest() {
     let place = Place::new("one", "");
     let folder = place.file.with_file_name("stacks");
     fs::create_dir(&folder).expect("a writable folder");

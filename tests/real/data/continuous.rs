@@ -183,7 +183,7 @@ fn disaster_after(disturbances: &[Disturbance]) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn at_most_five_seconds_are_lost_with_a_namespace() {
+fn continuous_backup_loses_at_most_five_seconds_when_the_namespace_is_deleted() {
     if may_break("frozen pods") {
         disaster_after(&[KILLED, RESTART, TWO]);
     }
@@ -191,7 +191,7 @@ fn at_most_five_seconds_are_lost_with_a_namespace() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_at_most_five_seconds_are_lost_after_each_disturbance() {
+fn soak_continuous_backup_loses_at_most_five_seconds_after_each_disruption() {
     if may_break("frozen pods") {
         disaster_after(&[]);
         [RESTART, KILLED, TWO, UPGRADE, ROTATION].into_iter().for_each(|one| disaster_after(&[one]));
@@ -200,7 +200,7 @@ fn soak_at_most_five_seconds_are_lost_after_each_disturbance() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_at_most_five_seconds_are_lost_after_ten_minutes_without_the_bucket() {
+fn soak_continuous_backup_loses_at_most_five_seconds_after_a_long_bucket_outage() {
     if may_break("frozen pods") {
         disaster_after(&[NO_BUCKET]);
     }
@@ -208,7 +208,7 @@ fn soak_at_most_five_seconds_are_lost_after_ten_minutes_without_the_bucket() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_streamer_whose_credentials_are_refused_restarts_with_new_ones_and_loses_nothing() {
+fn soak_streamer_picks_up_rotated_bucket_credentials_without_losing_writes() {
     if !may_break("a streamer") {
         return;
     }
@@ -225,7 +225,7 @@ fn soak_a_streamer_whose_credentials_are_refused_restarts_with_new_ones_and_lose
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() {
+fn point_in_time_restore_works_and_a_damaged_change_log_is_detected() {
     if !may_break("a streamer") {
         return;
     }
@@ -332,7 +332,7 @@ fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() 
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_streamer_is_scraped_and_a_deployer_hibernates_and_destroys_it_without_a_gap() {
+fn soak_streamer_is_scraped_and_leaves_no_gap_across_hibernation_and_destroy() {
     if !may_break("a streamer") {
         return;
     }

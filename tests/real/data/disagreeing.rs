@@ -33,7 +33,7 @@ pub fn advised(place: &Place, label: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_an_old_bootstrap_config_map_never_brings_back_old_data_unasked() {
+fn soak_stale_bootstrap_config_map_cannot_roll_back_data_without_approval() {
     let place = restored("stale", 3);
     point_at_original_data(&place);
     says(&runs(&place, "plan", &["--restart"]).expect(3), &["a member that restarts would come back"]);
@@ -55,7 +55,7 @@ fn soak_an_old_bootstrap_config_map_never_brings_back_old_data_unasked() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_two_interrupted_restores_lead_back_to_the_original_data() {
+fn soak_original_data_is_recoverable_after_two_interrupted_restores() {
     let place = founded("twice", 3);
     let [first, second] = ["first", "second"].map(|value| {
         place.etcdctl(&["put", "key", value]).expect(0);
@@ -72,7 +72,7 @@ fn soak_two_interrupted_restores_lead_back_to_the_original_data() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_two_volumes_bring_back_the_original_data_if_the_first_is_lost_in_a_restore() {
+fn soak_original_data_is_recoverable_when_the_first_pvc_is_lost_during_a_restore() {
     let (place, _) = restored_until("first", 3, INTO_A_NEW_FOLDER);
     place.kubectl(&["delete", "pvc", "data-first-0"]).expect(0);
     says(&runs(&place, "plan", &[]).expect(3), &["keep the PVCs and the journal", "--restore previous"]);
@@ -84,7 +84,7 @@ fn soak_two_volumes_bring_back_the_original_data_if_the_first_is_lost_in_a_resto
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_an_edited_stateful_set_does_not_hide_the_choice_of_data() {
+fn soak_status_offers_both_data_directories_despite_an_edited_stateful_set() {
     let (place, _) = restored_until("edited", 1, INTO_A_NEW_FOLDER);
     place.kubectl(&["delete", "configmap", "edited-journal"]).expect(0);
     place.kubectl(&["set", "image", "statefulset/edited", "etcd=registry.k8s.io/etcd:v3.5.35"]).expect(0);
@@ -97,7 +97,7 @@ fn soak_an_edited_stateful_set_does_not_hide_the_choice_of_data() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_cluster_without_volumes_is_not_opened_unasked_while_it_lacks_keys() {
+fn soak_partly_restored_in_memory_cluster_needs_approval_to_serve_clients() {
     let source = founded("keys", 1);
     source.etcdctl(&["put", "key", "kept"]).expect(0);
     let file = saved(&source);
@@ -115,7 +115,7 @@ fn soak_a_cluster_without_volumes_is_not_opened_unasked_while_it_lacks_keys() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_restored_stack_is_released_and_adopted_with_its_real_folder() {
+fn soak_readopting_a_restored_stack_requires_its_active_data_directory() {
     let place = restored("again", 1);
     let folder = place.get("configmap", "again-bootstrap")["data"]["data-folder"].clone();
     runs(&place, "release", &["--auto-approve"]).expect(0);

@@ -67,7 +67,7 @@ fn beside(place: &Place, name: &str) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_stack_goes_and_what_others_have_beside_it_is_untouched() {
+fn destroy_leaves_other_stacks_and_objects_in_the_namespace_untouched() {
     let user = "[[tls.users]]\nname = \"app\"\nsecret = \"ends-app\"\n";
     let place = Place::new("ends", &format!("[cluster]\nmembers = 3\n{user}"));
     place.tool("apply", &["--auto-approve"]).expect(0);
@@ -124,7 +124,7 @@ fn what_the_file_no_longer_names_goes(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn a_stack_goes_with_its_data_and_its_namespace() {
+fn destroy_saves_all_acknowledged_writes_before_deleting_pvcs_and_namespace() {
     let place = Place::new("allgone", "[cluster]\nmembers = 1\n[storage]\non_destroy = \"delete\"\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     let namespace = format!("Namespace/{}", place.namespace);
@@ -161,7 +161,7 @@ fn saved_revision(ran: &Ended) -> i64 {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_destroy_that_was_killed_goes_on_and_no_apply_comes_between() {
+fn killed_destroy_blocks_other_plans_until_it_is_resumed() {
     let place = Place::new("killed", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     for steps in [1, 2, 3, 4] {
@@ -196,7 +196,7 @@ fn a_destroy_that_was_killed_goes_on_and_no_apply_comes_between() {
 /// clients that trust the old authority trust the new certificates.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_destroyed_stack_comes_back_with_its_data() {
+fn apply_after_destroy_reuses_the_pvcs_and_ca_and_keeps_the_data() {
     let place = Place::new("back", "[cluster]\nmembers = 3\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     place.etcdctl(&["put", "greeting", "hello"]).expect(0);
@@ -218,7 +218,7 @@ fn a_destroyed_stack_comes_back_with_its_data() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_stack_is_handed_over_while_it_serves() {
+fn released_stack_keeps_serving_with_unchanged_pods() {
     let place = Place::new("handed", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     place.etcdctl(&["put", "greeting", "hello"]).expect(0);
@@ -240,7 +240,7 @@ fn a_stack_is_handed_over_while_it_serves() {
 /// Nobody is asked for the loss of data that a plan says it keeps.
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn volumes_that_somebody_ties_to_the_stateful_set_stop_a_destroy() {
+fn destroy_is_blocked_while_the_stateful_set_owns_the_pvcs() {
     let place = Place::new("tied", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     let retain = |how: &str| {

@@ -58,19 +58,19 @@ fn no_command_serves_the_snapshot_unasked(count: usize) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn no_command_serves_an_interrupted_restore_unasked() {
+fn interrupted_restore_of_one_member_is_not_served_without_approval() {
     no_command_serves_the_snapshot_unasked(1);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_nor_does_any_with_three_members() {
+fn soak_interrupted_restore_of_three_members_is_not_served_without_approval() {
     no_command_serves_the_snapshot_unasked(3);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_restored_data_that_has_served_is_the_current_data() {
+fn soak_interrupted_restore_counts_as_current_data_once_it_has_served_clients() {
     let (place, file) = restored_until("served", 1, "replicas 0 -> 1");
     place.etcdctl(&["put", "key", "newest"]).expect(0);
     destroys(&place);
@@ -85,7 +85,7 @@ fn soak_restored_data_that_has_served_is_the_current_data() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_an_interrupted_scale_down_is_abandoned_or_destroyed_with_every_write() {
+fn soak_interrupted_scale_down_keeps_writes_after_abandon_or_destroy() {
     for is_destroyed in [false, true] {
         let place = founded("shrunk", 3);
         place.write(&members(1));
@@ -106,7 +106,7 @@ fn soak_an_interrupted_scale_down_is_abandoned_or_destroyed_with_every_write() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_an_interrupted_recovery_is_only_served_with_consent() {
+fn soak_interrupted_recovery_needs_allow_rollback_after_abandon_or_destroy() {
     for is_destroyed in [false, true] {
         let place = founded("saved", 3);
         place.etcdctl(&["put", "key", "kept"]).expect(0);

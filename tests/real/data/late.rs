@@ -44,7 +44,7 @@ fn restore(place: &Place, snapshot: &str, secret: &str, flags: &[&str]) -> Ended
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_backup_whose_pod_is_rejected_at_first_is_stored_by_that_same_pod() {
+fn backup_pod_retries_rejected_connections_and_stores_the_snapshot() {
     if !may_break("a packet filter") {
         return;
     }
@@ -63,7 +63,7 @@ fn a_backup_whose_pod_is_rejected_at_first_is_stored_by_that_same_pod() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_backup_that_reaches_no_member_fails_its_test_and_a_safety_snapshot_goes_round() {
+fn soak_unreachable_member_fails_the_backup_test_and_the_cli_relays_the_safety_snapshot() {
     if !may_break("a packet filter") {
         return;
     }
@@ -84,7 +84,7 @@ fn soak_a_backup_that_reaches_no_member_fails_its_test_and_a_safety_snapshot_goe
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_snapshot_that_nobody_can_store_stops_a_strict_run_and_warns_in_another() {
+fn soak_failed_snapshot_upload_stops_a_strict_run_and_otherwise_warns() {
     if !may_break("a bucket") {
         return;
     }
@@ -125,7 +125,7 @@ fn soak_a_snapshot_that_nobody_can_store_stops_a_strict_run_and_warns_in_another
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_bucket_that_refuses_connections_is_reported_with_the_policy_for_egress() {
+fn soak_refused_bucket_connection_is_reported_with_the_egress_network_policy() {
     if !may_break("a bucket") {
         return;
     }

@@ -40,7 +40,7 @@ pub fn with_an_old_snapshot(name: &str, server: &Server) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_daily_snapshot_outlives_keep_and_both_formats_are_restored() {
+fn soak_keep_daily_retains_an_old_snapshot_and_plain_and_zstd_snapshots_restore() {
     if !may_break("scheduled backups") {
         return;
     }

@@ -246,7 +246,7 @@ fn shown(ended: Ended) -> Ended {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_move_that_is_killed_behind_the_fence_is_given_up_or_finished() {
+fn move_in_killed_after_blocking_source_writes_can_be_abandoned_or_resumed() {
     let mut place = Place::new("moved", &format!("[cluster]\nmembers = 1\n{TRUSTED}"));
     let company = Company::beside(&place);
     company.signs_for(&place);
@@ -284,7 +284,7 @@ fn a_move_that_is_killed_behind_the_fence_is_given_up_or_finished() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_three_processes_move_in_under_a_running_api_server() {
+fn soak_move_in_migrates_the_three_member_etcd_of_a_running_api_server() {
     let mut place = Place::new("plane", TRUSTED);
     let company = Company::beside(&place);
     company.signs_for(&place);
@@ -320,7 +320,7 @@ fn soak_three_processes_move_in_under_a_running_api_server() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_one_stack_moves_into_another() {
+fn soak_move_in_migrates_one_stack_into_another_under_load() {
     let (old, new) = (Place::new("old", TRUSTED), Place::new("new", TRUSTED));
     let company = Company::beside(&new);
     [&old, &new].into_iter().for_each(|place| company.signs_for(place));

@@ -35,7 +35,7 @@ fn last_saved(place: &Place) -> Value {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_cluster_goes_back_to_a_snapshot_and_returns() {
+fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
     let place = Place::new("restored", "");
     place.apply(&[]);
     place.etcdctl(&["put", "key", "old"]).expect(0);
@@ -130,7 +130,7 @@ fn a_cluster_goes_back_to_a_snapshot_and_returns() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn every_version_of_etcd_takes_a_snapshot_and_founds_a_cluster_from_it() {
+fn new_cluster_bootstraps_from_a_snapshot_on_etcd_3_5_and_3_7() {
     for version in ["3.5.35", "3.7.3"] {
         let cluster = format!("[cluster]\nmembers = 1\nversion = \"{version}\"\n");
         let place = Place::new("source", &cluster);
@@ -165,7 +165,7 @@ fn every_version_of_etcd_takes_a_snapshot_and_founds_a_cluster_from_it() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn the_last_members_bring_the_cluster_back() {
+fn recover_rebuilds_the_cluster_after_three_of_five_volumes_are_lost() {
     let place = founded("survivor", 5);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
     says(&place.tool("plan", &["--recover"]).expect(3), &["the cluster has a quorum"]);
@@ -180,7 +180,7 @@ fn the_last_members_bring_the_cluster_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_restore_without_a_quorum_first_saves_the_last_member() {
+fn restore_without_quorum_first_snapshots_the_surviving_member() {
     let place = founded("last", 3);
     place.etcdctl(&["put", "key", "old"]).expect(0);
     let file = saved(&place);
@@ -213,7 +213,7 @@ fn fill(place: &Place, keys: std::ops::Range<usize>) -> usize {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_full_database_takes_writes_again() {
+fn full_database_accepts_writes_after_maintenance_or_restore_to_a_larger_quota() {
     let place = Place::new("full", &format!("{}[etcd]\nquota = \"16Mi\"\n", members(3)));
     place.apply(&[]);
     let written = fill(&place, 0..30);

@@ -29,7 +29,7 @@ pub fn job(place: &Place, name: &str) -> (bool, String) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn snapshots_are_saved_on_a_schedule_proven_and_restored() {
+fn scheduled_snapshots_are_saved_verified_and_restored() {
     if !may_break("scheduled backups") {
         return;
     }
@@ -75,7 +75,7 @@ fn snapshots_are_saved_on_a_schedule_proven_and_restored() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn with_an_image_snapshots_take_the_short_way() {
+fn pods_transfer_snapshots_directly_to_and_from_the_bucket_when_backup_image_is_set() {
     if !may_break("pods that move snapshots") {
         return;
     }

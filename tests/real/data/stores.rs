@@ -43,7 +43,7 @@ fn leaves_no_pod(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_lost_stack_comes_back_from_a_server_that_only_pods_reach() {
+fn soak_lost_stack_is_restored_from_an_s3_server_that_only_pods_can_reach() {
     let (home, (private, public)) = (Place::new("minio", ""), private_key());
     begin(&home, "");
     home.kubectl(&["create", "secret", "generic", "etcd"]).expect(0);
@@ -79,7 +79,7 @@ fn soak_a_lost_stack_comes_back_from_a_server_that_only_pods_reach() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_claim_takes_scheduled_snapshots_and_brings_a_lost_stack_back() {
+fn soak_lost_stack_is_restored_from_scheduled_snapshots_on_a_pvc() {
     let (private, public) = private_key();
     let place = Place::new("kept", &file("claim = 'backups'\nkeep = 2", &public));
     begin(&place, &private);
@@ -127,7 +127,7 @@ fn soak_a_claim_takes_scheduled_snapshots_and_brings_a_lost_stack_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_full_claim_is_called_full_and_keeps_its_snapshots() {
+fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
     if !may_break("a full claim") {
         return;
     }
@@ -173,7 +173,7 @@ fn soak_a_full_claim_is_called_full_and_keeps_its_snapshots() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_packed_and_bare_snapshots_are_restored() {
+fn soak_gzip_zip_and_checksumless_snapshots_are_restored() {
     let place = founded("packed", 1);
     place.put(&["key", "saved"]);
     fs::copy(saved(&place), place.file.with_file_name("x.db")).expect("a writable folder");

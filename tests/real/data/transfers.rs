@@ -119,7 +119,7 @@ fn restore_over_a_slow_link(megabytes: usize, rate: u64, stall: u64, download: b
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_restore_outlasts_a_slow_link_that_stalls_while_clients_write() {
+fn restore_completes_over_a_slow_stalling_connection_under_load() {
     if may_break("a slow link") {
         restore_over_a_slow_link(10, 500 << 10, 30, false);
     }
@@ -128,13 +128,13 @@ fn a_restore_outlasts_a_slow_link_that_stalls_while_clients_write() {
 /// Longer than the five minutes that etcd allows a request between members.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_transfers_of_many_minutes_outlast_stalls_of_a_minute() {
+fn soak_long_snapshot_transfers_survive_one_minute_stalls() {
     restore_over_a_slow_link(30, 100 << 10, 65, true);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_run_that_is_killed_in_a_transfer_resumes_and_one_that_leaves_the_cluster_down_says_so() {
+fn interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
     if !may_break("a link that breaks") {
         return;
     }
@@ -214,7 +214,7 @@ impl Drop for Exclusive {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_volume_for_one_pod_is_restored_from_a_second_volume_and_an_eviction_stops_nobody() {
+fn read_write_once_pod_restore_stages_the_snapshot_before_stopping_the_member() {
     if !may_break("a volume for one pod") {
         return;
     }
@@ -242,7 +242,7 @@ fn a_volume_for_one_pod_is_restored_from_a_second_volume_and_an_eviction_stops_n
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn pods_ask_for_their_disk_and_what_cannot_have_it_stops_nobody() {
+fn snapshot_pods_set_a_disk_limit_and_namespace_limits_block_the_restore_plan() {
     if !may_break("limits on disk") {
         return;
     }

@@ -32,7 +32,7 @@ impl Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_deleted_prefix_is_found_and_put_back_while_clients_write() {
+fn deleted_prefix_is_found_and_restored_under_load() {
     let place = founded("undo", 3);
     let load = Load::start(&place);
     for key in ["/app/a", "/app/again", "/app/b c\u{1b}[31m", "/app/written", "/apple"] {
@@ -93,7 +93,7 @@ fn a_deleted_prefix_is_found_and_put_back_while_clients_write() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn an_api_server_lists_its_config_maps_again_without_a_restart() {
+fn prefix_restore_returns_config_maps_to_an_api_server_without_a_restart() {
     if own("CLUSTER_SECOND", "a second API server").is_none() {
         return;
     }
@@ -121,7 +121,7 @@ fn an_api_server_lists_its_config_maps_again_without_a_restart() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_stack_without_volumes_goes_back_to_a_snapshot_and_begins_from_one() {
+fn stack_without_pvcs_can_be_restored_and_bootstrapped_from_a_snapshot() {
     let file = format!("{}[storage]\nkind = \"node\"\nsize = \"1Gi\"\n", members(3));
     let place = Place::new("unsaved", &file);
     place.apply(&[]);

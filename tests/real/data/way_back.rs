@@ -57,7 +57,7 @@ fn copied(name: &str) -> (Streamed, tempfile::TempDir, i64) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_copy_that_runs_beside_production_is_never_restored_unasked() {
+fn soak_restore_requires_a_choice_once_a_clone_has_diverged_from_production() {
     if !may_break("a streamer") {
         return;
     }
@@ -98,7 +98,7 @@ fn soak_a_copy_that_runs_beside_production_is_never_restored_unasked() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn an_empty_replacement_hides_nothing_and_a_restored_cluster_streams_before_it_serves() {
+fn empty_replacement_hides_no_backup_and_restored_cluster_streams_before_serving() {
     if !may_break("a streamer") {
         return;
     }
@@ -151,7 +151,7 @@ fn an_empty_replacement_hides_nothing_and_a_restored_cluster_streams_before_it_s
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_log_is_offered_before_older_volumes_are_adopted_and_not_afterwards() {
+fn soak_newer_change_log_is_offered_only_until_older_volumes_are_adopted() {
     if !may_break("copies of volumes") {
         return;
     }
@@ -174,7 +174,7 @@ const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_survivor_that_lags_is_kept_until_the_log_has_taken_its_place() {
+fn soak_lagging_survivor_is_snapshotted_before_the_newer_change_log_is_restored() {
     if !may_break("a member that is cut off") {
         return;
     }
@@ -204,7 +204,7 @@ fn soak_a_survivor_that_lags_is_kept_until_the_log_has_taken_its_place() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_last_pod_stays_if_its_snapshot_cannot_be_decrypted() {
+fn soak_recovery_keeps_the_last_pod_if_its_snapshot_cannot_be_decrypted() {
     if !may_break("a streamer") {
         return;
     }
@@ -231,7 +231,7 @@ fn soak_the_last_pod_stays_if_its_snapshot_cannot_be_decrypted() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_bucket_that_cannot_work_is_named_and_a_stored_server_gets_no_token() {
+fn soak_invalid_bucket_is_reported_and_a_stored_endpoint_gets_no_session_token() {
     if !may_break("a streamer") {
         return;
     }

@@ -50,7 +50,7 @@ fn amid_operations(place: &Place, harm: impl Fn() -> String) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_follower_is_deleted_amid_each_operation() {
+fn soak_deleting_a_follower_pod_during_each_operation_loses_no_writes() {
     let place = Place::new("deleted", &members(3));
     amid_operations(&place, || {
         // The lowest one never leaves; a restart may be deleting it just now.
@@ -64,7 +64,7 @@ fn soak_a_follower_is_deleted_amid_each_operation() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn the_leader_is_killed_amid_each_operation() {
+fn killing_the_leader_during_each_operation_loses_no_writes() {
     if !may_break("a killed process") {
         return;
     }
@@ -82,7 +82,7 @@ fn the_leader_is_killed_amid_each_operation() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_leader_is_deleted_before_each_operation() {
+fn soak_deleting_the_leader_pod_before_each_operation_loses_no_writes() {
     let place = Place::new("before", &members(3));
     place.apply(&[]);
     let load = Load::start(&place);

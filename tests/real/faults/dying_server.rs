@@ -111,7 +111,7 @@ fn through_passage(place: &Place, bytes: usize) -> (Passage, String) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_server_that_dies_during_a_plan_is_one_error_and_no_plan() {
+fn api_server_outage_during_plan_gives_one_error_and_no_plan() {
     let place = Place::new("dying", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     let mut ends = Vec::new();
@@ -134,7 +134,7 @@ fn a_server_that_dies_during_a_plan_is_one_error_and_no_plan() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_server_that_dies_during_an_apply_stops_it_and_the_next_goes_on() {
+fn api_server_outage_stops_apply_and_the_next_apply_resumes() {
     let place = Place::new("dies", "[cluster]\nmembers = 1\n");
     let (passage, path) = through_passage(&place, usize::MAX);
     let mut command = place.apply_command();

@@ -62,7 +62,7 @@ fn campaign(place: &Place, moments: impl Iterator<Item = When>) -> usize {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn apply_killed_after_each_step_goes_on_from_there_and_founds_once() {
+fn apply_killed_after_each_step_resumes_and_bootstraps_only_once() {
     let place = Place::new("steps", "[cluster]\nmembers = 3\n");
     let kills = campaign(&place, iter::repeat_n(When::AfterSteps(1), 40));
     println!("{kills} kills with SIGKILL, one after each step of a founding");
@@ -71,7 +71,7 @@ fn apply_killed_after_each_step_goes_on_from_there_and_founds_once() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn apply_killed_at_any_moment_goes_on_from_there_and_founds_once() {
+fn apply_killed_at_any_moment_resumes_and_bootstraps_only_once() {
     let wanted = kills_wanted(8);
     let mut chance = Chance(0x5eed);
     let (mut kills, mut foundings) = (0, 0);
@@ -85,7 +85,7 @@ fn apply_killed_at_any_moment_goes_on_from_there_and_founds_once() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn an_approval_holds_for_the_run_that_finishes_it_and_for_no_other() {
+fn approved_digest_covers_the_resumed_run_but_no_later_change() {
     let place = Place::new("approved", "[cluster]\nmembers = 1\n");
     let digest = place.tool("plan", &["--json"]).expect(0).json()["digest"].clone();
     let digest = digest.as_str().expect("a digest").to_owned();
@@ -113,7 +113,7 @@ fn an_approval_holds_for_the_run_that_finishes_it_and_for_no_other() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_volume_wiped_while_a_window_is_open_stays_out() {
+fn member_wiped_during_bootstrap_of_the_cluster_does_not_rejoin() {
     if !may_break("a wiped volume") {
         return;
     }

@@ -10,7 +10,7 @@ use crate::harness::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_bucket_that_refuses_the_guard_is_an_event_at_its_start_and_other_repairs_continue() {
+fn soak_guard_reports_denied_bucket_access_at_startup_and_continues_other_repairs() {
     if !may_break("a guard") {
         return;
     }
@@ -42,7 +42,7 @@ fn soak_a_bucket_that_refuses_the_guard_is_an_event_at_its_start_and_other_repai
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_has_the_commands_that_let_the_guard_renew_a_secret_in_another_namespace() {
+fn soak_status_prints_commands_that_let_the_guard_renew_a_secret_in_another_namespace() {
     if !may_break("a guard") {
         return;
     }

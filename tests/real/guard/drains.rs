@@ -62,7 +62,7 @@ fn drain_all(place: &Place, members: usize, times: usize) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn alone_every_node_is_drained_and_members_without_volumes_come_back() {
+fn alone_guard_repairs_in_memory_members_as_each_node_is_drained() {
     if may_break("drained nodes") {
         drain_all(&guarded(MEMORY, PODS), 3, 1);
     }
@@ -70,7 +70,7 @@ fn alone_every_node_is_drained_and_members_without_volumes_come_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_every_node_is_drained_twice_with_five_members_and_without_a_spare() {
+fn soak_alone_guard_handles_repeated_drains_with_five_members_or_no_spare_node() {
     if !may_break("drained nodes") {
         return;
     }
@@ -87,7 +87,7 @@ fn soak_alone_every_node_is_drained_twice_with_five_members_and_without_a_spare(
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_a_member_is_replaced_once_its_node_is_deleted_and_not_before() {
+fn soak_alone_guard_replaces_a_partitioned_member_only_after_its_node_is_deleted() {
     if !may_break("a node that is deleted") {
         return;
     }

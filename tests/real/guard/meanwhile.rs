@@ -17,7 +17,7 @@ impl Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_scale_back_ends_a_growth() {
+fn soak_scaling_back_cancels_the_scale_up_by_the_guard_without_losing_quorum() {
     if !may_break("a guard") {
         return;
     }
@@ -42,7 +42,7 @@ fn soak_a_scale_back_ends_a_growth() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_volume_that_returns_late_in_the_wait_is_kept() {
+fn soak_guard_keeps_a_pvc_whose_data_reappears_late_in_the_wait() {
     if !may_break("a volume that is not mounted") {
         return;
     }
@@ -71,7 +71,7 @@ fn soak_a_volume_that_returns_late_in_the_wait_is_kept() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_no_empty_cluster_forms_beside_a_guard() {
+fn soak_guard_bootstraps_no_empty_cluster_after_all_pods_are_lost() {
     if !may_break("a guard") {
         return;
     }

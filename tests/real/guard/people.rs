@@ -18,7 +18,7 @@ fn lose(place: &Place, member: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_guard_reports_until_it_may_repair_and_gives_way_to_a_person() {
+fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
     if !may_break("a guard") {
         return;
     }
@@ -60,7 +60,7 @@ fn a_guard_reports_until_it_may_repair_and_gives_way_to_a_person() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_guard_without_its_mandate_or_a_permission_writes_only_events() {
+fn soak_guard_with_an_invalid_mandate_or_missing_permission_writes_only_events() {
     if !may_break("a guard") {
         return;
     }
@@ -114,7 +114,7 @@ impl Drop for Granted<'_> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_everyone_says_that_the_guard_may_not_list_nodes_and_how_to_allow_it() {
+fn soak_plan_status_and_guard_report_the_missing_permission_to_list_nodes() {
     if !may_break("a guard") {
         return;
     }

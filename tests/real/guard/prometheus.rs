@@ -89,7 +89,7 @@ fn job(place: &Place, name: &str) -> Value {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn prometheus_scrapes_a_guard() {
+fn scraped_guard_metrics_match_status_and_the_dashboard_queries() {
     if !may_break("a guard") {
         return;
     }
@@ -225,7 +225,7 @@ fn rule_test(sick: Option<(&str, &str, &str)>) -> Value {
 
 #[test]
 #[ignore = "needs promtool: make test-all"]
-fn promtool_fires_each_alert_for_its_cause_and_for_no_other() {
+fn each_alert_fires_only_for_its_own_cause_in_promtool() {
     if !may_break("promtool") {
         return;
     }

@@ -133,7 +133,7 @@ fn harm_volumes(place: &Place, seed: &mut u64) -> &'static str {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_random_faults_lose_no_write_and_no_quorum() {
+fn soak_alone_guarded_stacks_keep_quorum_and_all_writes_under_random_faults() {
     if !may_break("random faults") {
         return;
     }

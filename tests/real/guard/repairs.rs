@@ -24,7 +24,7 @@ fn snapshots(place: &Place) -> usize {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_wiped_volume_is_replaced_after_a_snapshot_and_not_a_second_time() {
+fn guard_replaces_a_wiped_member_once_and_opens_the_breaker_the_second_time() {
     if !may_break("a wiped volume") {
         return;
     }
@@ -54,7 +54,7 @@ fn a_wiped_volume_is_replaced_after_a_snapshot_and_not_a_second_time() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_no_claim_is_deleted_without_a_snapshot_or_a_view_of_the_nodes() {
+fn soak_guard_deletes_no_pvc_without_a_snapshot_and_permission_to_list_nodes() {
     if !may_break("a wiped volume") {
         return;
     }
@@ -78,7 +78,7 @@ fn soak_no_claim_is_deleted_without_a_snapshot_or_a_view_of_the_nodes() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn kubectl_scales_from_three_to_five_and_back() {
+fn guard_follows_kubectl_scale_to_allowed_sizes_and_reverts_other_sizes() {
     if !may_break("a guard") {
         return;
     }
@@ -144,7 +144,7 @@ fn expire_leaves(place: &Place) -> impl Fn() -> Vec<String> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_expired_leaves_are_renewed_without_a_restart() {
+fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     if !may_break("a guard") {
         return;
     }
@@ -189,7 +189,7 @@ fn soak_expired_leaves_are_renewed_without_a_restart() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_full_database_takes_writes_again() {
+fn soak_guard_frees_space_so_that_a_full_database_accepts_writes() {
     if !may_break("a guard") {
         return;
     }

@@ -28,7 +28,7 @@ fn restarts_all(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_peer_certificate_with_other_names_is_issued_again() {
+fn soak_peer_certificate_with_wrong_dns_names_is_reissued() {
     let place = Place::new("s", &members(3));
     let mut person = OnCall::of(&place);
     let script = "
@@ -46,7 +46,7 @@ fn soak_a_peer_certificate_with_other_names_is_issued_again() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_that_trust_another_ca_get_their_own_back() {
+fn soak_status_advice_repairs_members_that_trust_the_wrong_ca() {
     let place = Place::new("s", &members(3));
     let mut person = OnCall::of(&place);
     let script = "
@@ -64,7 +64,7 @@ fn soak_members_that_trust_another_ca_get_their_own_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_peer_service_that_hides_starting_members_is_patched() {
+fn soak_peer_service_that_omits_unready_pods_is_patched() {
     let place = Place::new("s", &members(3));
     let mut person = OnCall::of(&place);
     place
@@ -78,7 +78,7 @@ fn soak_a_peer_service_that_hides_starting_members_is_patched() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_another_cluster_in_the_place_of_the_recorded_one_is_kept_by_restoring_it() {
+fn soak_cluster_with_an_unexpected_id_is_kept_by_backing_it_up_and_restoring_it() {
     if !may_break("a wiped volume") {
         return;
     }

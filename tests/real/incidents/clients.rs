@@ -48,7 +48,7 @@ fn probes_in(shop: &Place) -> Vec<Value> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_probe_from_the_application_passes_and_then_names_a_dropped_connection() {
+fn probe_from_the_application_namespace_detects_dropped_connections() {
     let shop = shop();
     let (place, applied) = serving(&shop, 1, "login = \"password\"\n", "");
     let suggested = place.types(&quoted(&applied.stderr, "etcdctl-stack probe")[0]).expect(0);
@@ -73,7 +73,7 @@ fn a_probe_from_the_application_passes_and_then_names_a_dropped_connection() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_probe_that_cannot_run_never_passes_and_leaves_no_pod() {
+fn soak_probe_reports_setup_and_login_failures_and_leaves_no_pod() {
     let shop = shop();
     let (place, _) = serving(&shop, 1, "login = \"password\"\n", "");
     says(&place.tool("probe", &["--from", "default"]).expect(1), &["gives no application a Secret"]);
@@ -111,7 +111,7 @@ fn soak_a_probe_that_cannot_run_never_passes_and_leaves_no_pod() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_lost_label_and_a_foreign_slice_end_with_one_command_each() {
+fn soak_status_prints_fixes_for_a_missing_pod_label_and_a_foreign_endpoint_slice() {
     let shop = shop();
     let (place, _) = serving(&shop, 3, "", "");
     let before = place.pods();
@@ -142,7 +142,7 @@ fn soak_a_lost_label_and_a_foreign_slice_end_with_one_command_each() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_rejected_clients_and_a_foreign_policy_are_notes() {
+fn soak_status_notes_rejected_clients_and_a_foreign_network_policy_without_failing() {
     let shop = shop();
     let (place, _) = serving(&shop, 1, "", "");
     let host = format!("s.{}.svc", place.namespace);
@@ -217,7 +217,7 @@ fn soak_status_shows_that_the_guard_cannot_reach_a_healthy_member() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_the_full_name_needs_no_search_list_and_a_probe_names_dead_dns() {
+fn soak_alone_full_uri_needs_no_dns_search_list_and_probe_reports_a_dns_outage() {
     if !may_break("the cluster's DNS") {
         return;
     }
@@ -251,7 +251,7 @@ fn soak_alone_the_full_name_needs_no_search_list_and_a_probe_names_dead_dns() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_server_certificate_that_breaks_the_http_api_gets_a_note() {
+fn soak_status_notes_a_server_certificate_that_breaks_the_http_api() {
     let existing = "[tls.existing]\nclient_secret = \"srv\"\noperator_secret = \"op\"\n";
     let place = Place::new("s", &format!("[cluster]\nmembers = 1\n{existing}"));
     let script = r#"
@@ -279,7 +279,7 @@ fn soak_a_server_certificate_that_breaks_the_http_api_gets_a_note() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_probe_connects_only_once_its_pod_is_some_seconds_old() {
+fn soak_probe_pod_waits_five_seconds_before_connecting() {
     if !may_break("a packet filter") {
         return;
     }

@@ -39,7 +39,7 @@ fn damage_log(place: &Place, member: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn after_a_power_cut_has_damaged_every_log_the_newest_database_is_used() {
+fn recovery_uses_the_newest_database_when_every_wal_is_damaged() {
     if !may_break("damaged volumes") {
         return;
     }
@@ -55,7 +55,7 @@ fn after_a_power_cut_has_damaged_every_log_the_newest_database_is_used() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_database_is_used_when_the_logs_are_gone_and_another_database_is_damaged() {
+fn soak_recovery_loses_no_writes_with_two_missing_wals_and_one_damaged_database() {
     if !may_break("damaged volumes") {
         return;
     }
@@ -71,7 +71,7 @@ fn soak_a_database_is_used_when_the_logs_are_gone_and_another_database_is_damage
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_snapshot_is_offered_once_the_only_volume_is_known_to_be_empty() {
+fn soak_status_offers_a_restore_after_recovery_finds_the_only_volume_empty() {
     if !may_break("a wiped volume") {
         return;
     }
@@ -96,7 +96,7 @@ fn damage_database(place: &Place, member: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_damaged_database_is_named_and_its_member_is_replaced() {
+fn soak_damaged_database_is_reported_and_its_member_is_replaced() {
     if !may_break("damaged volumes") {
         return;
     }
@@ -109,7 +109,7 @@ fn soak_a_damaged_database_is_named_and_its_member_is_replaced() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_volume_that_only_root_may_write_is_named_by_the_plan() {
+fn soak_plan_and_status_report_a_volume_that_only_root_can_write() {
     if !may_break("hostPath volumes") {
         return;
     }

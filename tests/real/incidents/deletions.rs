@@ -15,7 +15,7 @@ fn back_up(place: &Place, person: &OnCall<'_>) -> usize {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_stack_whose_namespace_is_gone_comes_back_from_its_snapshot() {
+fn soak_stack_is_restored_from_a_snapshot_after_its_namespace_is_deleted() {
     let place = Place::new("gone", &members(3));
     let mut person = OnCall::of(&place);
     let saved = back_up(&place, &person);
@@ -31,7 +31,7 @@ fn soak_a_stack_whose_namespace_is_gone_comes_back_from_its_snapshot() {
 /// As docs/backups.md says.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_clients_keep_their_certificates_if_the_authorities_were_saved() {
+fn soak_restore_with_saved_ca_secrets_keeps_client_certificates_valid() {
     let place = founded("kept", 1);
     place.etcdctl(&["put", "order", "first"]).expect(0);
     let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
@@ -53,7 +53,7 @@ fn soak_clients_keep_their_certificates_if_the_authorities_were_saved() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_pruned_stack_comes_back_with_new_authorities() {
+fn soak_pruned_stack_is_restored_with_new_cas() {
     let place = Place::new("pruned", &members(3));
     let mut person = OnCall::of(&place);
     let saved = back_up(&place, &person);
@@ -67,7 +67,7 @@ fn soak_a_pruned_stack_comes_back_with_new_authorities() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_running_cluster_gets_a_new_authority_for_a_lost_one() {
+fn soak_deleted_ca_of_a_running_cluster_is_reissued_without_losing_writes() {
     let place = Place::new("untrusted", &members(3));
     let mut person = OnCall::of(&place);
     for side in ["client", "peer"] {
@@ -81,7 +81,7 @@ fn soak_a_running_cluster_gets_a_new_authority_for_a_lost_one() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_budget_is_not_lowered_while_members_that_were_scaled_away_come_back() {
+fn soak_pdb_is_not_lowered_while_manually_scaled_down_members_restart() {
     let place = Place::new("scaled", &members(3));
     let mut person = OnCall::of(&place);
     place.kubectl(&["scale", "statefulset", "scaled", "--replicas=1"]).expect(0);

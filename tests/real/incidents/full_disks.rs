@@ -29,7 +29,7 @@ fn free(disks: &Disks, place: &Place, all: &[&str]) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_full_disk_gets_a_plan_for_a_larger_one_whichever_way_etcd_has_crashed() {
+fn soak_plan_expands_a_full_volume_regardless_of_how_etcd_crashed() {
     if !may_break("loop devices") {
         return;
     }
@@ -58,7 +58,7 @@ fn soak_a_full_disk_gets_a_plan_for_a_larger_one_whichever_way_etcd_has_crashed(
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_guard_deletes_no_claim_while_one_disk_is_full_and_then_all_three() {
+fn soak_guard_deletes_no_pvc_when_one_or_all_disks_are_full() {
     if !may_break("loop devices") {
         return;
     }
@@ -92,7 +92,7 @@ fn soak_a_guard_deletes_no_claim_while_one_disk_is_full_and_then_all_three() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_restore_without_room_stops_nobody_or_else_names_the_full_volume() {
+fn soak_restore_without_disk_space_is_blocked_or_reports_the_full_volume() {
     if !may_break("loop devices") {
         return;
     }

@@ -44,18 +44,18 @@ fn a_delayed_member_joins(version: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_member_of_etcd_3_5_joins_a_cluster_that_nobody_writes_to() {
+fn soak_delayed_member_joins_an_idle_cluster_on_etcd_3_5() {
     a_delayed_member_joins("3.5.35");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_member_of_etcd_3_6_joins_a_cluster_that_nobody_writes_to() {
+fn soak_delayed_member_joins_an_idle_cluster_on_etcd_3_6() {
     a_delayed_member_joins("3.6.16");
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_member_of_etcd_3_7_joins_a_cluster_that_nobody_writes_to() {
+fn soak_delayed_member_joins_an_idle_cluster_on_etcd_3_7() {
     a_delayed_member_joins("3.7.3");
 }

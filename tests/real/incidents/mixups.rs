@@ -35,7 +35,7 @@ fn with_foreign_data(name: &str, members: &[&str]) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_with_swapped_volumes_are_named_and_get_them_back() {
+fn soak_status_reports_swapped_volumes_and_guides_swapping_them_back() {
     if !may_break("swapped volumes") {
         return;
     }
@@ -72,7 +72,7 @@ fn soak_members_with_swapped_volumes_are_named_and_get_them_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_member_with_foreign_data_leaves_the_service_before_it_is_replaced() {
+fn soak_member_with_data_of_another_cluster_is_stopped_before_it_is_replaced() {
     if !may_break("a foreign volume") {
         return;
     }
@@ -93,7 +93,7 @@ fn soak_a_member_with_foreign_data_leaves_the_service_before_it_is_replaced() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_two_foreign_volumes_do_not_outvote_the_member_that_has_the_data() {
+fn soak_recovery_uses_the_original_member_when_two_volumes_are_from_another_cluster() {
     if !may_break("foreign volumes") {
         return;
     }
@@ -111,7 +111,7 @@ fn soak_two_foreign_volumes_do_not_outvote_the_member_that_has_the_data() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_with_folders_of_their_own_never_start_on_other_volumes() {
+fn soak_members_with_unique_data_directories_do_not_start_on_the_wrong_volume() {
     if !may_break("swapped and foreign volumes") {
         return;
     }

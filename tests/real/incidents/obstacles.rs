@@ -58,7 +58,7 @@ fn is_refused(place: &Place, flags: &[&str], words: &[&str]) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn no_member_stops_under_a_webhook_that_is_down_a_finalizer_or_a_cut() {
+fn failing_webhook_finalizer_or_peer_partition_blocks_stopping_a_member() {
     if !may_break("a cut between two pods") {
         return;
     }
@@ -94,7 +94,7 @@ fn no_member_stops_under_a_webhook_that_is_down_a_finalizer_or_a_cut() {
 /// No metric shows the cut yet, so only the transfer of leadership can.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_leader_stays_if_its_followers_were_cut_off_from_each_other_a_moment_ago() {
+fn soak_leader_is_not_replaced_just_after_its_followers_are_partitioned() {
     if !may_break("a cut between two pods") {
         return;
     }
@@ -114,7 +114,7 @@ fn soak_a_leader_stays_if_its_followers_were_cut_off_from_each_other_a_moment_ag
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_names_what_keeps_a_deleted_pod_from_coming_back() {
+fn soak_status_reports_the_finalizer_and_webhook_that_block_pod_recreation() {
     let place = Place::new("held", &steady(3));
     let mut person = OnCall::of(&place);
     let (webhook, _held) = (webhook_that_is_down(&place), hold(&place, "pod/held-1"));
@@ -129,7 +129,7 @@ fn soak_status_names_what_keeps_a_deleted_pod_from_coming_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_claims_that_outlive_their_namespace_are_said_to_have_the_data() {
+fn soak_status_advises_retaining_the_volumes_of_a_terminating_namespace() {
     let place = Place::new("last", &members(1));
     let mut person = OnCall::of(&place);
     let volume = place.get("pvc", "data-last-0")["spec"]["volumeName"].as_str().expect("a volume").to_owned();
@@ -166,7 +166,7 @@ done
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_new_authority_for_this_tool_alone_restarts_nobody() {
+fn soak_operator_certificate_from_an_untrusted_ca_causes_no_restart() {
     let existing = "[tls.existing]\nclient_secret = \"server\"\npeer_secret = \"peer\"\noperator_secret = \"operator\"\n";
     let place = Place::new("fit", &format!("{}{existing}", members(3)));
     kubectl(&["create", "namespace", &place.namespace]).expect(0);

@@ -23,7 +23,7 @@ fn write(place: &Place, keys: usize) -> bool {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_suspended_backup_is_named_and_the_quota_stays() {
+fn soak_nospace_caused_by_a_stalled_backup_is_fixed_without_raising_the_quota() {
     if !may_break("a full database") {
         return;
     }
@@ -52,7 +52,7 @@ fn soak_a_suspended_backup_is_named_and_the_quota_stays() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_no_history_is_deleted_without_room_to_defragment() {
+fn soak_maintenance_does_not_compact_without_disk_space_to_defragment() {
     if !may_break("a full volume") {
         return;
     }
@@ -92,7 +92,7 @@ fn soak_no_history_is_deleted_without_room_to_defragment() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_recovery_says_how_far_the_logs_go_beyond_old_databases() {
+fn soak_recovery_from_outdated_databases_reports_the_lost_raft_entries() {
     if !may_break("damaged volumes") {
         return;
     }

@@ -21,7 +21,7 @@ fn node_of(place: &Place, pod: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_path_that_drops_large_packets_is_not_taken_for_dns() {
+fn soak_status_suggests_an_mtu_problem_when_large_packets_are_dropped() {
     if !may_break("a narrow path") {
         return;
     }
@@ -38,7 +38,7 @@ fn soak_a_path_that_drops_large_packets_is_not_taken_for_dns() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_a_log_that_nobody_reads_is_shown_as_ended() {
+fn soak_alone_status_reports_a_stalled_log_when_the_container_runtime_is_frozen() {
     if !may_break("a frozen runtime") {
         return;
     }
@@ -61,7 +61,7 @@ fn soak_alone_a_log_that_nobody_reads_is_shown_as_ended() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_preempted_members_keep_their_volumes() {
+fn soak_alone_status_advises_freeing_node_capacity_for_preempted_members() {
     if !may_break("full nodes") {
         return;
     }
@@ -87,7 +87,7 @@ fn soak_alone_preempted_members_keep_their_volumes() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_restart_stops_at_the_first_member_that_cannot_dial() {
+fn soak_rolling_restart_stops_at_the_first_member_that_cannot_dial_its_peers() {
     if !may_break("a proxy variable") {
         return;
     }
@@ -105,7 +105,7 @@ fn soak_a_restart_stops_at_the_first_member_that_cannot_dial() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_the_nodes_of_members_that_still_vote_are_never_deleted() {
+fn soak_alone_status_advises_a_kubelet_restart_when_members_on_not_ready_nodes_still_vote() {
     if !may_break("frozen kubelets") {
         return;
     }
@@ -159,12 +159,12 @@ fn recovered_from_zeroed_logs(count: usize) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_member_that_is_ready_and_never_serves_is_recovered() {
+fn soak_single_member_with_a_zeroed_wal_tail_is_recovered() {
     recovered_from_zeroed_logs(1);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_three_members_that_are_ready_and_never_serve_are_recovered() {
+fn soak_three_members_with_zeroed_wal_tails_are_recovered() {
     recovered_from_zeroed_logs(3);
 }

@@ -37,7 +37,7 @@ fn comes_back(place: &Place, count: usize, flag: &str) -> Ended {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_restored_namespace_is_taken_back_and_its_claims_follow_the_stack_file() {
+fn restored_namespace_is_adopted_and_pvc_metadata_follows_the_stack_file() {
     if !may_break("copies of volumes") {
         return;
     }
@@ -65,7 +65,7 @@ fn a_restored_namespace_is_taken_back_and_its_claims_follow_the_stack_file() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_restored_namespace_comes_back_under_any_name_with_any_managers() {
+fn soak_restored_namespace_recovers_when_renamed_or_with_other_field_managers() {
     if !may_break("copies of volumes") {
         return;
     }

@@ -14,7 +14,7 @@ use crate::harness::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_full_database_with_a_dead_member_gets_a_larger_quota() {
+fn soak_full_database_and_wiped_member_are_fixed_by_a_larger_quota_and_replace() {
     if !may_break("a wiped volume") {
         return;
     }
@@ -32,7 +32,7 @@ fn soak_a_full_database_with_a_dead_member_gets_a_larger_quota() {
 /// Members at their limit read their pages again and again, which takes the processors from any other test.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_members_that_run_out_of_memory_restart_before_one_that_was_killed() {
+fn soak_alone_higher_memory_limit_is_applied_despite_oom_kills_and_a_killed_member() {
     if !may_break("a killed process") {
         return;
     }
@@ -64,7 +64,7 @@ fn soak_alone_members_that_run_out_of_memory_restart_before_one_that_was_killed(
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_corrupt_and_a_dead_member_are_replaced_in_one_run() {
+fn soak_corrupt_member_and_wiped_member_are_replaced_in_one_run() {
     if !may_break("damaged volumes") {
         return;
     }
@@ -90,7 +90,7 @@ fn soak_a_corrupt_and_a_dead_member_are_replaced_in_one_run() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_a_cluster_that_lost_a_node_shrinks() {
+fn soak_alone_cluster_scales_down_after_losing_a_node() {
     if !may_break("a node that is deleted") {
         return;
     }

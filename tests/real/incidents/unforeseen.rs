@@ -28,7 +28,7 @@ fn volume(place: &Place, member: &str) -> PathBuf {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_locked_database_is_named_and_the_survivor_of_a_stack_in_memory_is_recovered() {
+fn locked_database_is_reported_and_in_memory_stack_recovers_from_one_survivor() {
     if !may_break("a lock on a database") {
         return;
     }
@@ -57,7 +57,7 @@ fn a_locked_database_is_named_and_the_survivor_of_a_stack_in_memory_is_recovered
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_that_stay_locked_are_recovered_with_every_write() {
+fn soak_recovery_from_two_locked_databases_loses_no_writes() {
     if !may_break("a lock on a database") {
         return;
     }
@@ -75,7 +75,7 @@ fn soak_members_that_stay_locked_are_recovered_with_every_write() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_a_dead_dns_is_named_by_a_timeout_and_by_status() {
+fn soak_alone_step_timeout_and_status_both_report_a_dns_outage() {
     if !may_break("the cluster's DNS") {
         return;
     }
@@ -100,7 +100,7 @@ fn soak_alone_a_dead_dns_is_named_by_a_timeout_and_by_status() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_volume_whose_folder_is_gone_is_named() {
+fn soak_status_reports_a_missing_volume_path_and_offers_a_last_resort() {
     if !may_break("a missing disk") {
         return;
     }
@@ -122,7 +122,7 @@ fn soak_a_volume_whose_folder_is_gone_is_named() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_full_volumes_that_cannot_grow_are_left_for_larger_ones() {
+fn soak_recovery_replaces_full_unexpandable_volumes_with_larger_ones() {
     if !may_break("full disks") {
         return;
     }
@@ -152,7 +152,7 @@ fn soak_full_volumes_that_cannot_grow_are_left_for_larger_ones() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_what_others_have_changed_is_undone_first() {
+fn soak_status_advice_reverts_foreign_edits_to_services_and_peer_urls() {
     let place = Place::new("edits", &steady(3));
     let mut person = OnCall::of(&place);
     let patch = |service: &str, patch: &str| {

@@ -42,7 +42,7 @@ fn comes_up(place: &Place, members: usize, version: &str, client_port: u16) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn one_member_on_etcd_3_5_in_a_namespace_that_exists() {
+fn apply_creates_one_member_on_etcd_3_5_in_an_existing_namespace() {
     let place = Place::new("one", "[cluster]\nmembers = 1\nversion = \"3.5.35\"\n");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     wait_until("the service account", 60, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
@@ -51,7 +51,7 @@ fn one_member_on_etcd_3_5_in_a_namespace_that_exists() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn three_members_on_etcd_3_6_in_a_new_namespace() {
+fn apply_creates_three_members_on_etcd_3_6_in_a_new_namespace() {
     let place = Place::new("three", "[cluster]\nmembers = 3\n");
     comes_up(&place, 3, "3.6.16", 2379);
     refuses_strangers(&place);
@@ -61,7 +61,7 @@ fn three_members_on_etcd_3_6_in_a_new_namespace() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn five_members_on_etcd_3_7_with_other_ports_and_another_domain() {
+fn apply_creates_five_members_on_etcd_3_7_with_custom_ports_and_domain() {
     let rest = "[cluster]\nmembers = 5\nversion = \"3.7.3\"\ndomain = \"example.internal\"\n\
                 [ports]\nclient = 32379\npeer = 32380\nmetrics = 9963\n[placement]\nnodes = \"preferred\"\n";
     let place = Place::new("five", rest);
@@ -156,7 +156,7 @@ fn end_in_handshake(place: &Place, pod: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn leaves_near_their_end_are_renewed_without_a_restart_and_seen_in_a_handshake() {
+fn expiring_leaf_certificates_are_renewed_and_served_without_a_restart() {
     let short = "[cluster]\nmembers = 1\n[tls.validity]\nleaf_days = 10\nrenew_before_days = 5\n";
     let place = Place::new("renew", short);
     place.tool("apply", &["--auto-approve"]).expect(0);

@@ -35,7 +35,7 @@ fn releases() -> Vec<String> {
 
 #[test]
 #[ignore = "needs a real Kubernetes and earlier releases: make soak"]
-fn soak_a_half_scaled_stack_of_an_earlier_release_is_resumed_without_a_restart() {
+fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
     for release in releases() {
         println!("release {release}");
         let mut place = Place::new("earlier", &members(3));
@@ -84,7 +84,7 @@ fn soak_a_half_scaled_stack_of_an_earlier_release_is_resumed_without_a_restart()
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_restore_that_an_earlier_release_has_undone_is_not_served_unasked() {
+fn soak_restore_undone_by_an_earlier_release_is_not_served_without_approval() {
     let mut place = restored("undone", 1);
     let current = std::mem::replace(&mut place.program, binary("e6660dd"));
     place.apply(&[&["--restore", "previous"], &ALLOWED[..]].concat());
@@ -101,7 +101,7 @@ fn soak_a_restore_that_an_earlier_release_has_undone_is_not_served_unasked() {
 
 #[test]
 #[ignore = "needs a real Kubernetes and earlier releases: make soak"]
-fn soak_an_image_that_does_not_know_the_keys_for_retention_fails_and_deletes_nothing() {
+fn soak_outdated_backup_image_rejects_new_options_and_deletes_no_snapshots() {
     if !may_break("an earlier image") {
         return;
     }

@@ -71,7 +71,7 @@ fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
 
 #[test]
 #[ignore = "needs a Kubernetes"]
-fn a_cluster_in_memory_survives_lost_pods_and_new_templates() {
+fn in_memory_cluster_survives_pod_deletion_and_template_changes() {
     let place = Place::new("cache", MEMORY);
     place.apply(&[]);
     let pod = place.get("pod", "cache-0");

@@ -26,7 +26,7 @@ fn scales(place: &Place, load: &Load, from: usize, to: usize, rest: &str, flags:
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn one_to_five_and_back_and_up_and_down_again() {
+fn scaling_between_one_and_five_members_loses_no_writes() {
     let place = founded("scale", 1);
     let load = Load::start(&place);
     scales(&place, &load, 1, 3, "", &[]);
@@ -68,7 +68,7 @@ fn claims_that_were_left_need_a_permission(place: &Place, load: &Load) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn claims_go_with_their_members_when_the_file_and_the_command_say_so() {
+fn scale_down_deletes_pvcs_when_configured_and_allowed() {
     let place = founded("delete", 3);
     let load = Load::start(&place);
     let delete = "[storage]\non_scale_down = \"delete\"\n";
@@ -106,7 +106,7 @@ fn restarts(place: &Place, load: &Load, what: &str, flags: &[&str]) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_restart_a_quota_and_an_annotation_reach_every_pod_one_by_one() {
+fn restart_flag_quota_change_and_pod_annotation_each_cause_a_rolling_restart() {
     let place = Place::new("restart", &steady(3));
     place.apply(&[]);
     let load = Load::start(&place);
@@ -171,7 +171,7 @@ fn loses_its_volume(place: &Place, member: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_follower_and_a_leader_that_lost_their_volumes_are_replaced() {
+fn wiped_follower_and_wiped_leader_are_replaced_without_losing_writes() {
     if !may_break("a wiped volume") {
         return;
     }
@@ -188,7 +188,7 @@ fn a_follower_and_a_leader_that_lost_their_volumes_are_replaced() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_healthy_leader_is_replaced_and_hands_leadership_over_before() {
+fn healthy_leader_is_replaced_without_losing_writes() {
     let place = founded("move", 3);
     let load = Load::start(&place);
     let leader = place.leader();

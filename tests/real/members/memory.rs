@@ -64,7 +64,7 @@ fn acknowledged(filled: &Ended) -> u64 {
 /// The smallest default stack whose quota a fixed limit of 2Gi could not hold.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_member_with_default_memory_is_filled_to_its_quota() {
+fn member_with_the_default_memory_limit_can_be_filled_to_its_quota() {
     if !may_break("2 GB of data") {
         return;
     }
@@ -77,7 +77,7 @@ fn a_member_with_default_memory_is_filled_to_its_quota() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_member_that_was_killed_for_memory_is_reported_once_it_is_back() {
+fn status_reports_an_oom_kill_after_the_member_has_restarted() {
     if !may_break("a member that runs out of memory") {
         return;
     }
@@ -101,7 +101,7 @@ fn a_member_that_was_killed_for_memory_is_reported_once_it_is_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes and 50 GB of disk: make soak"]
-fn soak_a_default_stack_survives_its_quota() {
+fn soak_a_default_stack_filled_to_its_quota_survives_backup_restart_and_scale_up() {
     // Five members have to share three nodes.
     let file = |members: usize, more: &str| {
         format!("[cluster]\nmembers = {members}\n[placement]\nnodes = \"preferred\"\n{more}")

@@ -45,7 +45,7 @@ fn takes_back(place: &Place, flags: &[String]) -> Ended {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn an_edit_that_is_taken_back_restarts_only_members_that_had_taken_it_up() {
+fn reverting_a_manual_template_edit_restarts_only_updated_pods() {
     let place = founded("back", 3);
     let before = place.pods();
     let flags = edits(&place);
@@ -64,7 +64,7 @@ fn an_edit_that_is_taken_back_restarts_only_members_that_had_taken_it_up() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_file_that_is_reverted_amid_a_roll_restarts_only_members_that_had_taken_it_up() {
+fn reverting_the_stack_file_mid_rollout_restarts_only_updated_pods() {
     let place = founded("reverted", 3);
     let before = place.pods();
     place.write(&format!("{}[pod]\ntermination_grace = \"45s\"\n", members(3)));

@@ -22,7 +22,7 @@ fn to(place: &Place, version: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_quiet_cluster_goes_through_all_minor_versions_and_back() {
+fn cluster_upgrades_from_3_5_to_3_7_and_downgrades_to_3_6_despite_kills() {
     let place = Place::new("versions", "[cluster]\nversion = \"3.5.35\"\n");
     place.apply(&[]);
     place.etcdctl(&["put", "kept", "yes"]).expect(0);
@@ -53,7 +53,7 @@ fn a_quiet_cluster_goes_through_all_minor_versions_and_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_one_approval_takes_3_5_to_3_7_although_the_run_is_killed_between_the_minors() {
+fn soak_upgrade_from_3_5_to_3_7_resumes_with_the_same_approval_after_a_kill() {
     let place = Place::new("onward", "[cluster]\nversion = \"3.5.35\"\n");
     place.apply(&[]);
     let load = Load::start(&place);

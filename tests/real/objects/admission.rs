@@ -28,7 +28,7 @@ impl Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn members_that_a_quota_leaves_no_room_for_are_refused_with_the_numbers() {
+fn exceeded_resource_quota_blocks_the_plan_and_shows_the_amounts() {
     let place = limited("quota", "[cluster]\nmembers = 3\n");
     place.quota("requests.cpu=500m,requests.storage=8Gi,pods=10,limits.memory=20Gi");
     let refused = place.tool("plan", &[]).expect(3);
@@ -55,7 +55,7 @@ fn members_that_a_quota_leaves_no_room_for_are_refused_with_the_numbers() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn bounds_of_a_limit_range_are_said_with_the_line_that_helps() {
+fn limit_range_violation_names_the_setting_to_change() {
     let place = limited("bounds", "[cluster]\nmembers = 1\n");
     let limits = json!([
         { "type": "Container", "max": { "cpu": "100m" } },
@@ -78,7 +78,7 @@ fn bounds_of_a_limit_range_are_said_with_the_line_that_helps() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn the_pods_pass_the_restricted_standard_and_what_breaks_it_is_refused_by_name() {
+fn default_pods_pass_restricted_pod_security_and_violations_are_reported() {
     let place = limited("restricted", "[cluster]\nmembers = 1\n");
     for mode in ["enforce", "warn", "audit"] {
         let label = format!("pod-security.kubernetes.io/{mode}=restricted");
@@ -108,7 +108,7 @@ fn the_pods_pass_the_restricted_standard_and_what_breaks_it_is_refused_by_name()
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_dead_webhook_is_named_with_its_configuration_and_asked_once_for_each_object() {
+fn unreachable_webhook_is_reported_and_called_once_per_object() {
     let place = limited("webhook", "[cluster]\nmembers = 1\n");
     let name = format!("{}.example.test", place.namespace);
     let webhook = json!({
@@ -153,7 +153,7 @@ fn writing_policy(place: &Place) -> ClusterWide {
 /// are met only once it is made.
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn what_would_not_be_stored_as_predicted_stops_an_apply_that_has_made_the_namespace() {
+fn unpredicted_mutation_in_a_new_namespace_stops_the_apply() {
     let place = Place::new("predicted", "[cluster]\nmembers = 1\n");
     let probe = format!("{}-probe", place.namespace);
     let key = "kubernetes.io/metadata.name";
@@ -182,7 +182,7 @@ fn digest(place: &Place, more: &[&str]) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn what_changes_between_the_plan_and_the_apply_is_not_applied() {
+fn new_policy_or_recreated_object_invalidates_the_approved_digest() {
     let place = limited("meanwhile", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     place.write("[cluster]\nmembers = 1\n[service]\nannotations = { note = \"new\" }\n");

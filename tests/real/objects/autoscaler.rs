@@ -60,7 +60,7 @@ fn nodes() -> Vec<String> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_are_replaced_and_move_to_a_pool_whose_nodes_come_later() {
+fn soak_replacement_and_node_pool_change_wait_for_autoscaled_nodes() {
     if !may_break("labels on nodes") {
         return;
     }
@@ -89,7 +89,7 @@ fn soak_members_are_replaced_and_move_to_a_pool_whose_nodes_come_later() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn hibernating_on_local_volumes_needs_an_allowance() {
+fn hibernating_on_local_volumes_with_an_autoscaler_needs_allow_data_loss() {
     if !may_break("local volumes") {
         return;
     }

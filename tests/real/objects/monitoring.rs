@@ -40,7 +40,7 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn prometheus_gets_alerts_for_metrics_that_members_have() {
+fn alert_rules_use_only_metrics_that_members_export() {
     if crate::harness::own_cluster::own("CLUSTER_NODES", "adding the kinds of Prometheus").is_none() {
         return;
     }

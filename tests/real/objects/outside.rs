@@ -13,7 +13,7 @@ fn families(policy: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_client_finds_the_advertised_address_in_the_member_list_and_the_certificate() {
+fn advertised_address_appears_in_the_member_list_and_the_server_certificate() {
     let place = Place::new("outside", &families("PreferDualStack"));
     place.apply(&[]);
     place.is_settled(1);

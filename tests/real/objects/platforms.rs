@@ -18,7 +18,7 @@ fn new_pods() -> Value {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_sidecar_that_is_injected_blocks_the_plan_with_what_to_set() {
+fn injected_sidecar_blocks_the_plan_and_suggests_a_setting() {
     let checks = "[tls.peer]\ncheck_addresses = true\n";
     let place = limited("mesh", checks);
     let writes = "Object{spec: Object.spec{containers: [Object.spec.containers{name: 'istio-proxy', image: 'proxy'}]}}";
@@ -60,7 +60,7 @@ const OPENSHIFT: &str = "unable to validate against any security context constra
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_member_runs_with_the_ids_that_the_platform_assigns() {
+fn member_runs_with_platform_assigned_user_and_group_ids() {
     let assigned = format!("{}[pod]\nplatform_ids = true\n", members(1));
     let place = limited("assigned", &assigned);
     says(&place.tool("plan", &[]).expect(3), &["this cluster assigns no user", "remove `pod.platform_ids`"]);
@@ -87,7 +87,7 @@ const AUTOPILOT: &str = "[denied by autogke-pod-limit-constraints]: workload 'au
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn autopilots_refusal_names_the_key_to_change() {
+fn autopilot_rejection_names_the_setting_to_change() {
     let place = limited("autopilot", "");
     let enough = "object.spec.template.spec.containers[0].resources.requests.cpu == '500m'";
     let _policy = requiring(&place, &rules("apps", "statefulsets"), enough, AUTOPILOT);
@@ -99,7 +99,7 @@ fn autopilots_refusal_names_the_key_to_change() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_policy_that_exempts_administrators_still_keeps_a_member_from_stopping() {
+fn soak_pod_policy_that_exempts_administrators_still_blocks_a_restart() {
     let place = crate::harness::changing::founded("exempt", 1);
     let _policy = requiring(
         &place,

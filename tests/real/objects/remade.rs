@@ -45,7 +45,7 @@ impl Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn volumes_grow_under_load_and_apply_killed_before_the_creation_goes_on_from_there() {
+fn volume_expansion_resumes_after_a_kill_while_recreating_the_stateful_set() {
     if !has_classes() {
         return;
     }
@@ -87,7 +87,7 @@ fn volumes_grow_under_load_and_apply_killed_before_the_creation_goes_on_from_the
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_stateful_set_that_somebody_deleted_comes_back_with_its_members() {
+fn deleted_stateful_set_is_recreated_with_its_existing_pods_or_pvcs() {
     let place = Place::new("gone", "[cluster]\nmembers = 3\n");
     place.apply(&[]);
     let pods = place.pods();
@@ -111,7 +111,7 @@ fn a_stateful_set_that_somebody_deleted_comes_back_with_its_members() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn what_a_volume_cannot_do_is_refused_with_the_line_of_the_file() {
+fn unsupported_volume_resize_is_refused_with_the_stack_file_line() {
     let rest = |size: &str| {
         format!("[cluster]\nmembers = 1\n[storage]\nsize = \"{size}\"\n[etcd]\nquota = \"1Gi\"\n")
     };
@@ -135,7 +135,7 @@ fn what_a_volume_cannot_do_is_refused_with_the_line_of_the_file() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn services_made_by_hand_with_the_wrong_kind_of_address_are_made_anew() {
+fn services_with_the_wrong_headless_setting_are_recreated() {
     let place = Place::new("headless", "[cluster]\nmembers = 1\n");
     place.apply(&[]);
     let pods = place.pods();

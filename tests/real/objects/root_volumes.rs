@@ -51,7 +51,7 @@ const ROOT: &str = "run_as_user = 0";
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_first_member_that_cannot_write_is_cured_by_running_as_root() {
+fn running_as_root_fixes_bootstrap_on_a_root_owned_volume() {
     if !may_break("hostPath volumes") {
         return;
     }
@@ -69,7 +69,7 @@ fn a_first_member_that_cannot_write_is_cured_by_running_as_root() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_root_reads_what_another_user_wrote_and_restores_onto_such_a_volume() {
+fn soak_running_as_root_allows_scale_up_and_restore_on_volumes_with_mixed_owners() {
     if !may_break("hostPath volumes") {
         return;
     }

@@ -39,7 +39,7 @@ fn events(place: &Place, reason: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_every_kind_of_pod_runs_where_the_members_do() {
+fn soak_all_helper_pods_run_under_pod_security_quota_and_limit_range() {
     if !may_break("pods with this tool") {
         return;
     }

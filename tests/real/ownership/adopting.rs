@@ -45,7 +45,7 @@ const ADOPT: [&str; 6] = [
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn what_other_tools_made_is_adopted_when_it_is_named_and_nothing_is_forced() {
+fn adopt_flag_adopts_helm_and_kubectl_objects_without_a_forced_apply() {
     let place = Place::new("adopted", "[cluster]\nmembers = 1\n");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     by_others(&place);

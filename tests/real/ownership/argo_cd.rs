@@ -80,7 +80,7 @@ fn protected_later() {
 
 #[test]
 #[ignore = "needs a real Kubernetes, Argo CD and earlier releases: make soak"]
-fn soak_argo_cd_prunes_nothing_of_a_stack_with_the_name_of_its_application() {
+fn soak_argo_cd_does_not_prune_a_stack_named_like_its_application() {
     created_grown_and_restored();
     protected_later();
 }

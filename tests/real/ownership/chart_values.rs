@@ -72,7 +72,7 @@ fn applied(chart: &str, file: &str) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn every_option_of_the_older_charts_runs() {
+fn stack_files_converted_from_older_chart_values_apply_with_all_options() {
     let _labels =
         Finally(|| drop(kubectl(&["label", "nodes", "--all", "disk-", "node_type-", "example.com/rack-"])));
     label("disk=ssd");

@@ -9,7 +9,7 @@ const FIELD: &str = "spec.template.spec.containers[name=\"etcd\"].env[name=\"ETC
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn what_would_break_the_cluster_at_its_next_restart_is_removed_by_name() {
+fn dangerous_foreign_env_var_blocks_apply_until_take_removes_it() {
     let place = founded("foreign", 1);
     let variable = json!({ "name": "ETCD_FORCE_NEW_CLUSTER", "value": "true" });
     let patch = json!([{ "op": "add", "path": "/spec/template/spec/containers/0/env/-", "value": variable }]);

@@ -174,7 +174,7 @@ fn is_adopted_by(place: &Place, apply: impl FnOnce(&[&str]) -> Ended) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_cluster_of_incubator_0_4_is_adopted_although_its_members_leave_when_they_stop() {
+fn incubator_0_4_cluster_is_adopted_although_members_remove_themselves_on_stop() {
     let place = made_by("incubator-0.4", "orders-etcd");
     is_adopted(&place);
     // Helm would delete whatever its release lists.
@@ -191,7 +191,7 @@ fn a_cluster_of_incubator_0_4_is_adopted_although_its_members_leave_when_they_st
 /// The commands of docs/migrating.md.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn until_a_member_restarts_a_cluster_can_go_back_to_helm() {
+fn adoption_can_be_reverted_to_helm_before_the_first_restart() {
     let place = made_by("incubator-0.4", "orders-etcd");
     wait_until("three members serve", 30, || members(&place).len() == 3);
     let (pods, before) = (place.pods(), members(&place));
@@ -210,14 +210,14 @@ fn until_a_member_restarts_a_cluster_can_go_back_to_helm() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_cluster_of_incubator_0_7_is_adopted() {
+fn incubator_0_7_cluster_is_adopted() {
     is_adopted(&made_by("incubator-0.7", "orders-etcd"));
 }
 
 /// The default of both charts of `incubator/etcd`: a member lives as long as its pod.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn members_without_volumes_get_one_after_another_and_then_tls() {
+fn adopted_members_without_volumes_get_pvcs_one_by_one_and_then_tls() {
     let place = made_by("incubator-0.7-without-volumes", "orders-etcd");
     described(&place);
     let load = Load::without_tls(&place);
@@ -260,7 +260,7 @@ fn members_without_volumes_get_one_after_another_and_then_tls() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_cluster_of_kubernetes_etcd_cluster_is_adopted_by_who_has_the_permissions_for_it() {
+fn kubernetes_etcd_cluster_chart_is_adopted_with_the_shipped_rbac_roles() {
     let place = made_by("kubernetes-etcd-cluster", "etcd");
     refused_without_a_write(&place);
     let deployer = Identity::beside(&place, "deployer", &["apply.yaml", "adopt.yaml"]);
@@ -269,7 +269,7 @@ fn a_cluster_of_kubernetes_etcd_cluster_is_adopted_by_who_has_the_permissions_fo
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_cluster_of_bitnami_is_adopted_with_its_two_services_and_its_passwords() {
+fn bitnami_cluster_is_adopted_with_its_services_and_passwords() {
     let place = made_by("bitnami", "cache-etcd");
     let enable = "etcdctl user add root:$ETCD_ROOT_PASSWORD; etcdctl user grant-role root root &&
                   etcdctl auth enable";
@@ -294,7 +294,7 @@ fn a_cluster_of_bitnami_is_adopted_with_its_two_services_and_its_passwords() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn members_that_join_anew_at_each_start_keep_their_certificates_and_get_volumes() {
+fn adopted_etcd_cluster_chart_members_keep_their_certificates_and_get_pvcs() {
     let place = made_by("etcd-cluster", "etcd-cluster");
     let load = adopted(&place, |rest| place.tool("apply", rest));
     load.finish("giving volumes with TLS");
@@ -304,7 +304,7 @@ fn members_that_join_anew_at_each_start_keep_their_certificates_and_get_volumes(
 /// etcd is upgraded by one minor version at a time, past the two traps in docs/migrating.md.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_cluster_on_etcd_3_3_reaches_3_6_in_three_steps() {
+fn adopted_etcd_3_3_cluster_upgrades_to_3_6_in_three_steps() {
     let place = made_by("kubernetes-etcd-cluster-with-3.3", "etcd");
     described(&place);
     let text = fs::read_to_string(&place.file).expect("a stack file");

@@ -68,7 +68,7 @@ fn is_named_and_taken(place: &Place, card: &[&str]) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn what_others_set_is_named_and_taken_back_field_by_field() {
+fn conflicting_foreign_fields_are_reported_and_taken_individually() {
     let place = founded("owners", 1);
     let before = place.pods();
     let budget = |place: &Place| place.get("pdb", "owners")["spec"]["minAvailable"].clone();
@@ -116,7 +116,7 @@ fn what_others_set_is_named_and_taken_back_field_by_field() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn what_the_stack_file_leaves_to_others_stays_as_they_want_it() {
+fn ownership_rules_tolerate_or_take_a_foreign_field_on_every_apply() {
     let place = founded("left", 1);
     edits(&place, "pdb", "left", &json!({ "spec": { "minAvailable": 0 } }));
     let left = |table: &str| {
@@ -148,7 +148,7 @@ fn what_the_stack_file_leaves_to_others_stays_as_they_want_it() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn drift_tells_who_changed_what_since_the_last_apply() {
+fn drift_reports_who_changed_each_field_since_the_last_apply() {
     let place = Place::new("drift", &members(1));
     says(&place.tool("plan", &["--drift"]).expect(1), &["there is no journal"]);
     place.apply(&[]);

@@ -10,7 +10,7 @@ use crate::harness::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn a_plan_writes_nothing_and_a_second_apply_only_lease_and_journal() {
+fn plan_writes_nothing_and_repeated_apply_writes_only_the_lease_and_journal() {
     let Some(log) = crate::harness::own_cluster::audit_log() else { return };
     let place = Place::new("audit", "[cluster]\nmembers = 1\n");
     let start = lines(&log);
@@ -54,7 +54,7 @@ fn a_plan_writes_nothing_and_a_second_apply_only_lease_and_journal() {
 /// prevent that, and an entry that has left the stack file must.
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_plan_sends_no_dry_run_until_something_is_removed_from_the_stack_file() {
+fn unchanged_plan_skips_dry_runs_but_removed_settings_are_detected() {
     let removable = [
         "enable-pprof = \"true\"\n",
         ", \"kubernetes.io/os\" = \"linux\"",

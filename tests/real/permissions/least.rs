@@ -230,14 +230,14 @@ fn nothing_too_many(trial: &Trial<'_>) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn who_only_plans_has_no_right_too_many() {
+fn plan_only_role_has_no_unnecessary_permission() {
     let place = Place::new("least", LEAST);
     nothing_too_many(&Trial::new(&place, "planner", &["plan-only.yaml", "plan-only-members.yaml"]));
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn who_applies_has_no_right_too_many() {
+fn apply_role_has_no_unnecessary_permission() {
     let place = Place::new("least", LEAST);
     let trial = Trial::new(&place, "deployer", &["apply.yaml"]);
     assert!(trial.fails_with_an_event());

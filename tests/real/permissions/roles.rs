@@ -44,7 +44,7 @@ fn may(identity: &Identity<'_>, what: &[&str]) -> bool {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn who_only_plans_gets_the_plans_of_an_administrator_and_writes_nothing() {
+fn plan_only_role_gets_the_same_plan_as_an_administrator_and_cannot_write() {
     let one = "[cluster]\nmembers = 1\n[network]\npolicy = true\n[maintenance]\ndefragment = \"@yearly\"\n";
     let place = Place::new("planned", one);
     let mut planner = Identity::new(&place, "planner", &["plan-only.yaml"]);
@@ -200,7 +200,7 @@ fn fresh(place: &Place, kind: &str, like: &str) -> Value {
 /// The life of a stack, from its founding to its end.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn who_applies_has_rights_for_the_whole_life_of_a_stack() {
+fn apply_role_covers_the_whole_lifecycle_of_a_stack() {
     let place = Place::new("life", "");
     let deployer = Identity::new(&place, "deployer", &["apply.yaml"]);
     wait_until("the rights are there", 60, || may(&deployer, &["list", "events"]));

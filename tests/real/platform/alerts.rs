@@ -18,7 +18,7 @@ const OF_THE_MIXIN: &str = r#"up{job=~".*etcd.*"}"#;
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_operator_loads_the_alerts_and_a_broken_backup_fires_one() {
+fn soak_prometheus_operator_loads_the_alerts_and_a_failing_backup_fires_one() {
     if !may_break("the Prometheus operator") {
         return;
     }

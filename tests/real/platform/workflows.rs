@@ -18,7 +18,7 @@ use crate::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_shipped_workflows_comment_on_a_pull_request_and_apply_what_was_approved() {
+fn soak_shipped_workflows_comment_on_a_pull_request_and_apply_the_approved_plan() {
     if !may_break("act") {
         return;
     }

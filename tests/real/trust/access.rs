@@ -56,7 +56,7 @@ impl Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_user_reads_its_prefix_and_nothing_else_until_auth_is_disabled_again() {
+fn user_can_read_only_its_prefix_while_auth_is_enabled() {
     let file = |rest: &[&str]| [&[members(1).as_str(), READER], rest].concat().concat();
     let place = Place::new("access", &file(&[]));
     place.apply(&[]);
@@ -102,7 +102,7 @@ fn a_user_reads_its_prefix_and_nothing_else_until_auth_is_disabled_again() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn auth_is_enabled_once_members_ask_for_certificates_and_members_can_still_join() {
+fn auth_is_enabled_after_mutual_tls_and_new_members_can_still_join() {
     let file = |rest: &str| [members(1).as_str(), READER, rest].concat();
     let place = Place::new("asking", &file("[tls.client]\nmode = \"server\"\n"));
     place.apply(&[]);

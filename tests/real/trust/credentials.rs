@@ -78,7 +78,7 @@ impl Proxy {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_rolling_restart_outlasts_its_client_certificates() {
+fn soak_rolling_restart_refreshes_expiring_kubernetes_client_certificates() {
     let place = Place::new("credentials", "");
     place.tool("apply", &["--auto-approve"]).expect(0);
     let before = place.pods();

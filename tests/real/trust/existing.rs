@@ -46,7 +46,7 @@ cat root.crt
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn an_authority_of_a_company_takes_over_and_clients_need_only_its_root() {
+fn clients_need_only_the_root_certificate_after_switching_to_a_company_ca() {
     let place = Place::new("company", "[cluster]\nmembers = 1\n");
     place.apply(&[]);
     let root = script(&place, AUTHORITY);
@@ -72,7 +72,7 @@ fn script(place: &Place, script: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn members_run_with_the_certificates_of_another_program() {
+fn members_use_external_certificates_and_a_ca_change_needs_downtime() {
     let existing = "[tls.existing]\nclient_secret = \"server-cert\"\npeer_secret = \"peer-cert\"\n\
                     operator_secret = \"root-cert\"\n[etcd.extra_args]\npeer-cert-allowed-cn = \"peer\"\n\
                     client-cert-allowed-hostname = \"localhost\"\n";
@@ -128,7 +128,7 @@ kubectl -n "$NAMESPACE" create secret generic peer-cert --dry-run=client -o yaml
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_another_holder_of_the_peer_authority_is_refused_and_a_renewal_is_not() {
+fn soak_peers_reject_other_certificates_from_a_shared_ca_but_accept_renewals() {
     let file = "[tls.existing]\npeer_secret = \"peer-cert\"\n[tls.peer]\ncheck_addresses = false\n";
     let place = Place::new("shared", &format!("{}{file}", members(3)));
     kubectl(&["create", "namespace", &place.namespace]).expect(0);

@@ -72,7 +72,7 @@ pub fn apply(place: &Place, object: &Value) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_cluster_whose_authorities_have_expired_is_back_after_one_apply() {
+fn one_apply_recovers_a_cluster_with_expired_cas() {
     let place = founded("expired", 3);
     let until = |ends: Timestamp| {
         while now() <= ends {
@@ -99,7 +99,7 @@ fn a_cluster_whose_authorities_have_expired_is_back_after_one_apply() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_lost_certificate_of_the_operator_is_issued_again() {
+fn deleted_operator_certificate_is_reissued_by_apply() {
     let place = founded("operator", 1);
     place.kubectl(&["delete", "secret", "operator-operator"]).expect(0);
     says(&place.tool("status", &[]).expect(1), &["operator-operator` does not exist", "etcdctl-stack plan"]);

@@ -9,7 +9,7 @@ use crate::harness::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn members_stop_using_tls_and_use_it_again_while_clients_write() {
+fn peer_tls_is_disabled_and_reenabled_without_losing_writes() {
     let place = founded("peers", 3);
     let load = Load::start(&place);
     for (mode, scheme) in [("off", "http"), ("mutual", "https")] {
@@ -39,7 +39,7 @@ fn resumes(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn both_authorities_are_replaced_while_clients_write() {
+fn client_and_peer_cas_are_rotated_without_losing_writes() {
     let place = founded("rotate", 3);
     let load = Load::start(&place);
     load.during("new authorities, killed twice", || {
@@ -93,7 +93,7 @@ etcd3.client(host, int(port), timeout=5, **tls).get("a")' "$address" "$1"
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn clients_move_from_plain_connections_to_certificates() {
+fn client_tls_migrates_in_stages_from_plaintext_to_mutual() {
     let with = |client: &str| format!("[cluster]\nmembers = 1\n[tls.client]\n{client}\n");
     let place = Place::new("clients", &with("mode = \"off\""));
     place.apply(&[]);

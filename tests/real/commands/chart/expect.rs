@@ -64,7 +64,7 @@ fn soak_helm_installs_upgrades_and_rolls_back_only_with_the_expected_plan() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_change_that_needs_a_second_plan_needs_a_second_digest() {
+fn soak_helm_upgrade_that_needs_a_second_plan_needs_a_second_digest() {
     let place = place("shop");
     let chart = chart(&place, 1, "");
     place.helm(&format!("install shop {chart}")).expect(0);
@@ -83,7 +83,7 @@ fn soak_a_change_that_needs_a_second_plan_needs_a_second_digest() {
 
 #[test]
 #[ignore = "needs a real Kubernetes and Argo CD: make soak"]
-fn soak_argo_cd_carries_out_only_the_expected_plan_and_can_sync_it_again() {
+fn soak_argo_cd_applies_only_the_expected_plan_and_can_sync_it_again() {
     let place = place("shop");
     let commit = |members, expect: &str| {
         let git = "git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm values \

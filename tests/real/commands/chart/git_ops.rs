@@ -35,7 +35,7 @@ fn lost_nothing(mut load: Load, under: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_argo_cd_syncs_and_reverts_the_chart_and_only_a_cascade_stops_etcd() {
+fn soak_argo_cd_scales_the_chart_and_stops_etcd_only_on_a_cascading_delete() {
     let place = place("sync");
     let commit = |members: usize| {
         let folder =
@@ -84,7 +84,7 @@ fn soak_argo_cd_syncs_and_reverts_the_chart_and_only_a_cascade_stops_etcd() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_flux_installs_upgrades_refuses_and_uninstalls_the_chart() {
+fn soak_flux_manages_the_chart_and_needs_an_allowance_to_delete_data() {
     let place = place("shop");
     let flux = Flux::watching(&place);
     let chart = place.parent("", json!({ "storage": { "size": "1Gi", "on_scale_down": "delete" } }));

@@ -129,43 +129,43 @@ fn a_release_of_the_first_chart_upgrades_without_a_restart(major: u8) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_with_helm_3_a_stack_that_was_there_or_has_no_volumes_outlives_the_release() {
+fn soak_helm_3_uninstall_leaves_preexisting_and_in_memory_stacks_running() {
     a_stack_that_was_there_or_has_no_volumes_outlives_the_release(3);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_with_helm_4_a_stack_that_was_there_or_has_no_volumes_outlives_the_release() {
+fn soak_helm_4_uninstall_leaves_preexisting_and_in_memory_stacks_running() {
     a_stack_that_was_there_or_has_no_volumes_outlives_the_release(4);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_with_helm_3_an_allowance_approves_one_change() {
+fn soak_helm_3_allowance_token_approves_only_one_change() {
     an_allowance_approves_one_change(3);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_with_helm_4_an_allowance_approves_one_change() {
+fn soak_helm_4_allowance_token_approves_only_one_change() {
     an_allowance_approves_one_change(4);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_with_helm_3_a_release_of_the_first_chart_upgrades_without_a_restart() {
+fn soak_helm_3_upgrades_from_the_first_chart_version_without_a_restart() {
     a_release_of_the_first_chart_upgrades_without_a_restart(3);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_with_helm_4_a_release_of_the_first_chart_upgrades_without_a_restart() {
+fn soak_helm_4_upgrades_from_the_first_chart_version_without_a_restart() {
     a_release_of_the_first_chart_upgrades_without_a_restart(4);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_release_that_would_roll_data_back_stores_the_route_to_the_original_data() {
+fn soak_helm_upgrade_refuses_a_data_rollback_and_records_how_to_get_the_original_data() {
     let place = place("shop");
     let release = format!("shop {CHART} --wait --set tool.image={IMAGE},cluster.members=1,storage.size=1Gi");
     place.helm(&format!("install {release}")).expect(0);

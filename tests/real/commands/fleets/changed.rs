@@ -26,7 +26,7 @@ fn while_waiting(fleet: &Fleet, line: &str, meanwhile: impl FnOnce(), code: i32)
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn only_auto_approve_takes_the_plan_that_is_made_under_the_lock_and_only_within_its_allowances() {
+fn plan_that_changes_during_the_lock_wait_needs_auto_approve_and_allowances() {
     let fleet = Fleet::new("changed");
     let file = "stacks/eu/orders.toml";
     let label = |round: u8| fleet.stack("eu", "orders", &format!("labels = {{ round = \"{round}\" }}\n"));
@@ -65,7 +65,7 @@ fn only_auto_approve_takes_the_plan_that_is_made_under_the_lock_and_only_within_
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn a_file_that_is_edited_during_a_rollout_is_not_applied() {
+fn stack_file_edited_during_a_rollout_is_not_applied() {
     let fleet = Fleet::new("edited");
     fleet.stack("eu", "orders", "wave = 1\n");
     fleet.tool("apply stacks -R --auto-approve").expect(0);

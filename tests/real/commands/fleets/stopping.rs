@@ -71,7 +71,7 @@ fn last_run(fleet: &Fleet) -> Value {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn runs_finish_their_step_and_no_more_after_a_kill_of_their_parent_or_a_signal_to_its_group() {
+fn child_runs_stop_after_their_step_when_the_parent_is_killed_or_interrupted() {
     let fleet = Fleet::new("stopped");
     fleet.stack("eu", "orders", "");
     let mut apply = Running::start(&fleet, "apply stacks -R --auto-approve");

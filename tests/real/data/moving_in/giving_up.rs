@@ -41,7 +41,7 @@ fn and_interrupts(stop: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_move_that_was_destroyed_starts_over_and_no_copy_is_served_beside_its_source() {
+fn soak_move_in_is_blocked_by_a_restarted_source_and_starts_over_after_destroy() {
     let (place, company, mut source) = before("again");
     moves(&place, &and_interrupts(&kill(&source))).expect(143);
     says(&shown(place.tool("apply", &["--abandon", "--auto-approve"])).expect(3), &["destroy"]);
@@ -59,7 +59,7 @@ fn soak_a_move_that_was_destroyed_starts_over_and_no_copy_is_served_beside_its_s
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_moved_member_that_accepts_writes_is_never_said_to_be_down() {
+fn soak_interrupted_move_in_reports_no_downtime_once_the_member_accepts_writes() {
     let (place, _company, source) = before("open");
     let stop = kill(&source);
     let ended = interrupted_in(&place, &[MOVE[0], MOVE[1], MOVE[3], &stop], "is the leader");
@@ -78,7 +78,7 @@ fn soak_a_moved_member_that_accepts_writes_is_never_said_to_be_down() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_resumed_move_checks_the_file_and_its_snapshot_outlives_the_namespace() {
+fn soak_resumed_move_in_rechecks_the_stack_file_and_its_snapshot_outlives_the_namespace() {
     let (place, company, source) = before("edited");
     moves(&place, "false").expect(5);
     for (edit, reason) in [
@@ -108,7 +108,7 @@ fn soak_a_resumed_move_checks_the_file_and_its_snapshot_outlives_the_namespace()
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_fence_that_has_lost_its_stack_is_named() {
+fn soak_plan_reports_the_source_alarm_left_by_a_move_in_whose_stack_was_deleted() {
     let (place, company, _source) = before("lost");
     moves(&place, "false").expect(5);
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);
@@ -119,7 +119,7 @@ fn soak_a_fence_that_has_lost_its_stack_is_named() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_destroy_keeps_a_copy_whose_alarm_someone_has_disarmed() {
+fn soak_destroy_keeps_moved_in_data_whose_alarm_was_disarmed_manually() {
     let (place, company, mut source) = before("disarmed");
     let mut child = place
         .apply_command()
@@ -147,7 +147,7 @@ fn soak_destroy_keeps_a_copy_whose_alarm_someone_has_disarmed() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_move_that_has_lost_its_copy_leads_back_to_the_source() {
+fn soak_status_advises_returning_to_the_source_when_a_move_in_loses_its_pvc() {
     let (place, company, mut source) = before("copy");
     moves(&place, &and_interrupts(&kill(&source))).expect(143);
     place.kubectl(&["delete", "pvc", "data-copy-0"]).expect(0);

@@ -69,7 +69,7 @@ fn with_certificates(place: &Place) -> Company {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_source_that_etcdctl_reads_is_read_or_the_cause_is_named() {
+fn soak_move_in_connects_wherever_etcdctl_does_or_reports_the_cause() {
     let place = Place::new("reached", "");
     let company = with_certificates(&place);
     for (flags, scheme, variables, is_readable, words) in SETUPS {
@@ -95,7 +95,7 @@ fn soak_a_source_that_etcdctl_reads_is_read_or_the_cause_is_named() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_kubeconfig_with_a_certificate_of_version_1_works_as_with_kubectl() {
+fn soak_kubeconfig_with_an_x509_v1_certificate_works_as_with_kubectl() {
     let place = Place::new("microk8s", "");
     let company = with_certificates(&place);
     let (_store, endpoints) = company.runs_etcd(1);

@@ -43,7 +43,7 @@ fn enable_auth(place: &mut Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_learner_and_missing_endpoints_are_named_and_the_advice_works() {
+fn soak_move_in_prints_working_fixes_for_a_learner_and_missing_endpoints() {
     let [peer, other] = [(); 2].map(|()| format!("http://{}", port::reserved(Ipv4Addr::LOCALHOST)));
     let named = |name: &str, url: &str| {
         format!("--name={name} --listen-peer-urls={url} --initial-advertise-peer-urls={url}")
@@ -75,7 +75,7 @@ fn soak_a_learner_and_missing_endpoints_are_named_and_the_advice_works() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_servers_with_one_id_and_different_data_are_not_taken_for_one() {
+fn soak_move_in_rejects_sources_with_the_same_id_but_different_data() {
     let (mut place, company, _first) = before("split", "", "");
     let (first, (_second, second)) = (place.variables[0].1.clone(), company.runs_one("http", ""));
     // The same revision, so only their hashes differ.
@@ -90,7 +90,7 @@ fn soak_servers_with_one_id_and_different_data_are_not_taken_for_one() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_what_stays_behind_is_named_until_the_stack_file_has_it() {
+fn soak_move_in_warns_about_source_settings_missing_from_the_stack_file() {
     let flags = "--enable-v2 --max-txn-ops=1024 --max-request-bytes=4194304 --quota-backend-bytes=4294967296";
     let (place, _company, _source) = before("behind", "[service]\ntype = 'NodePort'\n", flags);
     let plan = || shown(place.tool("plan", &MOVE[..2])).expect(0);
@@ -119,7 +119,7 @@ fn soak_what_stays_behind_is_named_until_the_stack_file_has_it() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_users_are_compared_first_and_a_token_that_expires_is_renewed() {
+fn soak_move_in_compares_users_first_and_renews_an_expired_auth_token() {
     let (mut place, _company, source) = before("users", "", "--auth-token-ttl=1 --max-request-bytes=4194304");
     place.types("head -c 1800000 /dev/zero | etcdctl put /large").expect(0);
     enable_auth(&mut place);
@@ -146,7 +146,7 @@ fn soak_users_are_compared_first_and_a_token_that_expires_is_renewed() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_restore_names_the_users_that_its_snapshot_lacks() {
+fn soak_restore_reports_users_missing_from_the_snapshot() {
     let users = "[[tls.users]]\nname = 'app'\n[[tls.users]]\nname = 'new'\n";
     let (mut place, company, _source) = before("arrives", users, "");
     enable_auth(&mut place);
@@ -165,7 +165,7 @@ fn soak_a_restore_names_the_users_that_its_snapshot_lacks() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_an_application_keeps_its_secret_until_the_stop_and_a_source_that_comes_back_is_named() {
+fn soak_move_in_updates_the_app_secret_only_after_the_source_stops_and_detects_its_restart() {
     let shop = Place::new("shop", "");
     let user = format!("[[tls.users]]\nname = 'app'\nnamespace = '{}'\nsecret = 'etcd'\n", shop.namespace);
     let (place, company, source) = before("back", &user, "");

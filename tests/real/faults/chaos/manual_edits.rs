@@ -22,7 +22,7 @@ fn follows_the_advice(place: &Place, flag: &str, causes: &[&str]) -> Ended {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn the_bootstrap_list_is_edited() {
+fn edited_bootstrap_config_map_is_repaired_without_a_restart() {
     let place = founded("edited", 3);
     let load = Load::start(&place);
     let (sealed, before) = (place.bootstrap(), place.pods());
@@ -50,7 +50,7 @@ fn the_bootstrap_list_is_edited() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_stateful_set_is_scaled() {
+fn soak_manually_scaled_stateful_set_is_repaired_by_following_the_plan() {
     let place = founded("scaled", 3);
     let load = Load::start(&place);
     for replicas in [1, 0, 5, 2] {
@@ -88,7 +88,7 @@ fn a_stranger_is_removed(place: &Place, load: &Load, count: usize, kind: &[&str]
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_member_is_added_to_three() {
+fn unknown_learner_and_voter_are_removed_from_a_three_member_cluster() {
     let place = founded("added", 3);
     let (load, before) = (Load::start(&place), place.pods());
     a_stranger_is_removed(&place, &load, 3, &["--learner"]);
@@ -99,7 +99,7 @@ fn a_member_is_added_to_three() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_learner_is_added_to_one() {
+fn unknown_learner_is_removed_from_a_single_member_cluster() {
     let place = founded("single", 1);
     let load = Load::start(&place);
     a_stranger_is_removed(&place, &load, 1, &["--learner"]);
@@ -109,7 +109,7 @@ fn a_learner_is_added_to_one() {
 /// The one member waits for the other forever: only a start helps.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_voter_at_the_address_of_the_next_pod_is_added_to_one() {
+fn single_member_regains_quorum_after_a_voter_is_added_at_the_next_pod_address() {
     let place = founded("frozen", 1);
     let load = Load::start(&place);
     let url = format!("https://frozen-1.frozen-peer.{}.svc:2380", place.namespace);
@@ -122,7 +122,7 @@ fn a_voter_at_the_address_of_the_next_pod_is_added_to_one() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_voter_at_an_address_of_nobody_is_added_to_one() {
+fn unreachable_voter_added_to_a_single_member_blocks_apply_and_keeps_the_data() {
     let place = founded("stuck", 1);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
     add(&place, STRANGER, &[]);

@@ -12,7 +12,7 @@ use crate::harness::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
+fn soak_alone_brief_node_partition_during_restart_or_scale_up_loses_no_writes() {
     if !may_break("a node that is cut off") {
         return;
     }
@@ -46,7 +46,7 @@ fn soak_alone_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_a_node_is_cut_for_longer_than_the_eviction() {
+fn soak_alone_long_node_partition_blocks_restart_and_replace_until_it_heals() {
     if !may_break("a node that is cut off") {
         return;
     }
@@ -83,7 +83,7 @@ fn other(place: &Place, pod: &str) -> usize {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn alone_the_api_server_starts_again_amid_a_growth_and_a_restart() {
+fn alone_api_server_restart_during_scale_up_or_rolling_restart_loses_no_writes() {
     if !may_break("an API server that starts again") {
         return;
     }

@@ -24,7 +24,7 @@ fn holds(place: &Place, ordinal: usize) -> Value {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn two_of_three_volumes_are_wiped_and_the_third_keeps_the_data() {
+fn wiping_two_of_three_volumes_blocks_apply_and_leaves_the_third_intact() {
     if !may_break("a wiped volume") {
         return;
     }
@@ -65,7 +65,7 @@ fn two_of_three_volumes_are_wiped_and_the_third_keeps_the_data() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_voter_is_wiped_while_the_window_of_another_is_open() {
+fn soak_voter_wiped_while_another_member_joins_stays_out_until_replaced() {
     if !may_break("a wiped volume") {
         return;
     }

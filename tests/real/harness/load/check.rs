@@ -7,7 +7,7 @@ use crate::harness::kubernetes::{Place, may_break, wait_until};
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn the_load_sees_a_lost_key_and_an_old_value_and_nothing_otherwise() {
+fn load_generator_detects_lost_keys_and_stale_reads_without_false_alarms() {
     let place = Place::new("load", "[cluster]\nmembers = 3\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
 
@@ -58,7 +58,7 @@ fn sees_an_old_value(place: &Place) {
 /// nothing sealed the list: what was acknowledged is gone, and said to be.
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn the_load_sees_a_cluster_that_was_founded_anew() {
+fn load_generator_detects_a_cluster_that_was_bootstrapped_again() {
     if !may_break("a wiped volume") {
         return;
     }

@@ -26,7 +26,7 @@ pub fn before_retry(tried_for: Duration) -> Duration {
 }
 
 #[test]
-fn a_client_slows_down_only_while_all_its_calls_are_slow() {
+fn load_client_slows_down_only_after_consecutive_slow_calls() {
     let mut pace = Pace::default();
     let calls = [3, 3, 2000, 3, 20, 20, 300, 300, 3].map(Duration::from_millis);
     let pauses = calls.map(|call| pace.pause_after(call).as_millis());

@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_is_older_than_what_was_known_is_stale() {
+    fn read_older_than_the_last_known_write_is_stale() {
         assert_eq!(known().stale(7, 100), None);
         assert_eq!(known().stale(8, 110), None);
         for (value, revision) in [(6, 90), (0, 0), (6, 110), (7, 99), (5, 90)] {
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn an_ambiguous_write_may_happen_after_newer_ones() {
+    fn ambiguous_write_committed_after_newer_writes_is_not_a_stale_read() {
         assert_eq!(known().stale(5, 101), None);
         let mut after = known();
         after.learn(5, 101);
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_revision_that_goes_back_is_a_fault() {
+    fn write_acknowledged_without_a_higher_revision_is_a_fault() {
         let mut record = Record::new(1);
         let written = |revision| Written { key: "key".to_owned(), value: "1".to_owned(), revision };
         record.acknowledged(0, written(10), None);

@@ -40,7 +40,7 @@ fn counted(place: &Place) -> u64 {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_that_outgrow_their_size_on_the_node_keep_their_data() {
+fn soak_members_on_node_storage_are_not_evicted_for_exceeding_storage_size() {
     // With the default count, the log would shrink again before the kubelet has looked.
     let file = "[storage]\nkind = \"node\"\nsize = \"160Mi\"\n[etcd]\nsnapshot_count = 10000\n";
     let place = Place::new("outgrown", &format!("{SMALL}{file}"));
@@ -83,7 +83,7 @@ fn a_limit_range_that_would_evict_members_blocks_the_plan() {
 /// Memory is the one kind of storage that is really full at its size here.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_more_writes_than_the_volume_holds_stop_no_member_and_no_join() {
+fn soak_members_keep_running_and_rejoin_after_writing_more_than_the_volume_size() {
     let file = |version: &str| {
         format!("{SMALL}[cluster]\nversion = \"{version}\"\n[storage]\nkind = \"memory\"\nsize = \"512Mi\"\n")
     };

@@ -45,7 +45,7 @@ fn keeps_the_log_folder(place: &Place) {
 /// Its ConfigMap no longer has the folder, but the member still uses it.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_log_folder_from_a_config_map_is_found_even_after_an_edit() {
+fn adoption_detects_a_wal_dir_that_was_since_removed_from_the_config_map() {
     let place = running(&[("  MAX_TXN_OPS:", "  WAL_DIR: /volume/log\n  MAX_TXN_OPS:")]);
     let remove = r#"--patch=[{ "op": "remove", "path": "/data/WAL_DIR" }]"#;
     place.kubectl(&["patch", "configmap", "settings", "--type=json", remove]).expect(0);
@@ -60,7 +60,7 @@ fn a_log_folder_from_a_config_map_is_found_even_after_an_edit() {
 /// The script and the file that it writes could as well be inside the image.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_log_folder_from_a_file_that_a_script_writes_is_found() {
+fn adoption_detects_a_wal_dir_in_a_generated_config_file() {
     let script = r#"[sh, -c, 'printf "%s\n" "name: locks-0" "data-dir: /volume/data" "wal-dir: /volume/log"
             "listen-client-urls: http://0.0.0.0:2379" "advertise-client-urls: http://locks-0.locks:2379"
             "listen-peer-urls: http://0.0.0.0:2380" "initial-advertise-peer-urls: http://locks-0.locks:2380"
@@ -78,7 +78,7 @@ fn a_log_folder_from_a_file_that_a_script_writes_is_found() {
 /// At this level, the log does not show the start: as if it had been rotated.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_member_that_cannot_be_asked_is_adopted_once_it_has_a_debug_container() {
+fn member_without_a_shell_is_adopted_after_adding_a_debug_container() {
     let place = running(&[("  MAX_TXN_OPS:", "  LOG_LEVEL: warn\n  MAX_TXN_OPS:")]);
     fs::remove_file(&place.file).expect("a file of this test");
     let from = format!("{}/locks", place.namespace);
@@ -96,7 +96,7 @@ fn a_member_that_cannot_be_asked_is_adopted_once_it_has_a_debug_container() {
 /// Without `--data-dir`, etcd writes beside its volume, and the stack file cannot change that.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_member_whose_volume_is_empty_is_never_restarted() {
+fn soak_adoption_is_blocked_when_the_data_directory_is_not_on_the_volume() {
     let place = running(&[(", --data-dir=/volume/data", "")]);
     let pods = place.pods();
     described(&place);
@@ -118,7 +118,7 @@ fn soak_a_member_whose_volume_is_empty_is_never_restarted() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_default_folder_on_the_volume_is_found_and_adopted() {
+fn soak_adoption_detects_the_default_data_directory_on_the_volume() {
     let place = running(&[(", --data-dir=/volume/data]", "]\n          workingDir: /volume")]);
     described(&place);
     place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(0);
@@ -127,7 +127,7 @@ fn soak_a_default_folder_on_the_volume_is_found_and_adopted() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_data_in_a_folder_of_the_node_is_offered_a_move() {
+fn soak_adoption_of_host_path_data_is_blocked_and_suggests_move_in() {
     let (_, templates) = MANIFEST.split_once("  volumeClaimTemplates:").expect("claims come last");
     let folder = format!("/tmp/locks-{}", std::process::id());
     let volume = format!("      volumes: [{{ name: volume, hostPath: {{ path: {folder} }} }}]\n");

@@ -85,7 +85,7 @@ fn from_a_helm_release(is_subchart: bool) {
 
 #[test]
 #[ignore = "needs a real Kubernetes and Flux: make soak"]
-fn soak_clusters_that_flux_applies_are_adopted() {
+fn soak_clusters_managed_by_a_flux_kustomization_or_helm_release_are_adopted() {
     from_a_kustomization();
     from_a_helm_release(true);
     from_a_helm_release(false);

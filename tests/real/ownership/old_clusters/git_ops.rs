@@ -60,7 +60,7 @@ fn adopted_from_argo_cd(tracking: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes and Argo CD: make soak"]
-fn soak_a_cluster_that_argo_cd_prunes_and_heals_is_adopted() {
+fn soak_cluster_managed_by_argo_cd_with_prune_and_self_heal_is_adopted() {
     adopted_from_argo_cd("label");
     adopted_from_argo_cd("annotation");
 }
@@ -68,7 +68,7 @@ fn soak_a_cluster_that_argo_cd_prunes_and_heals_is_adopted() {
 /// As when they run in another Kubernetes cluster.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_marks_of_tools_that_cannot_be_asked_are_removed_as_printed() {
+fn soak_printed_adoption_steps_remove_tracking_metadata_of_unreachable_gitops_tools() {
     for (manager, mark) in [
         ("argocd-controller", "annotations: { argocd.argoproj.io/tracking-id: 'shop:apps/StatefulSet:kv' }"),
         (

@@ -68,7 +68,7 @@ fn assert_connected(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes and Argo CD: make soak"]
-fn soak_the_printed_values_keep_an_application_of_argo_cd_connected() {
+fn soak_printed_values_keep_an_argo_cd_application_connected_after_adoption() {
     for (login, tracking) in [(Login::Password, "annotation"), (Login::None, "label")] {
         let place = place();
         let chart = chart(&place, login);
@@ -98,7 +98,7 @@ fn soak_the_printed_values_keep_an_application_of_argo_cd_connected() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_the_printed_upgrade_keeps_the_application_connected_and_a_second_stack_is_warned_of() {
+fn soak_printed_helm_upgrade_keeps_the_app_connected_and_plan_warns_of_a_second_stack() {
     let place = place();
     let chart = chart(&place, Login::Password);
     let helm = format!("helm --namespace {}", place.namespace);

@@ -24,7 +24,7 @@ fn running(manifest: &str, count: usize) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_member_with_another_name_its_own_address_and_a_log_folder_is_adopted() {
+fn member_with_a_custom_name_default_peer_url_and_wal_dir_is_adopted() {
     let peers = "            - --initial-advertise-peer-urls=http://$(POD).kv:2380\n            \
                  - --initial-cluster=kv-0=http://kv-0.kv:2380\n";
     let log = format!("{DATA}            - --wal-dir=/store/log\n");
@@ -38,7 +38,7 @@ fn a_member_with_another_name_its_own_address_and_a_log_folder_is_adopted() {
 /// As in the guide of etcd.io, the data is in the root of the volume, and the log in a folder of it.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_log_folder_survives_a_new_member_a_restore_and_the_way_back() {
+fn soak_adopted_wal_dir_works_through_replace_restore_and_undo() {
     let place = running(&plain(&[(DATA, "- --data-dir=/store\n            - --wal-dir=/store/wal\n")]), 3);
     let adoption = Adoption::begin(&place);
     adoption.apply();
@@ -58,7 +58,7 @@ fn soak_a_log_folder_survives_a_new_member_a_restore_and_the_way_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_behind_a_service_each_are_adopted_once_their_pods_have_names() {
+fn soak_members_with_per_pod_services_are_adopted_once_pod_dns_names_resolve() {
     let service = |name: &str| {
         format!(
             "---\n{{ apiVersion: v1, kind: Service, metadata: {{ name: {name} }}, spec: {{ publishNotReadyAddresses: true, \
@@ -79,7 +79,7 @@ fn soak_members_behind_a_service_each_are_adopted_once_their_pods_have_names() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_cluster_with_its_log_on_another_volume_moves_into_a_new_stack() {
+fn soak_cluster_with_a_separate_wal_volume_migrates_by_backup_and_restore() {
     let log = format!("{DATA}            - --wal-dir=/store/fast/log\n");
     let second = "  volumeClaimTemplates:\n    - metadata: { name: store }\n      spec: { accessModes: [ReadWriteOnce], \
                   resources: { requests: { storage: 8Gi } } }\n";

@@ -28,7 +28,7 @@ kubectl -n "$NAMESPACE" create secret tls kv-root --cert root.crt --key root.key
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_two_certificates_in_one_secret_keep_their_roles_and_their_names() {
+fn soak_cluster_with_two_certificates_in_one_secret_is_adopted_without_downtime() {
     let place = place();
     let mut shell = Command::new("bash");
     shell.args(["-c", CERTIFICATES]).env("NAMESPACE", &place.namespace);

@@ -115,12 +115,12 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn a_subchart_is_adopted_and_its_parent_is_upgraded_rolled_back_and_uninstalled() {
+fn adopted_subchart_survives_upgrade_rollback_and_uninstall_of_its_parent() {
     adopted_out_of_a_parent("secret", &[], 3);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_subchart_is_adopted_from_a_release_in_config_maps() {
+fn soak_subchart_is_adopted_from_a_helm_release_stored_in_config_maps() {
     adopted_out_of_a_parent("configmap", &ALONE, 1);
 }
