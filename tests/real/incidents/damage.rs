@@ -39,7 +39,7 @@ fn damage_log(place: &Place, member: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn recovery_uses_the_newest_database_when_every_wal_is_damaged() {
+fn recovery_loses_no_writes_after_a_power_cut_damages_every_wal() {
     if !may_break("damaged volumes") {
         return;
     }

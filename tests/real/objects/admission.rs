@@ -28,7 +28,7 @@ impl Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn exceeded_resource_quota_blocks_the_plan_and_shows_the_amounts() {
+fn resource_quota_blocks_creation_and_scale_up_and_the_amounts_are_shown() {
     let place = limited("quota", "[cluster]\nmembers = 3\n");
     place.quota("requests.cpu=500m,requests.storage=8Gi,pods=10,limits.memory=20Gi");
     let refused = place.tool("plan", &[]).expect(3);

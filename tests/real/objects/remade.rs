@@ -135,7 +135,7 @@ fn unsupported_volume_resize_is_refused_with_the_stack_file_line() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn services_with_the_wrong_headless_setting_are_recreated() {
+fn services_with_the_wrong_headless_setting_are_recreated_without_a_restart() {
     let place = Place::new("headless", "[cluster]\nmembers = 1\n");
     place.apply(&[]);
     let pods = place.pods();
