@@ -1,5 +1,4 @@
-//! Reports on a plan and on a cluster, as values: a plan in numbers, what happens
-//! while it is applied, and the state of the cluster.
+//! The data behind the tool's reports: plan summaries, the events of a run, and cluster status.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -36,90 +35,90 @@ pub use reasons::{reasons, unread};
 pub use since::{LastApply, last_apply};
 pub use unfinished::{Unfinished, requested, short_name, unfinished};
 
-/// Something happened.
+/// A progress event emitted while a plan is applied.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", tag = "type")]
 pub enum Event {
     /// A step begins.
     StepStart {
-        /// Its number, from 1.
+        /// The step number, starting at 1.
         number: usize,
-        /// How many there are.
+        /// The total number of steps.
         of: usize,
-        /// What it does.
+        /// The step's title.
         title: String,
     },
-    /// It is waiting for something new.
+    /// A step has started waiting for a different condition.
     StepProgress {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// What it is waiting for.
+        /// The condition that the step is waiting for.
         waiting_for: String,
     },
-    /// It moves a snapshot. This comes about once a second, and when all of it has arrived.
+    /// A step is transferring a snapshot. Emitted about once a second, and when the transfer completes.
     StepTransfer {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// How far it has got.
+        /// The progress of the transfer.
         transfer: Transfer,
     },
-    /// It takes another way than expected.
+    /// A step is doing something differently than expected.
     StepNote {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// Which, and why.
+        /// What the step does instead, and why.
         text: String,
     },
-    /// It has saved a snapshot and checked it.
+    /// A step has saved and verified a snapshot.
     StepSaved {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// The file, or its address in a bucket.
+        /// The snapshot's file path or bucket URL.
         path: String,
     },
-    /// It is done.
+    /// A step has finished.
     StepComplete {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// What it did.
+        /// The step's title.
         title: String,
-        /// How long it took.
+        /// The step's duration.
         milliseconds: u64,
     },
-    /// The steps are done, but someone has to act.
+    /// The steps are done, but the user still needs to act.
     Warning {
-        /// What kind of warning, for programs.
+        /// A machine-readable code for the warning.
         code: String,
-        /// What to know, and what to do.
+        /// The problem and what to do about it.
         text: String,
     },
-    /// The run ends early, and leaves the cluster down.
+    /// The run stopped early and left the cluster unavailable.
     ClusterDown {
-        /// The way out besides resuming, if there is one.
+        /// How to roll back instead of resuming, if that is possible.
         way_back: Option<WayBack>,
     },
 }
 
-/// How a cluster that is down gets back to where it was.
+/// How to roll back a run that left the cluster unavailable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WayBack {
-    /// `--abandon`, in a restore: its members have not been told of other data yet.
+    /// Cancel the restore with `--abandon`. The members have not been switched to the restored data yet.
     Abandon,
-    /// `--restore previous`.
+    /// Return to the old data with `--restore previous`.
     Previous,
-    /// An edit of the stack file, if it names the wrong image. Resuming does not help then.
+    /// Revert the stack file if it names the wrong image. Resuming does not help in that case.
     Revert,
 }
 
-/// The end of a run.
+/// The result of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// How it ended.
+    /// How the run ended.
     pub outcome: Outcome,
-    /// How many steps are done.
+    /// The number of completed steps.
     pub done: usize,
-    /// The titles of the steps that are not.
+    /// The titles of the remaining steps.
     pub left: Vec<String>,
 }
 
@@ -159,7 +158,7 @@ pub enum Outcome {
     LockLost(String),
 }
 
-/// The command that applies a plan.
+/// Returns the name of the subcommand that carries out a plan with this ending.
 pub fn command(end: Option<Ending>) -> &'static str {
     match end {
         None => "apply",
@@ -168,8 +167,10 @@ pub fn command(end: Option<Ending>) -> &'static str {
     }
 }
 
-/// What `history` says of a run. `made_namespace` says whether that came before this plan, and `had`
-/// is the version of etcd before it.
+/// Returns the one-line summary of a run that `history` shows.
+///
+/// `made_namespace` is true if the run created the namespace before making this plan. `had` is the etcd version
+/// before the run.
 pub fn run_summary(plan: &Plan, made_namespace: bool, had: Option<&str>) -> String {
     let first = if made_namespace { "created the namespace; " } else { "" };
     let had = had.filter(|had| *had != plan.version);
@@ -178,7 +179,7 @@ pub fn run_summary(plan: &Plan, made_namespace: bool, had: Option<&str>) -> Stri
     format!("{first}{numbers}{version}{}", requested(&unfinished::asked_for(&plan.intended)))
 }
 
-/// A plan in numbers.
+/// Summarises a plan as counts of changed objects, steps and voters.
 pub fn in_numbers(plan: &Plan) -> String {
     with_steps(plan, plan.steps.len())
 }

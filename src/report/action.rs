@@ -1,8 +1,8 @@
-//! What an action does, in a few words: shorter than the title of its step.
+//! Short descriptions of the individual actions in a step.
 
 use crate::{plan::Action, value::quantity::count};
 
-/// What it does, imperative.
+/// Describes an action in the imperative, for example `restart orders-0`.
 pub fn describe(action: &Action) -> String {
     match action {
         Action::CreateNamespace { object } => format!("create {}", object.key),

@@ -1,4 +1,5 @@
-//! What has changed lately around a stack. It is shown beside a failed link, as facts and never as causes.
+//! Collects recent changes in and around a stack. They are shown next to a failed stage of the network path as
+//! context, without claiming that they caused the failure.
 
 use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
@@ -19,21 +20,21 @@ use crate::{
     },
 };
 
-/// How many changes are shown.
 const MOST: usize = 5;
 
-/// What passes by itself, such as a run or a restart, is no news after this time.
+/// How long a one-off event, such as a run or a pod's creation, is reported.
 const NEWS: SignedDuration = SignedDuration::from_hours(1);
 
-/// What differs from the last apply, and how much of it others changed.
+/// Returns the drift since the last apply and the number of changes attributable to others. Returns `None` unless
+/// the last run was a completed apply.
 pub fn by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize)> {
     let journal = observed.live.journal.found()?;
     let run = journal.run.as_ref().filter(|run| run.intended.end.is_none())?;
     let since = run.finished_at?;
     let since = journal.before_repairs().and_then(|run| run.finished_at).unwrap_or(since);
     let drift = plan::drift(desired, observed, since);
-    // If the file has changed since then, the difference is no drift, but looks like
-    // a field that someone removed.
+    // An unapplied edit to the stack file looks like a field that someone removed. If the file has changed, count
+    // only the changes that others certainly made.
     let count = if is_applied(desired, &observed.live, run) { drift.count() } else { drift.by_others() };
     Some((drift, count))
 }
@@ -41,12 +42,13 @@ pub fn by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize
 /// Whether a run applied the stack file as it is now.
 fn is_applied(wanted: &Desired, live: &Live, run: &Run) -> bool {
     let applied = parse_and_check("applied", &run.stack);
-    // As JSON, a stack does not say where its file was read.
+    // Compare as JSON, which omits the location of the stack file.
     let wanted = serde_json::json!(wanted.stack);
     applied.is_ok_and(|one| serde_json::json!(plan::settle(&desired(&one.stack), live).stack) == wanted)
 }
 
-/// The latest changes: drift, Secrets, foreign NetworkPolicies, the last run, and what has happened to pods and nodes.
+/// Returns the latest changes from these sources: drift, Secrets, foreign NetworkPolicies, the last run, pods and
+/// nodes.
 pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now: Timestamp) -> Vec<Changed> {
     let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
     let mut changes = Vec::new();
@@ -95,7 +97,7 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
     latest(changes)
 }
 
-/// A NetworkPolicy as a change. `whom` names the pods that it selects.
+/// Describes the last write to a NetworkPolicy, and which pods the policy selects.
 pub fn of_policy(policy: &Value, whom: &str) -> Changed {
     let metadata = &policy["metadata"];
     let last = field::last_manager(policy);
@@ -107,7 +109,7 @@ pub fn of_policy(policy: &Value, whom: &str) -> Changed {
     }
 }
 
-/// The few changes that are shown, the newest first. Those without a time still hold, and come before all others.
+/// Keeps the newest few changes, newest first. Changes without a timestamp are still in effect and sort first.
 pub fn latest(mut changes: Vec<Changed>) -> Vec<Changed> {
     changes
         .sort_by_key(|change| (std::cmp::Reverse(change.at.unwrap_or(Timestamp::MAX)), change.text.clone()));

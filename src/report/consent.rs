@@ -1,4 +1,4 @@
-//! What the `--allow` flags allow, and what a plan needs in addition.
+//! Compares the user's `--allow` flags with the allowances that a plan needs.
 //!
 //! Allowances are not part of the digest of a plan: they say what may be done,
 //! not what is done.
@@ -13,20 +13,20 @@ use crate::{
 /// What the user allows a run to do.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Allowances {
-    /// The claims whose data may be deleted.
+    /// The PVCs whose data may be deleted.
     pub data_loss: Which<String>,
     /// Other objects that may be deleted and cannot be created again.
     pub delete: Which<Named>,
     /// Whether the cluster may be unavailable for a while.
     pub downtime: bool,
-    /// Whether clients may go back to older data.
+    /// Whether the cluster may be rolled back to older data.
     pub rollback: bool,
 }
 
-/// What may be deleted.
+/// The items that an allowance covers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Which<T> {
-    /// These, by name.
+    /// Only the named items.
     These(BTreeSet<T>),
     /// Whatever the plan deletes.
     All,
@@ -46,7 +46,7 @@ impl<T: Ord + Clone> Which<T> {
         }
     }
 
-    /// The named ones that are not among these.
+    /// Returns the explicitly allowed items that are not in `deleted`.
     fn not_among(&self, deleted: &BTreeSet<T>) -> Vec<T> {
         match self {
             Which::These(named) => named.difference(deleted).cloned().collect(),
@@ -56,7 +56,7 @@ impl<T: Ord + Clone> Which<T> {
 }
 
 impl Allowances {
-    /// What a plan needs and was not allowed.
+    /// Returns the allowances that the plan needs but the user has not given.
     pub fn missing(&self, plan: &Plan) -> Consent {
         let mut missing = needed(plan);
         missing.data_loss.retain(|claim| !self.data_loss.allows(claim));
@@ -69,7 +69,7 @@ impl Allowances {
         missing
     }
 
-    /// Claims and other objects that were named, but that the plan does not delete.
+    /// Returns the PVCs and other objects that the user named but the plan does not delete.
     pub fn beside_the_plan(&self, plan: &Plan) -> (Vec<String>, Vec<Named>) {
         let mut needs = plan.needs();
         needs.data_loss.extend(plan.on_emptied_nodes());

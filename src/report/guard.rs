@@ -1,4 +1,4 @@
-//! What a guard knows about itself and its stack.
+//! The state of a running guard, from which its metrics and readiness are derived.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,13 +12,13 @@ use crate::{
     world::observed::{Members, Observed, guard::Obstacle},
 };
 
-/// How long an answer of the members is shown. They are not asked during a repair.
+/// How long the stack's metrics are served after the members were last polled. Polling pauses during a repair.
 const FRESH: SignedDuration = SignedDuration::from_secs(60);
 
-/// The results that a repair can have.
+/// The values of the repair counter's `result` label.
 const RESULTS: [&str; 4] = ["completed", "failed", "yielded", "disturbed"];
 
-/// One guard, at one moment.
+/// The current state of a guard.
 #[derive(Clone, Debug)]
 pub struct GuardStatus {
     /// The stack's namespace.
@@ -26,28 +26,28 @@ pub struct GuardStatus {
     /// The stack's name.
     pub stack: String,
     mode: Option<&'static str>,
-    /// Why it does not repair; `None` if it does, or has not looked yet.
+    /// Why the guard is not making repairs. `None` if it is active or has not observed the stack yet.
     inactive: Option<Inactive>,
     observed_at: Option<Timestamp>,
     seen: Option<Seen>,
     repairs: BTreeMap<(Repair, &'static str), u32>,
 }
 
-/// The last observation, as long as nothing has failed since.
+/// The guard's latest observation and conclusions. See `stand_down` for when they are discarded.
 #[derive(Clone, Debug)]
 struct Seen {
     desired: Desired,
     observed: Observed,
     needed: BTreeSet<Repair>,
-    /// `None` stands for what is wrong without a proof.
+    /// The blocked repairs. `None` represents a fault for which no repair is proven to be needed.
     blocked: BTreeSet<Option<Repair>>,
     obstacles: BTreeSet<Obstacle>,
-    /// When the members last confirmed it.
+    /// When a poll of the members last confirmed this observation.
     confirmed_at: Timestamp,
 }
 
 impl GuardStatus {
-    /// A guard that has not looked yet.
+    /// Creates the status of a guard that has not observed its stack yet.
     pub fn new(namespace: &str, stack: &str) -> Self {
         let (namespace, stack) = (namespace.to_owned(), stack.to_owned());
         GuardStatus {
@@ -61,7 +61,7 @@ impl GuardStatus {
         }
     }
 
-    /// Notes an observation, and what was decided.
+    /// Stores an observation and the decision made from it.
     pub fn observe(&mut self, desired: Desired, observed: Observed, decision: &Decision, now: Timestamp) {
         self.mode = desired.stack.guard.as_ref().map(|guard| guard.mode_name());
         (self.inactive, self.observed_at) = (decision.inactive, Some(now));
@@ -71,40 +71,42 @@ impl GuardStatus {
         self.seen = Some(Seen { desired, observed, needed, blocked, obstacles, confirmed_at: now });
     }
 
-    /// What kept it from its work when it last looked.
+    /// Returns the obstacles that blocked the guard at its last observation.
     pub(crate) fn obstacles(&self) -> Vec<Obstacle> {
         self.seen.iter().flat_map(|seen| &seen.obstacles).cloned().collect()
     }
 
-    /// Notes why it does nothing. Unless it has just observed, nothing is known about the stack.
+    /// Marks the guard as inactive and discards its last observation. `Forbidden` keeps the observation, because
+    /// the guard has only just made it.
     pub fn stand_down(&mut self, why: Inactive) {
         self.inactive = Some(why);
         self.seen.take_if(|_| why != Inactive::Forbidden);
     }
 
-    /// Counts the end of a run.
+    /// Increments the `result` counter for each repair of a finished run.
     pub fn count(&mut self, repairs: impl IntoIterator<Item = Repair>, result: &'static str) {
         repairs.into_iter().for_each(|repair| *self.repairs.entry((repair, result)).or_default() += 1);
     }
 
-    /// What the members last said.
+    /// Returns the members' last observed state.
     pub(crate) fn members(&self) -> Option<&Members> {
         self.seen.as_ref().map(|seen| &seen.observed.members)
     }
 
-    /// Notes that they still say so, with other numbers.
+    /// Refreshes the members' figures after a poll found no significant change.
     pub(crate) fn confirm(&mut self, members: Members, now: Timestamp) {
         if let Some(seen) = &mut self.seen {
             (seen.observed.members, seen.confirmed_at) = (members, now);
         }
     }
 
-    /// Whether it can use its mandate. If not, its pod is not Ready, which `plan` reports.
+    /// Whether the guard has a usable mandate and can read the stack. If not, its pod is not Ready, which `plan`
+    /// reports.
     pub fn is_ready(&self) -> bool {
         !matches!(self.inactive, Some(Inactive::Mandate | Inactive::Unreadable | Inactive::Forbidden))
     }
 
-    /// Its metrics, and those of the stack.
+    /// Returns the guard's own metrics, plus the stack's metrics if they are recent.
     pub fn samples(&self, now: Timestamp) -> Vec<Sample> {
         let sample = |metric: Metric, value: f64| Sample::new(metric, &self.namespace, &self.stack, value);
         let flag = |metric: Metric, is: bool| sample(metric, f64::from(u8::from(is)));

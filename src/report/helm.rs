@@ -1,4 +1,4 @@
-//! What a plan means for the Helm release whose stack it is about.
+//! Approval tokens, instructions and warnings for stacks that a Helm release manages.
 
 use serde_json::json;
 
@@ -18,18 +18,20 @@ use crate::{
     world::observed::{Intended, Live, Observed},
 };
 
-/// Whether a plan with this file name is carried out by `helm upgrade`.
+/// Whether this stack file name belongs to a Helm release, whose plans are applied by `helm upgrade`.
 pub fn is_of_release(file: &str) -> bool {
     file == IN_JOBS || file.starts_with(RENDERED)
 }
 
-/// The release whose file was applied last, unless the stack has ended since.
+/// Returns the Helm release whose stack file the last run applied, unless that run was a `destroy` or `release`.
 pub fn last_release(live: &Live) -> Option<Release> {
     Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.intended.end.is_none())?.stack)
 }
 
-/// The allowances that a plan needs, and in `once` the word that gives them. It covers the values and the UIDs
-/// of all that the plan deletes or stops, so no other change has the same word, and neither has this one a second time.
+/// Returns the data loss, deletion and downtime allowances that a plan needs, or `None` if it needs none of them.
+///
+/// `once` holds the token that grants them. It is derived from the stack and from the UIDs of everything that the
+/// plan deletes or stops, so it cannot approve a different change or a repeat of this one.
 pub fn to_allow(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let needs = needed(plan);
     let (data_loss, downtime) = (needs.claims(), !needs.downtime.is_empty());
@@ -50,7 +52,8 @@ pub fn to_allow(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     (!kinds.is_empty()).then_some(Allow { data_loss, delete, downtime, once })
 }
 
-/// What `tool.allow.once` allows now: this plan, or the rest of the run that began with it.
+/// Returns the allowances that the token in `tool.allow.once` grants. The token must match this plan, or have
+/// approved an unfinished run of the same stack configuration.
 pub fn granted(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let resumed = || {
         let run = live.journal.found()?.unfinished().filter(|run| is_same(stack, &run.stack))?;
@@ -59,7 +62,8 @@ pub fn granted(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Al
     to_allow(stack, plan, live).into_iter().chain(resumed()).find(|allow| allow.once == once)
 }
 
-/// Says what an upgrade would cost, and how to allow that.
+/// Describes an upgrade's destructive effects and the `--set` flag that approves them. `values` is the prefix of
+/// the chart's value names.
 pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values: &str) -> String {
     let costs = [
         (!data_loss.is_empty()).then(|| format!("deletes or risks the data of {}", data_loss.join(", "))),
@@ -107,7 +111,8 @@ pub(crate) fn unexpected_plan(expected: &str, text: &str, plan: &Plan, live: &Li
     ))
 }
 
-/// Why a release cannot apply a plan that needs `--allow-rollback`, and the commands that a person can choose from.
+/// Explains why a Helm release cannot apply a plan that needs `--allow-rollback`, and what the user can run
+/// instead.
 pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String {
     let keys = || missing_keys::warning(desired, &observed.live, &Intended::default());
     let route_back = served::attention(desired, observed)
@@ -121,7 +126,8 @@ pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String
     )
 }
 
-/// The warnings for the plan of the file with this name and text.
+/// Returns Helm-related warnings for a plan. For a release's stack file, these are the release's own warnings. For
+/// any other file, warns if the next `helm upgrade` would undo its changes.
 pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<String> {
     if is_of_release(file) {
         return Release::of(text).iter().flat_map(Release::warnings).collect();

@@ -14,34 +14,34 @@ use crate::world::observed::{
 pub struct History {
     /// The stack's name.
     pub stack: String,
-    /// Its namespace.
+    /// The stack's namespace.
     pub namespace: String,
-    /// The runs, the newest first.
+    /// The runs, newest first.
     pub runs: Vec<Entry>,
 }
 
 /// One run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Entry {
-    /// When it started.
+    /// When the run started.
     pub started_at: Timestamp,
-    /// When it finished; `None` if something was left to do.
+    /// When the run finished, or `None` if it did not complete its plan.
     pub finished_at: Option<Timestamp>,
-    /// Who ran it.
+    /// Who started the run.
     pub who: String,
     /// The digest that was approved.
     pub digest: String,
     /// The tool's version.
     pub tool_version: String,
-    /// How many steps it had, and how many of them were done.
+    /// The total and completed step counts.
     pub steps: StepCount,
-    /// How it ended.
+    /// How the run ended.
     pub ended: Ended,
-    /// Its plan in numbers.
+    /// A one-line summary of the plan.
     pub summary: String,
-    /// The snapshot that it saved.
+    /// The snapshot that the run saved, if any.
     pub snapshot: Option<Snapshot>,
-    /// What the guard repaired, each with its proof; empty in the run of a person.
+    /// The guard's repairs, each with the evidence that justified it. Empty if a user started the run.
     #[serde(skip_serializing_if = "Proofs::is_empty")]
     pub repairs: Proofs,
 }
@@ -50,15 +50,15 @@ pub struct Entry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ended {
-    /// With nothing left to do.
+    /// The run completed its plan.
     Finished,
-    /// With something left to do.
+    /// The run stopped with work remaining.
     Stopped,
-    /// Not yet: it holds the lock.
+    /// The run is still in progress and holds the lock.
     GoesOn,
 }
 
-/// The runs in a journal. `holder` is who holds the lock, if anyone does.
+/// Lists the runs in a journal. `holder` is the current lock holder, if any.
 pub fn history(stack: &str, namespace: &str, journal: &Journal, holder: Option<&LeaseHolder>) -> History {
     let current = journal.run.as_ref().map(|run| newest(run, holder));
     History {
@@ -96,7 +96,8 @@ fn past(run: &PastRun) -> Entry {
     Entry { started_at, finished_at, who, digest, tool_version, steps, ended, summary, snapshot, repairs }
 }
 
-/// What the guard has repaired since a person last applied, in words.
+/// Describes the guard's latest repair and counts its earlier runs since a user last applied. Returns `None` if the
+/// latest run was not a repair.
 pub(crate) fn repairs_since_last_apply(journal: &Journal) -> Option<String> {
     let all = history("", "", journal, None).runs;
     let since = all.iter().take_while(|run| !run.repairs.is_empty()).count();

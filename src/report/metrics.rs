@@ -1,4 +1,4 @@
-//! A stack in numbers, for Prometheus. A value that is not known is left out.
+//! Prometheus metrics for a stack. Unknown values are omitted.
 
 use jiff::Timestamp;
 
@@ -18,13 +18,13 @@ use crate::{
     },
 };
 
-/// What a number means.
+/// The definition of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub struct Metric {
-    /// Its whole name.
+    /// The full name, including the `etcdctl_stack_` prefix.
     pub name: &'static str,
-    /// What it is.
+    /// The text of the `# HELP` line.
     pub help: &'static str,
 }
 
@@ -33,7 +33,7 @@ macro_rules! metrics {
         $(pub(super) const $constant: Metric = Metric { name: concat!("etcdctl_stack_", $name), help: $help };)*
 
         impl Metric {
-            /// All of them.
+            /// Every metric that the tool exports.
             pub const ALL: &[Metric] = &[$($constant),*];
         }
     };
@@ -66,15 +66,15 @@ metrics! {
     GUARD_BREAKER: "guard_breaker_open", "Whether this repair is stopped until a person resumes it.";
 }
 
-/// One number.
+/// The value of a metric for one set of labels.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Sample {
-    /// What it means.
+    /// The metric that was sampled.
     pub metric: Metric,
-    /// What it is about: a namespace and a stack, unless its file cannot be used.
+    /// The labels. They include `namespace` and `stack` unless the stack file could not be loaded.
     pub labels: Vec<(&'static str, String)>,
-    /// The number.
+    /// The sampled value.
     pub value: f64,
 }
 
@@ -93,7 +93,8 @@ pub(super) fn seconds(time: Timestamp) -> f64 {
     time.as_second() as f64
 }
 
-/// What `status` prints for a file: the samples of its stack, if that could be asked, and whether it could.
+/// Returns the samples that `status` prints for a stack file: whether the cluster could be read, whether it exists,
+/// and any samples collected from it.
 pub(crate) fn of_file(
     file: &str,
     stack: Option<&Stack>,
@@ -113,24 +114,25 @@ pub(crate) fn of_file(
     }
 }
 
-/// What a streamer serves.
+/// Returns the metrics of the continuous backup streamer.
 pub(crate) fn of_streamer(namespace: &str, stack: &str, health: Health) -> Vec<Sample> {
     let stored = health.stored.map(|stored| (CHANGES_STORED, seconds(stored)));
     let all = stored.into_iter().chain([(CHANGES_TIMELINES, health.timelines as f64)]);
     all.map(|(metric, value)| Sample::new(metric, namespace, stack, value)).collect()
 }
 
-/// Everything that is known about a stack. Without the time, a member that has loaded an expired CA counts as healthy.
+/// Returns a stack's metrics. This function does not know the current time, so a member that has loaded an expired
+/// CA counts as healthy.
 pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
     of_stack_at(desired, observed, None)
 }
 
-/// Everything that is known about a stack. With the time, its healthy voters are those of `status`.
+/// Returns a stack's metrics. If `now` is given, healthy voters are counted exactly as in `status`.
 pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Timestamp>) -> Vec<Sample> {
     let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
     let sample = |metric, value| Sample::new(metric, &desired.names.namespace, &desired.names.stack, value);
     let flag = |metric: Metric, is: bool| sample(metric, f64::from(u8::from(is)));
-    // Members that cannot be asked from here may serve all the same.
+    // Members that we cannot reach may still be serving clients.
     let is_known = !roster.serves_unseen() && live.pods.found().is_some();
     let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
     let mut all = Vec::from_iter((is_known && !sleeps).then(|| flag(HAS_QUORUM, roster.has_quorum())));

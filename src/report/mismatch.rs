@@ -12,28 +12,28 @@ use crate::{
     },
 };
 
-/// One thing that differs.
+/// One difference between the approved plan and the current plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Differing {
-    /// What: `StatefulSet/etcd-orders/orders spec.replicas`.
+    /// The item that differs, for example `StatefulSet/etcd-orders/orders spec.replicas`.
     pub about: String,
-    /// As it was approved.
+    /// The value in the approved plan.
     pub approved: String,
-    /// As it is now.
+    /// The value in the current plan.
     pub now: String,
 }
 
-/// A plan that was approved, as far as it is known.
+/// An approved plan, known either in full or only by its digest.
 #[derive(Clone, Copy, Debug)]
 pub enum Approved<'a> {
-    /// By its digest, or by the beginning of it.
+    /// The plan's digest, or a prefix of it.
     Digest(&'a str),
     /// The plan itself.
     Plan(&'a Plan),
 }
 
 impl Approved<'_> {
-    /// The parts in which the plan differs now, as far as the digest shows.
+    /// Returns the parts of the digest that differ in the current plan.
     pub fn parts(&self, now: &Plan) -> Vec<Part> {
         match self {
             Approved::Digest(digest) => {
@@ -52,10 +52,10 @@ impl Approved<'_> {
     }
 }
 
-/// Texts by the name of what they describe.
+/// Display values, keyed by item name.
 type Texts = BTreeMap<String, String>;
 
-/// A line for each name whose text differs. `absent` stands for a text that one plan lacks.
+/// Returns a difference for each item whose values differ. `absent` is shown if a plan lacks the item.
 fn lines(prefix: &str, approved: &Texts, now: &Texts, absent: &str) -> Vec<Differing> {
     let names: BTreeSet<&String> = approved.keys().chain(now.keys()).collect();
     let of = |texts: &Texts, name: &String| texts.get(name).map_or(absent, String::as_str).to_owned();
@@ -63,7 +63,6 @@ fn lines(prefix: &str, approved: &Texts, now: &Texts, absent: &str) -> Vec<Diffe
     names.into_iter().filter_map(one).collect()
 }
 
-/// One line where two texts differ.
 fn line(about: impl Into<String>, approved: impl Into<String>, now: impl Into<String>) -> Option<Differing> {
     let (about, approved, now) = (about.into(), approved.into(), now.into());
     (approved != now).then_some(Differing { about, approved, now })
@@ -117,7 +116,7 @@ fn objects(approved: &Plan, now: &Plan) -> Vec<Differing> {
     differ.flat_map(|key| object(key, approved, now)).collect()
 }
 
-/// One object that changed, or for which the plan changed.
+/// Lists the differences in one object, or in the change planned for it.
 fn object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
     let [before, after] = [approved, now].map(|plan| plan.changes.iter().find(|change| change.key == *key));
     let mut found: Vec<Differing> = Vec::new();
@@ -126,7 +125,7 @@ fn object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
         found.extend(line(format!("{key}, recreated"), old, new));
     }
     found.extend(line(key.to_string(), what(approved, key, before), what(now, key, after)));
-    // Reversed, so that the first of two with one path counts.
+    // Iterate in reverse so that the first entry wins if a path occurs twice.
     let fields = |change: Option<&Change>| -> Texts {
         let all = change.into_iter().flat_map(|change| &change.fields);
         all.rev().map(|field| (field.path.clone(), describe(field))).collect()
@@ -143,7 +142,6 @@ fn claims(approved: &Plan, now: &Plan) -> Vec<Differing> {
     lines("PVC ", &approved.basis.claims, &now.basis.claims, "missing")
 }
 
-/// What a plan does with an object.
 fn what(plan: &Plan, key: &ObjectKey, change: Option<&Change>) -> &'static str {
     match change.map(|change| change.verb) {
         Some(Verb::Create) => "to create",

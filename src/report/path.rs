@@ -1,8 +1,8 @@
-//! What is known about the links on a request's way, in three kinds of sentence.
+//! The results of checking each stage (`Link`) of a request's network path. Findings are of three kinds:
 //!
-//! - [`Seen`]: what one source has said or shown, and when. Its subject is no wider than that source.
-//! - [`Changed`]: something that has changed lately. It is a fact, and never a cause.
-//! - [`Likely`]: an inference. It only explains a link that fails now, and never justifies deleting anything.
+//! - [`Seen`]: a timestamped observation. It claims no more than its source can show.
+//! - [`Changed`]: a recent change. It is reported as a fact, never as a cause.
+//! - [`Likely`]: an inference about a stage that is failing now. It never justifies deleting anything.
 
 use jiff::Timestamp;
 use serde::Serialize;
@@ -13,69 +13,69 @@ use crate::value::{certificate::Side, link::Link, shell::inert};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Seen {
-    /// Who or what says it.
+    /// Where the observation comes from, for example a pod or a log.
     pub source: String,
-    /// When that was read.
+    /// The time of the observation.
     pub at: Timestamp,
-    /// What the source says.
+    /// What the source reported.
     pub text: String,
 }
 
-/// A recent change, which may or may not have to do with a failure.
+/// A recent change, which may be unrelated to the failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Changed {
-    /// When it happened; `None` if Kubernetes does not record that.
+    /// When the change happened, or `None` if Kubernetes does not record that.
     pub at: Option<Timestamp>,
     /// What has changed, and who changed it if that is known.
     pub text: String,
 }
 
-/// An explanation that the observations suggest, and do not prove.
+/// An explanation that the observations suggest but do not prove.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Likely(pub String);
 
-/// One way in which a link fails. There is none without an observation.
+/// A failure at one stage, backed by at least one observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Failure {
-    /// What fails.
+    /// A description of the failure.
     pub problem: String,
-    /// What shows it; never empty.
+    /// The supporting observations. Never empty.
     pub seen: Vec<Seen>,
-    /// Why it probably fails.
+    /// The probable cause, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub likely: Option<Likely>,
 }
 
-/// What has come of checking a link.
+/// The result of checking a stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case", tag = "state")]
 #[non_exhaustive]
 pub enum Verdict {
-    /// It works.
+    /// The stage works.
     Ok,
-    /// It fails now.
+    /// The stage is currently failing.
     Failed {
-        /// How.
+        /// The failures that were found.
         failures: Vec<Failure>,
     },
-    /// Nothing is known about it.
+    /// The stage could not be checked.
     NotChecked {
-        /// Why not, or what would check it.
+        /// Why the stage was not checked, or how the user can check it.
         reason: String,
     },
 }
 
-/// One link, and what is known about it.
+/// A stage of the network path and its verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Checked {
-    /// Whether it is on the way of clients, or between members.
+    /// Whether the stage is on the client path or between peers.
     pub side: Side,
-    /// The link.
+    /// The stage.
     pub link: Link,
-    /// What is known.
+    /// The result of the check.
     #[serde(flatten)]
     pub verdict: Verdict,
 }
@@ -101,7 +101,7 @@ impl Verdict {
         Verdict::NotChecked { reason: reason.into() }
     }
 
-    /// Failed if there is any failure, and `otherwise` if there is none.
+    /// Returns `Failed` if there are failures, or else `otherwise`.
     pub(crate) fn of(failures: Vec<Failure>, otherwise: Verdict) -> Self {
         if failures.is_empty() { otherwise } else { Verdict::Failed { failures } }
     }
@@ -112,7 +112,7 @@ impl Checked {
         Checked { side: Side::Client, link, verdict }
     }
 
-    /// A link between members. Those are only listed if they fail.
+    /// Returns `None` if there are no failures, because peer stages are only listed when they fail.
     pub(crate) fn of_peers(link: Link, failures: Vec<Failure>) -> Option<Self> {
         (!failures.is_empty()).then_some(Checked {
             side: Side::Peer,
@@ -121,7 +121,7 @@ impl Checked {
         })
     }
 
-    /// How the link fails; empty unless it does.
+    /// Returns the stage's failures. Empty if it passed or was not checked.
     pub fn failures(&self) -> &[Failure] {
         match &self.verdict {
             Verdict::Failed { failures } => failures,

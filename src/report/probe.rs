@@ -1,9 +1,10 @@
-//! What has come of `probe --from`: at which link did each request of its pod stop?
+//! Interprets the output of `probe --from` to find the stage of the client path at which each request stopped.
 //!
 //! An *attempt* is one container's request, to the Service or to one member.
 //!
-//! For example, the attempts at the Service and at `orders-0` end with `dial tcp …: i/o timeout`, and the others are
-//! answered. Every name has resolved, the connection fails to those two, and what follows it is not checked for them.
+//! For example, suppose the attempts at the Service and `orders-0` fail with `dial tcp …: i/o timeout` and the
+//! others succeed. DNS then passes, the connection stage fails for those two, and later stages are reported as not
+//! checked.
 
 mod advice;
 pub mod notes;
@@ -28,22 +29,22 @@ use crate::{
     },
 };
 
-/// The links in the order in which a read passes them. etcd waits for a quorum before it checks a permission.
+/// The stages in the order in which a read passes them. etcd waits for a quorum before it checks permissions.
 const ORDER: [Link; 6] = [Link::Name, Link::Connection, Link::Tls, Link::Quorum, Link::Login, Link::Member];
 
-/// What is left to do if every link has passed.
+/// The advice to give if every stage passes.
 const BEYOND_THE_LINKS: &str = "if an application still fails, read its log. This pod has not tried its settings, its \
                                 access to the Secret's files, or its requests";
 
 /// One container's request.
 pub struct Attempt {
-    /// The member that it was for; `None` for the Service.
+    /// The target member, or `None` for the Service.
     pub member: Option<String>,
-    /// What etcdctl has printed.
+    /// The output of etcdctl.
     pub log: String,
 }
 
-/// What a probe is judged by.
+/// The context needed to interpret a probe.
 #[derive(Clone, Copy)]
 pub struct Probing<'a> {
     /// The plan without one-time operations.
@@ -58,34 +59,33 @@ pub struct Probing<'a> {
 }
 
 impl<'a> Probing<'a> {
-    /// Stands for every pod in the sender's namespace.
+    /// Returns a client that represents any pod in the sender's namespace, whatever its labels.
     fn any_pod(self) -> Client<'a> {
         Client { namespace: self.sender.namespace, namespace_labels: self.namespace_labels, labels: None }
     }
 }
 
-/// The result.
+/// The result of a probe.
 pub struct Probed {
     pub path: Vec<Checked>,
-    /// Requests that have failed with words which name no link.
+    /// Failed requests whose errors could not be attributed to a stage.
     pub unclassified: Vec<Failure>,
     pub changed: Vec<Changed>,
-    /// What the application may meet, and the pod has not.
+    /// Problems that could affect the application even if they did not affect the probe's pod.
     pub notes: Vec<String>,
     pub next: Option<Remedy>,
 }
 
-/// How an attempt has ended.
 #[derive(Debug, PartialEq, Eq)]
 enum End {
     Passed,
-    /// At this link, with these words.
+    /// The request failed at this stage with this error.
     Failed(Link, String),
-    /// etcdctl could not load its certificates, with these words, and has sent nothing.
+    /// etcdctl sent nothing, because loading its certificates failed with this error.
     Unsent(String),
-    /// It has passed the links before this one. The text says why nothing more is known.
+    /// The request passed all stages before this one. The text explains why the rest are unknown.
     Undecided(Link, &'static str),
-    /// With words that name no link.
+    /// The request failed with an error that matches no stage.
     Unclassified(String),
 }
 
@@ -99,7 +99,7 @@ impl Probed {
     }
 }
 
-/// Why a pod of this sender would prove nothing; `None` if it is worth starting.
+/// Explains why the probe would prove nothing. Returns `None` if its pod is worth starting.
 pub fn pointless(
     probing @ Probing { desired, status, sender, namespace_labels, .. }: Probing<'_>,
 ) -> Option<String> {
@@ -120,15 +120,16 @@ pub fn pointless(
     }
 }
 
-/// A sentence that names a probe which can run, to follow a refusal. Empty if none is known.
+/// Suggests a probe that can run, as a sentence to append to an error. Empty if none is known.
 pub fn alternative(desired: &Desired) -> String {
     probes::command(desired).map(|command| format!(". This probe can run: `{command}`")).unwrap_or_default()
 }
 
-/// Why the pod may not use its Secret; `None` if it may.
+/// Explains why the probe's pod must not mount its Secret. Returns `None` if it may.
 ///
-/// The stack file chooses both the image and the Secret, and its author may have no rights in the application's
-/// namespace. So a Secret there must name this stack, which takes the permission to write that Secret.
+/// The stack file chooses both the image and the Secret, and its author may have no permissions in the
+/// application's namespace. A Secret there must therefore be annotated with this stack's name, which requires write
+/// access to it.
 pub fn foreign_secret(Probing { desired, observed, sender, .. }: Probing<'_>) -> Option<String> {
     let names = &desired.names;
     if sender.namespace == names.namespace {
@@ -147,7 +148,7 @@ pub fn foreign_secret(Probing { desired, observed, sender, .. }: Probing<'_>) ->
     ))
 }
 
-/// Judges the attempts. `own_policies` are the NetworkPolicies of the pod's namespace.
+/// Turns the attempts into verdicts and advice. `own_policies` are the NetworkPolicies in the pod's namespace.
 pub fn judge(
     probing: Probing<'_>,
     attempts: &[Attempt],
@@ -165,7 +166,8 @@ pub fn judge(
         _ => true,
     };
     let path = ORDER.into_iter().map(|link| Checked::of_clients(link, verdict(link, &ends, now)));
-    // One request to the Service usually reaches a member, even if the Service also leads elsewhere.
+    // A single request usually reaches a member even if the Service also has wrong endpoints, so include the
+    // Service and endpoint failures that `status` found.
     let misleads =
         |checked: &&Checked| matches!(checked.link, Link::Service | Link::Endpoints) && checked.has_failed();
     let path = status.path.iter().filter(misleads).cloned().chain(path);
@@ -206,7 +208,7 @@ pub fn judge(
     probed
 }
 
-/// Names the policies that restrict other pods of the namespace than the probe's; `None` if there is none.
+/// Lists any egress policies that do not select the probe's pod but might select the application.
 fn untested(policies: &[&Value]) -> Option<String> {
     let names: Vec<&str> = policies.iter().filter_map(|policy| policy["metadata"]["name"].as_str()).collect();
     (!names.is_empty()).then(|| {
@@ -224,7 +226,7 @@ fn end_of(Probing { desired, observed, sender, .. }: Probing<'_>, attempt: &Atte
     if let Some(header) = entries.iter().find_map(|entry| entry.get("header")) {
         return identity(header, attempt.member.as_deref(), observed.live.journal.found());
     }
-    // etcdctl logs the error of each try, and ends with a line that only says that it has given up.
+    // etcdctl logs the real error for each retry. Its last line only says that it gave up.
     let last_line = attempt.log.lines().next_back().unwrap_or("nothing was printed");
     let mut errors = entries.iter().rev().filter_map(|entry| entry["error"].as_str()).chain([last_line]);
     match errors.find_map(|error| Some((Link::stopped_at(error)?, error))) {
@@ -239,13 +241,13 @@ fn end_of(Probing { desired, observed, sender, .. }: Probing<'_>, attempt: &Atte
     }
 }
 
-/// An error without what gRPC has wrapped around it.
+/// Strips gRPC's wrapping from an error message.
 fn innermost(error: &str) -> String {
     let inner = error.rsplit("desc = ").next().unwrap_or(error).trim_matches('"');
     shortened(inner.trim_start_matches("transport: ").trim_start_matches("Error while dialing: "))
 }
 
-/// Whether an answer with this header comes from the recorded cluster, and from the member that was asked.
+/// Checks that a response header comes from the recorded cluster and from the requested member.
 fn identity(header: &Value, member: Option<&str>, journal: Option<&Journal>) -> End {
     let [cluster, id] = ["cluster_id", "member_id"].map(|field| Id(header[field].as_u64().unwrap_or(0)));
     let Some((journal, recorded)) = journal.and_then(|journal| Some((journal, journal.cluster_id?))) else {
@@ -287,7 +289,8 @@ fn verdict(link: Link, ends: &[(&str, End)], now: Timestamp) -> Verdict {
     Verdict::of(Vec::from_iter(failure(failed, now, problem)), open.map_or(Verdict::Ok, Verdict::not_checked))
 }
 
-/// One failure for all of these attempts, with each kind of error once. `None` if there is no attempt.
+/// Merges `(target, error)` pairs into one failure, listing each kind of error once. Returns `None` if there are
+/// none.
 fn failure<'a>(
     attempts: impl Iterator<Item = (&'a str, &'a str)>,
     now: Timestamp,

@@ -1,4 +1,4 @@
-//! The last apply that left nothing to do: drift is measured from there.
+//! Finds the last completed apply, which is the baseline for drift detection.
 
 use jiff::Timestamp;
 use serde::Serialize;
@@ -8,29 +8,28 @@ use crate::world::observed::{
     journal::{Ending, Run},
 };
 
-/// The last run that ended with nothing left to do.
+/// The last run that completed its plan.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LastApply {
     /// The digest that was approved.
     pub digest: String,
-    /// Who ran it.
+    /// Who started the run.
     pub who: String,
-    /// When it ended.
+    /// When the run finished.
     pub finished_at: Timestamp,
-    /// Whether it destroyed the stack: then missing objects are no drift.
+    /// Whether the run destroyed the stack, in which case missing objects are not drift.
     pub destroyed: bool,
     /// The text of the stack file.
     #[serde(skip)]
     pub stack: String,
 }
 
-/// The last apply of a stack; or why there is nothing to compare with, and what to
-/// do about it.
+/// Returns the last completed apply of a stack.
 ///
 /// # Errors
 ///
-/// The journal is missing or cannot be read, or an apply is unfinished: what it
-/// has not done yet would look like drift.
+/// Returns a reason and a suggested fix if the journal is missing or unreadable, or records no run or stack file.
+/// An unfinished run is also an error, because its remaining steps would look like drift.
 pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (String, &'static str)> {
     let instead = "`plan` compares the cluster with the stack file instead";
     let journal = match journal {
@@ -52,7 +51,7 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
         return Err((reason, "apply again with this version"));
     }
     let Run { digest, who, stack, .. } = run.clone();
-    // A repair leaves alone what others have changed.
+    // The guard's repairs do not revert other people's edits, so measure from the last run by a user.
     let of_person = journal
         .before_repairs()
         .and_then(|run| Some((run.digest.clone(), run.who.clone(), run.finished_at?)));

@@ -1,4 +1,4 @@
-//! The state of a cluster: what `status` shows.
+//! Builds the cluster report that `status` shows.
 
 use std::collections::BTreeMap;
 
@@ -53,44 +53,44 @@ use advice::Situation;
 pub use attention::SOON;
 pub use member::members;
 
-/// One cluster, at one moment.
+/// The status of a cluster at one point in time.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ClusterStatus {
     /// The stack's name.
     pub stack: String,
-    /// Its namespace.
+    /// The stack's namespace.
     pub namespace: String,
     /// The cluster ID, from etcd or from the journal.
     pub cluster_id: Option<Id>,
-    /// The state in a word.
+    /// The overall state.
     pub state: State,
-    /// Whether it is healthy; `None` if that is unknown.
+    /// Whether the cluster is healthy. `None` if its state is unknown or it is hibernating.
     pub healthy: Option<bool>,
-    /// Voters that must agree; `None` unless etcd lists them.
+    /// The number of voters needed for a quorum. `None` if the member list could not be read.
     pub quorum: Option<usize>,
-    /// Voters that are healthy; `None` unless etcd lists them.
+    /// The number of healthy voters. `None` if the member list could not be read.
     pub voters_up: Option<usize>,
-    /// How many more voters can fail, whichever they are; `None` unless etcd lists them.
+    /// How many more voters can fail without losing quorum, in the worst case. `None` if the member list could not
+    /// be read.
     pub can_lose: Option<usize>,
-    /// Whether a quorum just responded, whether or not its members are healthy;
-    /// `None` unless etcd lists them.
+    /// Whether a quorum responded, regardless of its members' health. `None` if the member list could not be read.
     pub has_quorum: Option<bool>,
-    /// Each member, by ordinal.
+    /// The members, sorted by name.
     pub members: Vec<MemberStatus>,
-    /// What is wrong with the cluster, apart from single members.
+    /// Cluster-wide problems. Each member's own problem is in `members`.
     pub problems: Vec<String>,
-    /// The links that a client's request passes through, and those between members that fail.
+    /// The stages of the client path, and any failing stages between peers.
     pub path: Vec<Checked>,
-    /// What has changed lately; left out unless a link fails.
+    /// Recent changes. Omitted unless a stage in `path` has failed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub changed: Vec<Changed>,
-    /// What is not a problem, but not finished either.
+    /// Informational messages, for example about an operation in progress.
     pub notes: Vec<String>,
-    /// The alarms that are raised.
+    /// The active etcd alarms.
     pub alarms: Vec<Alarm>,
     /// Certificates, by Secret.
     pub certificates: Vec<CertificateStatus>,
-    /// Where clients in the Kubernetes cluster connect; left out while there is no Service.
+    /// The address for clients inside the Kubernetes cluster. Omitted if the client Service does not exist.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// The Secrets that applications mount, each `current`, `stale` or `unreadable`.
@@ -104,8 +104,7 @@ pub struct ClusterStatus {
     /// The repairs that the applied stack file allows its guard; left out without a guard.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guard_repairs: Option<Vec<Repair>>,
-    /// Whether etcd checks permissions; `None` if the stack has nothing to do with that, or if
-    /// it could not be read.
+    /// Whether etcd auth is enabled. `None` if the stack does not manage auth or the setting could not be read.
     pub auth: Option<bool>,
     /// What `plan` would show.
     pub pending: Pending,
@@ -113,20 +112,21 @@ pub struct ClusterStatus {
     /// last apply; `None` while a run is unfinished, after a destroy, and if not
     /// everything could be read.
     pub changed_by_others: Option<usize>,
-    /// What is not wrong yet, but will be if nobody looks after it.
+    /// Conditions that will become problems unless the user acts.
     pub attention: Vec<String>,
-    /// What could not be read, grouped by cause.
+    /// The failed reads, grouped by cause.
     pub unread: Vec<String>,
     /// What to do next, if anything.
     pub next: Option<Next>,
-    /// The same exactly, if a plain `apply` is not what helps.
+    /// Specific advice, for cases where a plain `apply` does not help.
     pub remedy: Option<Remedy>,
-    /// `remedy` as a harmless step, a condition, and the step that needs the condition; left out if there is none.
+    /// `remedy` split into a harmless step, a condition, and a step to take only under that condition. Omitted if
+    /// the advice has no such parts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_resort: Option<LastResort>,
-    /// The snapshot that would bring back a stack that no longer exists.
+    /// The snapshot from which a stack that no longer exists could be restored.
     pub snapshot: Option<KnownSnapshot>,
-    /// The recording that this is from; `None` if it is from the cluster.
+    /// The recording that this status was computed from. `None` for a live cluster.
     pub against: Option<Against>,
 }
 
@@ -134,16 +134,16 @@ pub struct ClusterStatus {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// It has not been created yet, or nothing but snapshots is left of it.
+    /// The cluster has not been created yet, or only its snapshots remain.
     Absent,
     /// Every voter is healthy, all agree on a leader, and no alarm is raised.
     /// A learner does not count: nothing depends on it.
     Healthy,
     /// All members are stopped, as the stack file says.
     Hibernating,
-    /// It exists, but is not healthy.
+    /// The cluster exists but is not healthy.
     Unhealthy,
-    /// No member could be checked, or too few to judge a cluster that nothing else speaks against.
+    /// Too few members could be checked, and there is no other evidence of a fault.
     Unknown,
 }
 
@@ -151,11 +151,11 @@ pub enum State {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Next {
-    /// Apply: nothing has been created yet.
+    /// Run `apply` to create the stack.
     Apply,
-    /// Apply again: a run was interrupted.
+    /// Run `apply` again to resume an interrupted run.
     ApplyAgain,
-    /// Plan: it shows the reasons that block it.
+    /// Run `plan` to see the pending changes or what blocks them.
     Plan,
     /// Get the permissions that the plan lists.
     Rights,
@@ -164,9 +164,9 @@ pub enum Next {
 /// What an apply of the stack file would change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Pending {
-    /// Whether it would.
+    /// Whether changes are pending.
     pub state: PendingState,
-    /// In one line.
+    /// A one-line summary.
     pub summary: String,
 }
 
@@ -176,7 +176,7 @@ pub struct Pending {
 pub enum PendingState {
     /// The cluster matches the file.
     None,
-    /// It would.
+    /// An apply would make changes.
     Changes,
     /// The plan is blocked.
     Blocked,
@@ -184,71 +184,69 @@ pub enum PendingState {
     Unknown,
 }
 
-/// One member.
+/// The status of one member.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct MemberStatus {
-    /// Its name, which is its pod's.
+    /// The name of the member and its pod.
     pub name: String,
-    /// Its ID, once it is listed.
+    /// The member ID, if the member is in etcd's member list.
     pub id: Option<Id>,
-    /// Whether etcd lists it; `None` if no member can be reached.
+    /// Whether the member is in etcd's member list. `None` if no member is reachable.
     pub listed: Option<bool>,
-    /// Voter or learner, once it is listed.
+    /// Voter or learner, if the member is in etcd's member list.
     pub role: Option<Role>,
-    /// Whether it leads; `None` if no member can be reached.
+    /// Whether the member is the leader. `None` if no member is reachable.
     pub leader: Option<bool>,
-    /// Whether it responds, agrees on the leader and reports no error; `None` if
-    /// that is unknown.
+    /// Whether the member responds, agrees on the leader and reports no error. `None` if unknown.
     pub healthy: Option<bool>,
-    /// What is wrong with it, in words that follow its name.
+    /// The member's problem, as a phrase that follows its name, such as `is starting`.
     pub problem: Option<String>,
-    /// Why, if the evidence shows that; or that this is not known.
+    /// The proven cause of the problem, or a statement that the cause is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
-    /// What the evidence suggests, and does not prove.
+    /// A cause that the evidence suggests but does not prove.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub likely: Option<Likely>,
-    /// What Kubernetes, its log and its peers say, if it does not serve.
+    /// Evidence from Kubernetes, the member's log and its peers, if the member is not serving clients.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub evidence: Vec<Clue>,
-    /// Its version.
+    /// The etcd version.
     pub version: Option<String>,
-    /// The node of its pod.
+    /// The node that the member's pod is scheduled on.
     pub node: Option<String>,
     /// The zone of that node.
     pub zone: Option<String>,
-    /// The size of its database, in bytes.
+    /// The database size in bytes.
     pub db_size: Option<i64>,
     /// How many of those bytes are in use.
     pub db_size_in_use: Option<i64>,
-    /// The quota that it runs with, in bytes.
+    /// The backend quota that the member is running with, in bytes.
     pub quota: Option<u64>,
-    /// How often its container was restarted.
+    /// The container's restart count.
     pub restarts: Option<i32>,
-    /// When it was killed for memory, if that is how its container last ended.
+    /// When the container was OOM-killed, if that was its last termination.
     pub killed_for_memory: Option<Timestamp>,
-    /// What it says in TLS handshakes with clients and with other members: which
-    /// authorities it has loaded.
+    /// The results of TLS handshakes on the client and peer ports. They show which CAs the member has loaded.
     pub tls: BTreeMap<Side, Handshake>,
-    /// How fast its disk and its links are, if it is a voter whose metrics were read.
+    /// Disk and peer latencies and other figures. Only present for a voter whose metrics were read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub performance: Option<Performance>,
 }
 
-/// One certificate.
+/// A certificate and its expiry.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct CertificateStatus {
-    /// The Secret that holds it.
+    /// The Secret that holds the certificate.
     pub secret: String,
-    /// Its subject.
+    /// The certificate's subject.
     pub subject: String,
-    /// When it expires.
+    /// When the certificate expires.
     pub not_after: Timestamp,
-    /// Whole days until then.
+    /// The number of whole days until expiry.
     pub days_left: i64,
 }
 
-/// The status of an observed cluster, and of the plan that was made from it.
+/// Builds the status from an observation and the plan that was made from it.
 pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -> ClusterStatus {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
@@ -257,7 +255,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let outlived = plan::outlived(desired, observed, &BTreeMap::new(), now);
     trust::add_handshakes(&mut members, observed, &roster, &outlived);
     if plan.against.is_some() {
-        // A recording does not hold what changes all the time.
+        // Recordings omit database sizes because they change constantly.
         members.iter_mut().for_each(|member| (member.db_size, member.db_size_in_use) = (None, None));
     }
     let voters = reading.map(|reading| reading.membership.voters());
@@ -276,7 +274,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     problems.extend(cuts.iter().map(ToString::to_string));
     problems.extend(path.iter().flat_map(Checked::failures).map(|failure| failure.problem.clone()));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
-    // An unfinished restore serves a cluster that it has yet to record.
+    // During an unfinished restore, the new cluster can be running before its ID is recorded.
     let other_cluster = within::other_cluster(&roster, recorded.filter(|_| !is_unfinished), now);
     problems.extend(other_cluster.iter().map(|failure| failure.problem.clone()));
     problems.extend(health::unexplained_data(desired, observed));
@@ -352,7 +350,7 @@ pub(super) fn last_backup(desired: &Desired, live: &Live) -> Option<Timestamp> {
 }
 
 impl ClusterStatus {
-    /// A sentence for each kind of alarm, with the members that raised it.
+    /// Returns one sentence per kind of alarm, naming the members that raised it.
     pub fn describe_alarms(&self) -> Vec<String> {
         let mut kinds: BTreeMap<&str, (&Alarm, Vec<String>)> = BTreeMap::new();
         for alarm in &self.alarms {
@@ -363,7 +361,8 @@ impl ClusterStatus {
         kinds.values().map(|(alarm, names)| alarm.on(&names.join(", "))).collect()
     }
 
-    /// Whether someone should look after it.
+    /// Whether the user needs to act: the cluster is neither healthy nor hibernating, `attention` has entries, or a
+    /// read failed.
     pub fn needs_attention(&self) -> bool {
         let is_fine = matches!(self.state, State::Healthy | State::Hibernating);
         !is_fine || !self.attention.is_empty() || !self.unread.is_empty()
@@ -397,7 +396,7 @@ fn notes(plan: &Plan, learner: bool, busy: Option<&str>, remedy: Option<&Remedy>
         (false, Some(holder)) => Some(format!("{holder} holds the lock")),
         (false, None) => None,
     };
-    // Whoever was woken up needs to know what not to do now.
+    // After a loss of quorum or data, the on-call engineer needs to know which actions to avoid.
     let safe = plan.blocked.iter().find(|blocked| blocked.is(Code::NoQuorum) || blocked.is(Code::DataGone));
     let safe = if let Some(Remedy::Save { .. } | Remedy::Choose { .. }) = remedy { None } else { safe };
     note.into_iter().chain(safe.and_then(|blocked| blocked.help.clone())).collect()

@@ -30,7 +30,7 @@ pub struct Unfinished {
     pub holds_lock: bool,
 }
 
-/// The run that this plan resumes, if there is one.
+/// Returns the unfinished run that this plan resumes, if any.
 pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished> {
     let run = live.journal.found()?.run.as_ref().filter(|run| run.finished_at.is_none())?;
     // Abandoning a restore starts the members, as the restore itself would, so the steps alone cannot
@@ -50,12 +50,12 @@ pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished
     })
 }
 
-/// One-time operations, to end a line with.
+/// Formats one-time operations as a `; requested: ...` suffix, or as an empty string if there are none.
 pub fn requested(asked: &[String]) -> String {
     if asked.is_empty() { String::new() } else { format!("; requested: {}", asked.join("; ")) }
 }
 
-/// The one-time operations, in words.
+/// Describes each requested one-time operation.
 pub fn asked_for(intended: &Intended) -> Vec<String> {
     let end = intended.end.map(|end| match end {
         Ending::Destroy => "destroy the stack".to_owned(),
@@ -64,8 +64,8 @@ pub fn asked_for(intended: &Intended) -> Vec<String> {
     end.into_iter().chain(OPERATIONS.iter().flat_map(|one| (one.describe)(intended))).collect()
 }
 
-/// The identity of a run for people: `ann@laptop/4711`, without the part that
-/// distinguishes a process from a later one with the same number.
+/// Shortens a run's identity for display, for example to `ann@laptop/4711`. The dropped suffix only distinguishes
+/// processes that had the same PID.
 pub fn short_name(identity: &str) -> &str {
     match identity.rsplit_once('/') {
         Some((who, process)) => {

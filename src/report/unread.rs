@@ -1,18 +1,17 @@
-//! What could not be read, grouped: a cause is mentioned once, however many
-//! objects it affects.
+//! Groups failed reads so that each cause is reported once, however many objects it affects.
 
 use crate::world::observed::{Tried, Unread, without_names};
 
 /// What the reads of one group have in common.
 #[derive(PartialEq)]
 enum Cause {
-    /// Missing permissions: whose, and where.
+    /// `user` lacks a permission in a namespace or at cluster scope.
     Forbidden { user: String, place: String },
-    /// Anything else: what was tried, and the reason without names.
+    /// Any other error: the attempted operation, and the error message with object names removed.
     Other(Tried, String),
 }
 
-/// The same reasons, with those that differ only in the object merged.
+/// Returns one message per cause, merging failures that differ only in the object.
 ///
 /// ```text
 /// `Service/a/b` cannot be read: services "b" is forbidden: User "x" cannot get ...
@@ -34,7 +33,7 @@ pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> 
     groups.iter().map(|(cause, all)| message(cause, all)).collect()
 }
 
-/// Lists the permissions that several reads lack. Otherwise the reason of the first read stands for all.
+/// Lists the missing permissions for a group of forbidden reads. Any other group uses its first read's error.
 fn message(cause: &Cause, all: &[&Unread]) -> String {
     let (Cause::Forbidden { user, place }, reads @ 2..) = (cause, all.len()) else {
         let subjects: Vec<String> = all.iter().map(|one| one.what.clone()).collect();
@@ -49,7 +48,7 @@ fn message(cause: &Cause, all: &[&Unread]) -> String {
     format!("{reads} reads are forbidden: user {user} is not allowed to {}{place}", rights.join(", "))
 }
 
-/// All subjects if there are up to three, otherwise two and a number.
+/// Lists up to three subjects. Longer lists become `a, b and N more`.
 fn named(subjects: &[String]) -> String {
     match subjects {
         [one] => one.clone(),
@@ -59,8 +58,8 @@ fn named(subjects: &[String]) -> String {
     }
 }
 
-/// `x is forbidden: User "u" cannot VERB resource "r" in API group "g" PLACE`,
-/// the words of the API server's authorizer. Returns the cause, and the missing permission.
+/// Extracts the cause and the missing permission from an API server authorization error, which has the form
+/// `x is forbidden: User "u" cannot VERB resource "r" in API group "g" PLACE`.
 fn forbidden(unread: &Unread) -> Option<(Cause, String)> {
     let (_, rest) = unread.reason.split_once("forbidden: User ")?;
     let (user, rest) = rest.split_once(" cannot ")?;

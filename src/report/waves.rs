@@ -1,9 +1,11 @@
-//! Whether a stack is well enough for later waves to start.
+//! Decides whether a stack is healthy enough for the next wave of a rollout to start.
 
 use super::status::{ClusterStatus, MemberStatus, State};
 
-/// Why it is not, in words that follow its name. `before` is its status at the previous look: a member that
-/// crashed in between may already have recovered.
+/// Returns why this stack blocks the next wave, as a phrase that follows the stack's name, or `None` if it does
+/// not.
+///
+/// `before` is the status at the previous poll. It reveals members that crashed and recovered in between.
 pub fn objection(now: &ClusterStatus, before: Option<&ClusterStatus>) -> Option<String> {
     let of_members =
         now.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));

@@ -18,12 +18,14 @@ use crate::{
 /// A member that has exited within this time may have been down while the pod tried to connect.
 const LATELY: SignedDuration = SignedDuration::from_secs(60);
 
-/// Tells the adviser of `status` that the probe has failed, and returns its advice if that is to undo someone's edit.
+/// Runs the remedy rules of `status` with the failed probe as extra evidence. Returns their advice only if it
+/// reverts someone's edit.
 ///
-/// Its other advice refers to evidence that only `status` shows, so `next` sends the user there.
+/// Any other advice relies on evidence that only `status` shows, so the user is sent there instead.
 pub(super) fn revert(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> Option<Remedy> {
     let Probing { plan, desired, observed, .. } = probing;
-    // No edit of the members explains these failures, and reverting one would restart them.
+    // An edit to the members cannot explain a DNS failure or an excluded namespace, and reverting the edit would
+    // restart them.
     let failed = probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link);
     if failed == Some(Link::Name) || failed == Some(Link::Connection) && is_kept_out(probing) {
         return None;
@@ -38,8 +40,8 @@ pub(super) fn revert(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> O
     only_reverts.then_some(advice)
 }
 
-/// What to do about the first link that has failed. A fault that `status` finds in the stack comes first, because
-/// the pod's failure may follow from it.
+/// Returns advice for the first stage that failed. A fault that `status` finds in the stack takes priority, because
+/// it may have caused the probe's failure.
 pub(super) fn next(
     probing @ Probing { desired, status, sender, .. }: Probing<'_>,
     probed: &Probed,
@@ -116,7 +118,7 @@ fn is_kept_out(probing @ Probing { desired, observed, .. }: Probing<'_>) -> bool
         && (others.is_empty() || keep_out(&others, desired.names.ports.client, probing.any_pod()))
 }
 
-/// The names of the members whose processes have exited lately. They may answer now, and be about to exit again.
+/// Returns the members whose etcd process exited recently. They may respond now but be in a crash loop.
 fn restarted_members(Probing { observed, .. }: Probing<'_>, now: Timestamp) -> Vec<&str> {
     let pods = observed.live.pods.found().into_iter().flatten();
     pods.filter(|pod| pod.exited_at.is_some_and(|at| now.duration_since(at) < LATELY))

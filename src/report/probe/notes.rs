@@ -1,4 +1,5 @@
-//! What may fail an application although the probe's own read works. These notes change no verdict and no exit code.
+//! Notes on problems that can break an application even though the probe's read succeeds. They affect neither the
+//! verdicts nor the exit code.
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
@@ -7,11 +8,11 @@ use crate::{
     world::observed::{Members, Observed},
 };
 
-/// How many kinds of refused request are named.
+/// The maximum number of (gRPC method, status code) pairs to list.
 const MOST: usize = 5;
 
-/// Names the requests that members have refused between two readings, the most frequent first. `None` if there were
-/// none. Only members whose metrics were read both times are counted.
+/// Lists the requests that members refused between two observations, most frequent first. Returns `None` if there
+/// were none. Only members whose metrics were read both times are counted.
 pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
     let earlier = metrics(before);
     let samples: Vec<_> = metrics(after)
@@ -55,7 +56,8 @@ fn metrics(observed: &Observed) -> BTreeMap<&str, &Vitals> {
         .collect()
 }
 
-/// What etcd uses a code for, if its name does not say so (`api/v3rpc/rpctypes/error.go`).
+/// Returns a typical cause for a gRPC status code whose name is not self-explanatory. See etcd's
+/// `api/v3rpc/rpctypes/error.go`.
 fn example(code: &str) -> &'static str {
     match code {
         "NotFound" => " (as for a lease that has expired)",
@@ -65,7 +67,7 @@ fn example(code: &str) -> &'static str {
     }
 }
 
-/// Says that no key has one of these prefixes. `None` if the list is empty.
+/// Returns a note that etcd has no keys under these prefixes, or `None` if the list is empty.
 pub fn empty_prefixes(prefixes: &[Key]) -> Option<String> {
     let places = prefixes.iter().map(Key::under).reduce(|list, place| format!("{list} or{place}"))?;
     Some(format!(

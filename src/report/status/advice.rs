@@ -1,4 +1,4 @@
-//! Where `Next:` comes from.
+//! Chooses the advice that `status` prints after `Next:`.
 
 use jiff::Timestamp;
 
@@ -9,7 +9,7 @@ use crate::{
     world::{observed::Observed, roster::Roster},
 };
 
-/// A cluster, and what `status` has judged about it.
+/// The observation and conclusions that the advice is based on.
 #[derive(Clone, Copy)]
 pub struct Situation<'a> {
     /// The plan without one-time operations.
@@ -23,8 +23,12 @@ pub struct Situation<'a> {
     pub now: Timestamp,
 }
 
-/// The first advice of these: of the rules in `plan::remedy`; for members that only this tool cannot reach;
-/// to resume a run; and a last resort, so that a cluster that is down never ends without advice.
+/// Returns the first advice that applies:
+///
+/// 1. The result of the rules in `plan::remedy`.
+/// 2. Check again, if only this tool's connections to the members are failing.
+/// 3. Resume an unfinished run.
+/// 4. A fallback, so that the user always gets advice when the cluster is down.
 pub fn remedy(
     Situation { plan, desired, observed, state, next, busy, now }: Situation<'_>,
 ) -> Option<Advice> {
@@ -41,8 +45,8 @@ pub fn remedy(
         .map(Advice::from)
 }
 
-/// The plain command that comes next. `unfinished` says whether a run was interrupted; `busy`, whether one is in
-/// progress.
+/// Returns the basic next step, without flags. Returns `None` while a run is in progress or if there is no step to
+/// suggest.
 pub fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<Next> {
     let forbidden = plan.blocked.iter().any(|blocked| blocked.is(Code::MissingPermissions));
     match state {
@@ -58,14 +62,14 @@ pub fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<N
     }
 }
 
-/// The command that resumes a run, if it needs allowances.
+/// Returns the command that resumes an unfinished run, if that command needs `--allow` flags.
 fn resuming(plan: &Plan, rollback_caveat: &str, next: Option<Next>) -> Option<Remedy> {
     let flags = plan::needed(plan).flags();
     let purpose = format!("resumes the run that did not finish{rollback_caveat}");
     (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
 }
 
-/// Advises looking again, or from inside the cluster, if only this tool's own connections are known to fail.
+/// Advises retrying, or probing from inside the cluster, if only this tool's own connections are known to fail.
 fn out_of_reach(desired: &Desired, observed: &Observed) -> Option<Remedy> {
     Roster::of(&desired.names, observed).is_out_of_reach().then(|| Remedy::ByHand {
         what: format!(

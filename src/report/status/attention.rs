@@ -1,4 +1,4 @@
-//! What will hurt if nobody looks after it. None of it is wrong yet.
+//! Finds conditions that will become problems unless the user acts.
 
 use std::collections::BTreeMap;
 
@@ -9,9 +9,9 @@ use crate::{
     world::rules::memory,
 };
 
-/// From this share of the quota on, a database needs room.
+/// The percentage of a quota or volume at which it counts as nearly full.
 pub(super) const NEARLY_FULL: i64 = 80;
-/// Free space that is worth a defragmentation, in bytes.
+/// The number of free bytes above which defragmentation is worthwhile.
 const WORTH_IT: i64 = 100 << 20;
 /// A certificate with fewer days left should have been renewed.
 pub const SOON: i64 = 30;
@@ -21,14 +21,14 @@ const ROOM: &str = "deletes the old values of keys (current ones stay); if that 
                     little, raise `etcd.quota` or delete keys";
 const RENEW: &str = "run `apply`, or renew it with the program that issued it";
 
-/// Everything that needs attention, the most urgent first.
+/// Returns the conditions that need attention, most urgent first.
 pub fn attention(status: &ClusterStatus) -> Vec<String> {
     let members = &status.members;
     let space = Vec::from_iter(space(members));
     [killed(members), one_node(status), space, certificates(status), version(members)].concat()
 }
 
-/// Members that were killed for memory. What killed them once will do so again.
+/// Reports OOM-killed members even if they have recovered, because the kill is likely to recur.
 fn killed(members: &[MemberStatus]) -> Vec<String> {
     let line = |member: &MemberStatus| {
         let at = member.killed_for_memory?.strftime("%Y-%m-%d %H:%M UTC");
@@ -43,8 +43,9 @@ fn killed(members: &[MemberStatus]) -> Vec<String> {
     members.iter().filter_map(line).collect()
 }
 
-/// A sentence with the number of watchers, because a client that leaks them outgrows any memory limit. If the killed
-/// member does not answer, the member with the most stands in for it. `None` if there are none, or no metrics.
+/// Reports the killed member's watcher count, because a client that leaks watchers will exhaust any memory limit.
+/// If that member has no metrics, the member with the most watchers is used. Returns `None` if the count is zero or
+/// unknown.
 fn watchers(killed: &MemberStatus, members: &[MemberStatus]) -> Option<String> {
     let of = |member: &MemberStatus| Some((member.performance.as_ref()?.watchers?, member.name.clone()));
     let (number, name) = of(killed).or_else(|| members.iter().filter_map(of).max())?;
@@ -54,7 +55,7 @@ fn watchers(killed: &MemberStatus, members: &[MemberStatus]) -> Option<String> {
     })
 }
 
-/// Voters that share a node, without which there is no quorum.
+/// Reports nodes that host several voters and whose failure would cost the cluster its quorum.
 fn one_node(status: &ClusterStatus) -> Vec<String> {
     let (Some(quorum), Some(up)) = (status.quorum, status.voters_up) else { return Vec::new() };
     let mut nodes: BTreeMap<&str, Vec<&str>> = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! What may slow down or refuse some clients although every member is healthy.
+//! Finds problems that slow down or lock out clients even though every member is healthy.
 
 use crate::{
     desired::Desired,
@@ -10,7 +10,8 @@ use crate::{
     },
 };
 
-/// Members whose pods have lower limits than their template, after a resize or by admission.
+/// Reports a pod whose CPU or memory limit is below its template's request, because of an in-place resize or an
+/// admission controller. Only the first such pod is reported for each resource.
 pub fn throttled(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<String> {
     let line = |known: &Known<'_>, name: &str| {
         let set = live.object(&desired.names.stateful_set())?;
@@ -22,7 +23,7 @@ pub fn throttled(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<Str
             .counted
             .get(&format!("limits.{name}"))
             .filter(|limit| limit.is_positive() && **limit < wanted)?;
-        // A sidecar's limit does not apply to etcd.
+        // Check the requests too, because the low limit may belong to a sidecar rather than to etcd.
         (pod.counted.get(&format!("requests.{name}"))? < &wanted).then(|| {
             format!(
                 "{} is limited to {limit} of {name}, less than the {wanted} that its template requests: something has resized its pod. {} undoes that",
@@ -37,7 +38,7 @@ pub fn throttled(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<Str
         .collect()
 }
 
-/// The certificates that etcd refuses, because it has auth enabled and no such user.
+/// Reports client certificates that etcd rejects because auth is enabled and their user does not exist.
 pub fn unknown_users(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
     let Some(auth) = roster.reading.and_then(|reading| reading.auth.found()) else { return Vec::new() };
     let refused = |name: &str| {

@@ -1,4 +1,4 @@
-//! What sets one member apart from the others. That needs no knowledge of the fault.
+//! Reports members that differ from the others, which gives a lead even when the fault is not recognised.
 
 use super::{ClusterStatus, State};
 use crate::{
@@ -6,7 +6,8 @@ use crate::{
     world::roster::{Known, Roster},
 };
 
-/// Adds the lines. In a healthy cluster, only a snapshot is worth one.
+/// Reports members that are sending a snapshot. If the cluster is unhealthy, also reports unusually large databases
+/// and open file counts.
 pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
     let mut grown = roster.grown();
     let larger = |(own, usual)| {

@@ -1,4 +1,4 @@
-//! What members have on their disks besides their databases, and what the kubelet has done about it.
+//! Reports evicted members and write-ahead logs (WALs) that could fill a volume.
 
 use super::attention::NEARLY_FULL;
 use crate::{
@@ -8,10 +8,10 @@ use crate::{
     world::roster::{Known, Roster},
 };
 
-/// etcd reserves the next file of its log before it needs it.
+/// The size of the next WAL segment, which etcd preallocates.
 const RESERVED: u64 = 64_000_000;
 
-/// Evictions, and the fullest disk if it is nearly full.
+/// Reports each eviction, and the fullest volume that is nearly full because of its WAL.
 pub fn attention(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
     let eviction = |known: &Known<'_>| {
         let eviction = known.pod?.evicted.as_ref()?;
@@ -23,7 +23,7 @@ pub fn attention(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
 
 fn large_log(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     let storage = &desired.stack.storage;
-    // The disk of a node has no size of its own.
+    // Node storage shares the node's disk, so there is no volume size to compare with.
     if storage.kind == StorageKind::Node {
         return None;
     }
@@ -32,7 +32,7 @@ fn large_log(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
         let size = known.claim.and_then(|claim| claim.capacity).unwrap_or(storage.size);
         let database = u64::try_from(known.answer()?.db_size).ok()?;
         let share = ((log + RESERVED + database) * 100).checked_div(size.bytes())?;
-        // A large database has a warning of its own.
+        // A large database is covered by the quota warning.
         (log > database).then(|| (share, known.name.clone(), log, size))
     };
     let (share, name, log, size) = roster.members().filter_map(usage).max()?;

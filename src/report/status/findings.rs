@@ -1,5 +1,5 @@
-//! What `status` says besides the state of the cluster. Nothing here changes that state, and lines are shown in the
-//! order in which they are added.
+//! Adds notes and warnings to a status without changing its overall `state`. Messages are shown in the order in
+//! which they are added.
 
 use jiff::Timestamp;
 
@@ -20,7 +20,7 @@ pub fn add(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed:
     about_what_runs_beside(status, desired, observed, now);
 }
 
-/// Data that is gone, going, or not the newest.
+/// Reports data that is lost, being deleted or out of date.
 fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed: &Observed) {
     let live = &observed.live;
     if let Some(newest) = &status.snapshot {
@@ -42,14 +42,14 @@ fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observ
     status.notes.extend(unsearched);
     status.notes.extend(plan::way_back::judge(desired, live).gaps());
     if status.state != State::Unhealthy {
-        // Members that run or sleep do not show that their claims are going.
+        // A running or hibernating cluster looks fine even while its PVCs are being deleted.
         let lost =
             plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::ClaimLost));
         status.attention.extend(lost.map(|blocked| blocked.reason.clone()));
     }
 }
 
-/// Members that serve, but not well, or not to every client.
+/// Reports members that are degraded or reject some clients.
 fn about_members(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
     let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
     status.attention.extend(attention::attention(status));
@@ -67,7 +67,7 @@ fn about_members(status: &mut ClusterStatus, desired: &Desired, observed: &Obser
     slowness::add(status, &roster, &desired.stack, now);
 }
 
-/// The applications' Secrets, backups, the guard and monitoring.
+/// Reports on application Secrets, backups, scheduled jobs, the guard and monitoring.
 fn about_what_runs_beside(
     status: &mut ClusterStatus,
     desired: &Desired,

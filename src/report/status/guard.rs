@@ -1,4 +1,4 @@
-//! What the guard says keeps it from its work. Its Events send people here.
+//! Reports the obstacles that block the guard. The guard's Events refer users to `status` for these details.
 
 use super::ClusterStatus;
 use crate::{
@@ -7,8 +7,11 @@ use crate::{
     world::observed::{Live, Lookup, guard::Unreached},
 };
 
-/// Anything but access follows from a fault that the status shows by itself, and may already be over. An
-/// obstacle about members in `shown` is left out, because that is a failed link.
+/// Adds the guard's obstacles to the status.
+///
+/// Only missing access needs attention. Other obstacles are notes, because they follow from a fault that `status`
+/// already shows and may have cleared. Obstacles about members in `shown` are skipped, because they are already
+/// reported as connection failures.
 pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, shown: &[&Unreached]) {
     let names = &desired.names;
     match &live.guard_obstacles {

@@ -1,4 +1,4 @@
-//! Is the cluster healthy, and what is wrong with it as a whole?
+//! Determines the cluster's overall state and its cluster-wide problems.
 
 use super::{MemberStatus, State};
 use crate::{
@@ -12,8 +12,7 @@ use crate::{
     },
 };
 
-/// The state in a word. `has_fault` says whether there is a problem or an alarm, and `up` is the number of healthy
-/// voters.
+/// Returns the overall state. `has_fault` is true if there is a problem or an alarm.
 pub fn state(
     plan: &Plan,
     desired: &Desired,
@@ -35,14 +34,14 @@ pub fn state(
     }
 }
 
-/// The problem of PVCs that may have data although no cluster is recorded; `None` if there is none.
+/// Reports any PVCs that may hold data although no cluster is recorded.
 pub fn unexplained_data(desired: &Desired, observed: &Observed) -> Option<String> {
     let claims = unexplained_claims(desired, observed).join(", ");
     (!claims.is_empty()).then(|| format!("no cluster is recorded, but {claims} may have data"))
 }
 
-/// Whether the cluster has not been created yet, unless a PVC is unexplained. Only true if everything that would
-/// show otherwise could be read.
+/// Whether the cluster has not been created yet. Returns false if any read failed. The caller must also check for
+/// unexplained PVCs.
 fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
@@ -50,8 +49,8 @@ fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
     absent && nobody && plan.unread.is_empty() && !has_cluster(desired, live)
 }
 
-/// The names of the PVCs that may have data although neither a StatefulSet nor a cluster is left. The first one of a
-/// move that never served does not count.
+/// Returns the PVCs that may hold data although there is no StatefulSet or known cluster. The first member's PVC is
+/// ignored if it belongs to a move that never served clients.
 pub fn unexplained_claims<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
     let live = &observed.live;
     let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
@@ -69,7 +68,7 @@ fn has_cluster(desired: &Desired, live: &Live) -> bool {
         || plan::folders::has_unrecorded_cluster(desired, live)
 }
 
-/// What is wrong with the cluster, apart from single members.
+/// Returns the cluster-wide problems, excluding those of individual members.
 pub fn problems(
     desired: &Desired,
     observed: &Observed,
@@ -109,8 +108,8 @@ pub fn problems(
     }
 }
 
-/// Pods that should be members, but are not: someone removed them, or an
-/// interrupted run did.
+/// Reports a member that etcd lists at the wrong address, or members that are missing from the list because a user
+/// or an interrupted run removed them.
 fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<String> {
     let set = observed.live.object(&desired.names.stateful_set())?;
     let started = roster.members().take(set.replicas().unwrap_or(1));
@@ -127,7 +126,7 @@ fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Op
         .then(|| format!("{} {is} not in etcd's member list", missing.join(", ")))
 }
 
-/// Someone disabled auth, which no client notices.
+/// Reports that auth was disabled since the last apply. Clients keep working, so this would otherwise go unnoticed.
 fn without_auth(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
     let wanted = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
     let is_off = reading.auth.found().is_some_and(|auth| !auth.enabled);

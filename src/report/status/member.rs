@@ -1,4 +1,4 @@
-//! One member: what is known about it, and what is wrong with it.
+//! Builds the status of each member.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use crate::{
     },
 };
 
-/// Listed members and pods, by name.
+/// Returns a status for every member that etcd lists, that has a pod, or whose pod was refused, sorted by name.
 pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     let roster = &Roster::of(&desired.names, observed);
     let stateful_set = observed.live.object(&desired.names.stateful_set());
@@ -32,7 +32,7 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     }
     for other in roster.unknown() {
         if all.iter().all(|one| one.name != other.name) {
-            // It only gets a name when it starts.
+            // A member has no name in etcd until it first starts.
             let name = if other.name.is_empty() { other.id.to_string() } else { other.name.clone() };
             all.push(member(roster.reading, &Known::named(&name), Some(other), None));
         }
@@ -49,7 +49,7 @@ fn member(
 ) -> MemberStatus {
     let answer = known.answer();
     let leads = |member: &Member| reading.and_then(EtcdReading::leader) == Some(member.id);
-    // Whether the StatefulSet recreates its pod.
+    // Whether the StatefulSet would recreate this member's pod.
     let comes_back = stateful_set.and_then(Object::replicas).is_some_and(|all| known.ordinal < all);
     let problem = known.describe_mixup().or_else(|| problem(reading, known, listed, comes_back));
     MemberStatus {
@@ -58,7 +58,7 @@ fn member(
         listed: reading.map(|_| listed.is_some()),
         role: listed.map(|member| member.role),
         leader: reading.map(|_| (answer.is_some() || known.votes_unseen()) && listed.is_some_and(leads)),
-        // If no member answers, one whose pod is not known to be down may be up.
+        // If no member responds, health is unknown unless Kubernetes shows a problem.
         healthy: if problem.is_none() && reading.is_none() { None } else { Some(problem.is_none()) },
         problem,
         cause: known.verdict(),
@@ -78,8 +78,8 @@ fn member(
     }
 }
 
-/// What is wrong with a member, in words that follow its name. What its pod says is
-/// more to the point than that it does not answer.
+/// Describes a member's problem, as a phrase that follows its name. The pod's status is preferred, because it is
+/// more specific than a failure to respond.
 fn problem(
     reading: Option<&EtcdReading>,
     known: &Known<'_>,
@@ -120,7 +120,7 @@ fn problem(
     })
 }
 
-/// Why a pod is down, according to its own status; `None` if it may be up.
+/// Explains why a pod is down, based on its status. Returns `None` if there is no pod or it may be running.
 fn stopped(known: &Known<'_>, comes_back: bool) -> Option<String> {
     let pod = known.pod?;
     if pod.terminating
@@ -135,7 +135,7 @@ fn stopped(known: &Known<'_>, comes_back: bool) -> Option<String> {
         return Some(format!("is being deleted{again}"));
     }
     match &pod.trouble {
-        // It exited as requested, and the kubelet restarts it.
+        // etcd exited cleanly on request, and the kubelet will restart it.
         Some(trouble) if trouble.reason == "Completed" => {
             Some("has exited and is being restarted".to_owned())
         }

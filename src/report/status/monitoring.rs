@@ -15,7 +15,8 @@ use crate::{
 /// volumes need.
 const LEAF_PROMETHEUS: &str = "leaf-prometheus";
 
-/// A note for each object that no Prometheus selects. None if they cannot be listed.
+/// Returns a note for the PrometheusRule and the PodMonitor if no Prometheus selects them. Empty if the Prometheus
+/// instances could not be listed.
 pub fn notes(names: &Names, live: &Live) -> Vec<String> {
     let Some(all) = live.prometheuses.found() else { return Vec::new() };
     let note = |kind: Kind, result: &str, of: fn(&Prometheus) -> &Selection| {
@@ -40,7 +41,8 @@ pub fn notes(names: &Names, live: &Live) -> Vec<String> {
     rules.into_iter().chain(note(Kind::PodMonitor, "none scrapes the members", |one| &one.monitors)).collect()
 }
 
-/// Whether a Prometheus looks in the stack's namespace, or may: the labels of that namespace are not always read.
+/// Whether a Prometheus might watch the stack's namespace. This is not certain, because the namespace's labels are
+/// not always read.
 fn may_look_here(
     one: &Prometheus,
     Selection { namespaces, .. }: &Selection,
@@ -54,7 +56,8 @@ fn may_look_here(
     may_select_namespace(namespaces, &names.namespace, labels)
 }
 
-/// The labels that satisfy a selector, as TOML; `None` if it does not name them all, or needs a harmful one.
+/// Returns labels that satisfy a selector, as TOML. Returns `None` if they cannot be derived from the selector, or
+/// would include `LEAF_PROMETHEUS`.
 fn wanted_labels(selector: &Value) -> Option<String> {
     let mut labels = selector["matchLabels"].as_object().cloned().unwrap_or_default();
     for one in items(&selector["matchExpressions"]).filter(|one| one["operator"] == "In") {

@@ -1,5 +1,5 @@
-//! The clients that members have rejected lately. They are only notes, because one client's mistake does not make
-//! the stack unhealthy.
+//! Reports clients whose TLS handshakes with members failed recently. These are only notes, because one
+//! misconfigured client does not make the stack unhealthy.
 
 use std::collections::BTreeSet;
 
@@ -8,10 +8,9 @@ use crate::{
     world::observed::{Live, Lookup, Rejection},
 };
 
-/// How many clients are named.
 const MOST: usize = 3;
 
-/// A note for each of the latest clients and its reason.
+/// Returns a note for each of the most recent combinations of client and error.
 pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
     notes_about(desired, live, |_| true)
 }
@@ -24,7 +23,7 @@ pub fn notes_from(desired: &Desired, live: &Live, namespace: &str) -> Vec<String
 
 fn notes_about(desired: &Desired, live: &Live, is_wanted: impl Fn(&Rejection) -> bool) -> Vec<String> {
     let Lookup::Found(rejections) = &live.network.rejections else { return Vec::new() };
-    // The error about an expired certificate has the time in it.
+    // Ignore digits when grouping, because the error for an expired certificate includes the current time.
     let kind = |rejection: &Rejection| (rejection.address, rejection.error.replace(char::is_numeric, ""));
     let mut seen = BTreeSet::new();
     let latest: Vec<&Rejection> =
@@ -51,7 +50,7 @@ fn notes_about(desired: &Desired, live: &Live, is_wanted: impl Fn(&Rejection) ->
     notes
 }
 
-/// What the client has to change, if etcd's error says that.
+/// Suggests a fix if etcd's error message points to one.
 fn help(desired: &Desired, live: &Live, Rejection { error, server_name, .. }: &Rejection) -> Option<String> {
     let secret = desired.names.server_secret();
     let served = live.secrets.get(&secret).and_then(|held| held.certificate.as_ref()?.as_ref().ok());

@@ -1,14 +1,14 @@
-//! Whether scheduled jobs succeed, by what Kubernetes says of their CronJobs.
+//! Checks scheduled jobs using the status of their CronJobs.
 //! <https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/cron-job-v1/#CronJobStatus>
 
 use jiff::{SignedDuration, Timestamp};
 
 use crate::value::object::Object;
 
-/// How long a job may run before somebody should look.
+/// How long a job may run before it is reported.
 const LONG: SignedDuration = SignedDuration::from_hours(1);
 
-/// When a job last succeeded.
+/// Returns when a job of this CronJob last succeeded.
 pub fn succeeded(job: &Object) -> Option<Timestamp> {
     time(job, "/status/lastSuccessfulTime")
 }
@@ -17,12 +17,13 @@ fn time(job: &Object, pointer: &str) -> Option<Timestamp> {
     job.body.pointer(pointer)?.as_str()?.parse().ok()
 }
 
-/// What is wrong with the jobs that do this, such as `backup`.
+/// Reports a CronJob that is suspended or overdue, or whose last job failed or hangs. `what` names the task, such
+/// as `backup`.
 pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
     let (spec, succeeded) = (&job.body["spec"], succeeded(job));
     let runs = job.body["status"]["active"].as_array().is_some_and(|active| !active.is_empty());
     let open = time(job, "/status/lastScheduleTime").filter(|scheduled| succeeded < Some(*scheduled));
-    // Jobs that cannot be created, or that fail back to back, show in nothing else.
+    // Only the time since the last success reveals jobs that cannot be created or that fail back to back.
     let since = succeeded.or_else(|| job.created());
     let gap = longest_gap(spec["schedule"].as_str().unwrap_or_default());
     let is_overdue = since.is_some_and(|since| now.duration_since(since) > gap + LONG);

@@ -1,6 +1,8 @@
-//! Why etcd is slow, or is about to run out of memory: a line for each kind, about the member that has it worst.
+//! Reports slow disks, slow peer connections, frequent elections and memory pressure. Each kind of problem is
+//! reported once, for the worst-affected member.
 //!
-//! Each threshold is etcd's own. Past that of its FAQ, a line is a note; past that of its alerts, it needs attention.
+//! The latency thresholds are etcd's own. Exceeding the FAQ's value gives a note; exceeding an alert's needs
+//! attention.
 //! <https://etcd.io/docs/v3.6/faq/#performance>
 //! <https://github.com/etcd-io/etcd/blob/main/contrib/mixin/alerts/alerts.libsonnet>
 
@@ -16,23 +18,24 @@ use crate::{
     world::roster::Roster,
 };
 
-/// The 99th percentiles of the FAQ and of the alerts, in microseconds.
+/// The p99 thresholds in microseconds, as `[FAQ recommendation, alert]`.
 const WAL_FSYNC: [u64; 2] = [10_000, 500_000];
 const BACKEND_COMMIT: [u64; 2] = [25_000, 250_000];
-/// Only an alert has one for this. Probes are so few that a slow start would keep it firing, so it stays a note.
+/// The p99 threshold of etcd's alert, in microseconds; the FAQ has none. Exceeding it only gives a note, because
+/// peers probe each other so rarely that a slow startup would skew the percentile for a long time.
 const ROUND_TRIP: u64 = 150_000;
-/// Fewer slow samples are chance.
+/// With fewer slow samples than this, a high percentile is treated as noise.
 const ENOUGH: u64 = 10;
-/// From this share of its limit on, memory is short. etcd has no threshold for it.
+/// The percentage of the memory limit at which to warn. etcd defines no such threshold.
 const SHORT: u64 = 90;
 
-/// Adds the lines.
+/// Adds performance findings to the status's `notes` and `attention`.
 pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: Timestamp) {
     let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
     let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
     let short = memory(&measured, roster, stack);
-    // A member without memory waits for its own pages, which its figures and the others' cannot tell from a
-    // slow disk or link. All members have the same limit, and the same data.
+    // A member that is short of memory stalls on page faults, which looks like a slow disk or network in its own
+    // and its peers' metrics. All members have the same limit and data, so ignore the figures of them all.
     let killed = status.members.iter().filter_map(|member| member.killed_for_memory).max();
     let is_recent = |at: Timestamp| now.duration_since(at).as_secs() < i64::from(WINDOW_SECONDS);
     let unless = |is_starved: bool| if is_starved || short.is_some() { &[] } else { &measured[..] };
@@ -51,12 +54,12 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
 
 type Measured<'a> = [(&'a MemberStatus, &'a Performance)];
 
-/// What more than 1% took, if that is proven to be above this threshold.
+/// Returns the lower bound of the p99 latency if it reaches `threshold` and there are enough slow samples.
 fn above(latency: &Latency, threshold: u64) -> Option<u64> {
     Some(latency.p99_above_microseconds).filter(|took| *took >= threshold && latency.slow >= ENOUGH)
 }
 
-/// Whether the line needs attention, and the line.
+/// Reports the slowest disk. Recent stalled writes take priority over percentiles since startup.
 fn disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<(bool, String)> {
     const SO: &str = "so writes wait and leaders can be lost: give it a faster disk, or one of its own";
     let stalls =
@@ -113,7 +116,7 @@ fn elections(measured: &Measured<'_>) -> Option<String> {
     })
 }
 
-/// The count since a member's start, if its log does not show how many elections were recent.
+/// Reports the leader changes since a member started, if its log cannot show how many were recent.
 fn uncounted(measured: &Measured<'_>, stack: &Stack) -> Option<String> {
     let logs_elections = ["debug", "info"].contains(&stack.etcd.log_level.to_string().as_str());
     let counts =

@@ -1,4 +1,4 @@
-//! Whether every change reaches the bucket, by what Kubernetes says of the streamer's Deployment.
+//! Checks the continuous backup using the status of the streamer's Deployment.
 
 use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
@@ -9,15 +9,16 @@ use crate::{
     world::observed::Live,
 };
 
-/// How long a new one may take to save its first snapshot.
+/// How long a new streamer may take to save its first snapshot.
 const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(1);
 
-/// Whether its pod is Ready; `None` if none should run. Also what is wrong, once that has lasted.
+/// Returns whether the streamer's pod is Ready, and any problem that has outlasted the startup period. Readiness is
+/// `None` if no streamer should run or its Deployment has no status.
 pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> (Option<bool>, Option<String>) {
     let wanted = desired.streamer.as_ref().filter(|_| !desired.stack.hibernate);
     let Some(found) = wanted.and_then(|wanted| live.object(&wanted.key)) else { return (None, None) };
     let available = items(&found.body["status"]["conditions"]).find(|one| one["type"] == "Available");
-    // A recording has no status.
+    // Objects in a recording have no status.
     let Some(available) = available else { return (None, None) };
     let is_ready = found.body["status"]["readyReplicas"].as_u64() > Some(0);
     let is_new = found.created().is_some_and(|created| now.duration_since(created) < STARTS_WITHIN);
@@ -40,7 +41,7 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> (Option<bool>, O
     (Some(is_ready), trouble)
 }
 
-/// Whether an old pod is left, although nothing has progressed for a while.
+/// Whether an old pod remains and the rollout has stopped making progress.
 fn is_update_stuck(status: &Value, now: Timestamp) -> bool {
     let progress = items(&status["conditions"]).find(|one| one["type"] == "Progressing");
     let last = progress.and_then(|one| one["lastUpdateTime"].as_str()?.parse().ok());

@@ -1,4 +1,4 @@
-//! TLS, as far as handshakes through port-forwards and the certificates themselves show it.
+//! Finds TLS problems from the certificates and from handshakes made through port-forwards.
 
 use jiff::Timestamp;
 
@@ -17,7 +17,7 @@ use crate::{
 const REFUSES: &str = "refuses new connections: the CA that it has loaded is not valid, or did not issue the \
                        certificates in use; it loads a CA only when it starts";
 
-/// Adds what members say in TLS handshakes. A member that refuses connections is not healthy.
+/// Adds the TLS handshake results to each member, and marks members that refuse connections as unhealthy.
 pub fn add_handshakes(
     members: &mut [MemberStatus],
     observed: &Observed,
@@ -38,7 +38,7 @@ pub fn add_handshakes(
     }
 }
 
-/// Names the members that have to restart soon; `None` if there is none.
+/// Lists any members that must restart soon to load a new CA.
 pub fn restart_note(roster: &Roster<'_>, outlived: &Outlived) -> Option<String> {
     let soon = roster.members().filter(|known| outlived.soon.contains(&known.ordinal));
     let names = Vec::from_iter(soon.map(|known| known.name.as_str())).join(", ");
@@ -46,7 +46,7 @@ pub fn restart_note(roster: &Roster<'_>, outlived: &Outlived) -> Option<String> 
         .then(|| format!("{names} must restart soon: the loaded CA is expiring or being replaced"))
 }
 
-/// How TLS is known to fail for clients.
+/// Returns the known TLS failures that affect clients.
 pub fn failures(
     desired: &Desired,
     observed: &Observed,
@@ -62,7 +62,7 @@ fn refusing<'a, 'r>(roster: &'a Roster<'r>, outlived: &'a Outlived) -> impl Iter
     roster.members().filter(|known| outlived.refusing.contains(&known.ordinal))
 }
 
-/// Members that have just refused the admin certificate, although nothing is wrong with it.
+/// Reports members that rejected a valid admin certificate.
 fn refused_certificate(
     observed: &Observed,
     roster: &Roster<'_>,
@@ -86,7 +86,7 @@ fn refused_certificate(
     ))
 }
 
-/// A server certificate of the stack's own that lacks the name of the Service.
+/// Reports an unexpired, stack-managed server certificate that lacks the client Service's DNS name.
 fn unnamed_service(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
     let names = &desired.names;
     let (secret, host) =

@@ -1,7 +1,12 @@
-//! The links on the clients' way to the members, as far as reading shows them.
+//! Checks the network path from clients to etcd, for `status`.
 //!
-//! This tool reaches members through port-forwards, which bypass all of these links. So it compares objects, and asks
-//! the guard, which is in the network. Only `probe --from` can pass the name, the connection, TLS and the login.
+//! A client request passes through several stages, each represented by a `Link`: DNS, the Service, its
+//! endpoints, the TCP connection, TLS and authentication. This tool connects through port-forwards, which bypass
+//! that path, so etcd can look healthy to us while no client can reach it.
+//!
+//! We therefore rely on indirect evidence: the Service and its EndpointSlices, and reports from the guard,
+//! which runs inside the pod network. That evidence can show that a stage is broken, but it cannot show that
+//! DNS, the connection, TLS or authentication works. For those stages we point the user to `probe --from`.
 
 use jiff::Timestamp;
 use serde_json::Value;
@@ -26,8 +31,10 @@ use crate::{
 
 const API_SERVER: &str = "the API server";
 
-/// Each link up to the login, and the peer Service if that fails. None for a stack that has never had a Service.
-/// `tls` are the known failures of TLS.
+/// Returns a verdict for each stage of the client path, from DNS to authentication, and for the peer Service's
+/// endpoints if they are wrong. The result is empty if the stack has never had a Service.
+///
+/// `tls` holds the TLS failures that the caller has already found.
 pub fn links(
     desired: &Desired,
     live: &Live,
@@ -46,7 +53,7 @@ pub fn links(
                  `network.allow_clients` admits"
             .to_owned(),
     };
-    // With whatever could not be read that would have given a note about this link.
+    // `unread` describes a failed read that might otherwise have revealed a problem at this stage.
     let untried_and = |unread: Option<String>| {
         let unread = unread.map(|what| format!("; {what}")).unwrap_or_default();
         Verdict::not_checked(format!("{how_to_check}{unread}"))
@@ -92,8 +99,8 @@ fn why_unread<T>(lookup: &Lookup<T>) -> Option<String> {
     }
 }
 
-/// Services that are gone, and edits of how the client Service finds the members. Members still answer this tool
-/// without either.
+/// Reports deleted Services, and a client Service whose selector or ports were edited or lack the client port.
+/// Port-forwards keep working in all of these cases.
 fn service(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp) -> Vec<Failure> {
     let (key, mut failures) = (desired.names.client_service(), Vec::new());
     for gone in drift.iter().flat_map(|drift| &drift.gone).filter(|gone| gone.kind == Kind::Service) {
@@ -115,7 +122,7 @@ fn service(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp
                 backquoted(&field.path)
             ))
         });
-    // The stack file may be about to change the port, so the one that members have counts too.
+    // The stack file may contain an unapplied port change, so also accept the port that the pods use now.
     let pods = live.pods.found().into_iter().flatten();
     let ports: Vec<u16> =
         pods.filter_map(|pod| pod.client_port).chain([desired.names.ports.client]).collect();
@@ -125,7 +132,7 @@ fn service(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp
     failures
 }
 
-/// The selector and the ports of a Service.
+/// Formats a Service spec as, for example, `selector [app=etcd], ports [2379 to "client"]`.
 fn routing(spec: &Value) -> String {
     let labels = spec["selector"].as_object().into_iter().flatten();
     let labels =

@@ -1,4 +1,4 @@
-//! The links within the cluster: each member, the quorum, and the way from one member to another.
+//! Checks the stages inside the etcd cluster: the members, the quorum and the peer connections.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use crate::{
 
 const OWN: &str = "this tool";
 
-/// The members, the quorum, and each link between members that fails. `up` is the number of healthy voters.
+/// Returns verdicts for the members and the quorum, followed by any failing stages between peers.
 pub fn links(
     roster: &Roster<'_>,
     members: &[MemberStatus],
@@ -53,7 +53,7 @@ pub fn links(
     all
 }
 
-/// The failure of the quorum, if so many recorded members report no leader in their metrics that the rest is no
+/// Reports a loss of quorum if so many recorded members' metrics show no leader that the rest cannot form a
 /// majority.
 pub fn without_leader(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
     let recorded: Vec<_> = roster.members().filter(|known| known.record.is_some()).collect();
@@ -72,7 +72,7 @@ pub fn without_leader(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
     ))
 }
 
-/// The failure of members that answer as another cluster than the `recorded` one.
+/// Returns a failure if the members report a cluster ID other than `recorded`.
 pub fn other_cluster(roster: &Roster<'_>, recorded: Option<Id>, now: Timestamp) -> Option<Failure> {
     let (serves, recorded) = (roster.reading?.membership.cluster_id, recorded?);
     let seen = Seen::new("the member list", now, format!("cluster {serves}"));
@@ -87,7 +87,8 @@ fn of_member(member: &MemberStatus, now: Timestamp) -> Option<Failure> {
     Some(Failure { likely: member.likely.clone(), ..failure })
 }
 
-/// What the members' metrics and logs show. Members probe each other every five seconds, so they need no pod of ours.
+/// Finds peer connection failures in the members' metrics and logs. No probe pod is needed, because members probe
+/// each other every five seconds.
 fn between_members(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<Link, Vec<Failure>> {
     let mut failures: BTreeMap<Link, Vec<Failure>> = BTreeMap::new();
     for cut in roster.reading.into_iter().flat_map(links::cuts) {

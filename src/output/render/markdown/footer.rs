@@ -1,5 +1,5 @@
-//! What a text is about: the digest of the plan, the commit, how certain the plan
-//! is, and the command that applies exactly this plan.
+//! The footer of a Markdown report: the plan's digest, the commits, the counts of verified and predicted changes,
+//! and the command that applies exactly this plan.
 
 use super::{
     Links, Told,
@@ -14,10 +14,11 @@ use crate::{
     report::{helm, needed},
 };
 
-/// Characters of a commit.
+/// The length of an abbreviated commit ID.
 const COMMIT: usize = 12;
 
-/// The last lines of one plan: what it is, and the command.
+/// Renders the footer for a single plan. It includes the apply command if the plan is applicable and awaits
+/// approval.
 pub fn footer_of_one(told: &Told<'_>, links: &Links<'_>) -> String {
     let Some(made) = told.saved.made() else { return footer_of_several(None, links) };
     let command = match (&told.news, made.plan.is_applicable()) {
@@ -27,7 +28,7 @@ pub fn footer_of_one(told: &Told<'_>, links: &Links<'_>) -> String {
     format!("{}{}", footer_of_several(Some(&made.plan), links), command.unwrap_or_default())
 }
 
-/// What it is, in a line.
+/// Renders the footer's summary line. Without a `plan`, the line has only the commits and links.
 pub fn footer_of_several(plan: Option<&Plan>, links: &Links<'_>) -> String {
     let plan_is = plan.map(|plan| match &plan.digest {
         Some(digest) => format!("Plan {}", code(&digest.short())),
@@ -45,7 +46,7 @@ pub fn footer_of_several(plan: Option<&Plan>, links: &Links<'_>) -> String {
     if parts.is_empty() { String::new() } else { format!("{}\n\n", parts.join(" · ")) }
 }
 
-/// Why a plan has no digest.
+/// Returns the label for a plan that has no digest.
 fn without_digest(plan: &Plan) -> String {
     match &plan.against {
         Some(Against { file, .. }) => format!("Offline plan from {}", code(file)),
@@ -53,7 +54,7 @@ fn without_digest(plan: &Plan) -> String {
     }
 }
 
-/// The commits: `for 41d9e0a on base 9be2f10`.
+/// Formats the head and base commits, for example `for 41d9e0a on base 9be2f10`.
 pub fn commits(links: &Links<'_>) -> Option<String> {
     let commit = |id: &str| code(&id.chars().take(COMMIT).collect::<String>());
     let base = links.base.map(|base| format!(" on base {}", commit(base))).unwrap_or_default();
@@ -66,8 +67,8 @@ fn sure(plan: &Plan) -> String {
     format!("{} verified, {} predicted", with(Confidence::Verified), with(Confidence::Predicted))
 }
 
-/// The command, with the full digest: the short one does not identify a plan
-/// reliably.
+/// Renders the command or Helm flag that applies the plan. It uses the full digest, because the short form does not
+/// identify a plan reliably.
 fn to_apply(file: &str, made: &Made) -> Option<String> {
     let Made { plan, intent, .. } = made;
     if helm::is_of_release(file) {
