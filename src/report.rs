@@ -175,16 +175,16 @@ pub fn run_summary(plan: &Plan, made_namespace: bool, had: Option<&str>) -> Stri
     let first = if made_namespace { "created the namespace; " } else { "" };
     let had = had.filter(|had| *had != plan.version);
     let version = had.map(|had| format!(", etcd {had} -> {}", plan.version)).unwrap_or_default();
-    let numbers = with_steps(plan, plan.steps.len() + usize::from(made_namespace));
+    let numbers = format_counts(plan, plan.steps.len() + usize::from(made_namespace));
     format!("{first}{numbers}{version}{}", requested(&unfinished::asked_for(&plan.intended)))
 }
 
 /// Summarises a plan as counts of changed objects, steps and voters.
 pub fn in_numbers(plan: &Plan) -> String {
-    with_steps(plan, plan.steps.len())
+    format_counts(plan, plan.steps.len())
 }
 
-fn with_steps(plan: &Plan, steps: usize) -> String {
+fn format_counts(plan: &Plan, steps: usize) -> String {
     let Counts { create, change, recreate, release, delete } = plan.counts();
     let release = if release > 0 { format!("{release} to release, ") } else { String::new() };
     let recreate = if recreate > 0 { format!("{recreate} to recreate, ") } else { String::new() };

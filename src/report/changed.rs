@@ -20,10 +20,10 @@ use crate::{
     },
 };
 
-const MOST: usize = 5;
+const MAX_CHANGES: usize = 5;
 
 /// How long a one-off event, such as a run or a pod's creation, is reported.
-const NEWS: SignedDuration = SignedDuration::from_hours(1);
+const RECENT_EVENT_WINDOW: SignedDuration = SignedDuration::from_hours(1);
 
 /// Returns the drift since the last apply and the number of changes attributable to others. Returns `None` unless
 /// the last run was a completed apply.
@@ -44,12 +44,18 @@ fn is_applied(wanted: &Desired, live: &Live, run: &Run) -> bool {
     let applied = parse_and_check("applied", &run.stack);
     // Compare as JSON, which omits the location of the stack file.
     let wanted = serde_json::json!(wanted.stack);
-    applied.is_ok_and(|one| serde_json::json!(plan::settle(&desired(&one.stack), live).stack) == wanted)
+    applied
+        .is_ok_and(|checked| serde_json::json!(plan::settle(&desired(&checked.stack), live).stack) == wanted)
 }
 
 /// Returns the latest changes from these sources: drift, Secrets, foreign NetworkPolicies, the last run, pods and
 /// nodes.
-pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now: Timestamp) -> Vec<Changed> {
+pub fn recent_changes(
+    desired: &Desired,
+    observed: &Observed,
+    drift: Option<&Drift>,
+    now: Timestamp,
+) -> Vec<Changed> {
     let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
     let mut changes = Vec::new();
     for field in drift.iter().flat_map(|drift| &drift.fields) {
@@ -62,15 +68,15 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
     changes.extend(gone.map(|key| Changed { at: None, text: format!("{} was deleted", Named::from(key)) }));
     let policies =
         ["Ingress", "Egress"].into_iter().flat_map(|direction| foreign_policies(desired, live, direction));
-    changes.extend(policies.map(|policy| of_policy(policy, "the members")));
+    changes.extend(policies.map(|policy| policy_change(policy, "the members")));
     changes.extend(plan::template_of_the_unwell(observed, &roster).map(|text| Changed { at: None, text }));
 
-    let news = |at: Timestamp, text: String| {
-        (now.duration_since(at) < NEWS).then_some(Changed { at: Some(at), text })
+    let if_recent = |at: Timestamp, text: String| {
+        (now.duration_since(at) < RECENT_EVENT_WINDOW).then_some(Changed { at: Some(at), text })
     };
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     changes.extend(run.and_then(|run| {
-        news(run.started_at, format!("the last run began, by {}", inert(short_name(&run.who))))
+        if_recent(run.started_at, format!("the last run began, by {}", inert(short_name(&run.who))))
     }));
     let applied_at = run.and_then(|run| run.finished_at);
     // Drift only covers the Secrets that the stack has written.
@@ -89,23 +95,23 @@ pub fn around(desired: &Desired, observed: &Observed, drift: Option<&Drift>, now
     for known in roster.members() {
         // The pods that a finished run has created are part of that run.
         let created = known.pod.and_then(|pod| pod.created).filter(|created| Some(*created) > applied_at);
-        changes.extend(created.and_then(|at| news(at, format!("pod {} was created", known.name))));
-        let silent =
+        changes.extend(created.and_then(|at| if_recent(at, format!("pod {} was created", known.name))));
+        let not_ready =
             known.silent_node().map(|node| format!("{node}, the node of {}, is not Ready", known.name));
-        changes.extend(silent.map(|text| Changed { at: None, text }));
+        changes.extend(not_ready.map(|text| Changed { at: None, text }));
     }
     latest(changes)
 }
 
 /// Describes the last write to a NetworkPolicy, and which pods the policy selects.
-pub fn of_policy(policy: &Value, whom: &str) -> Changed {
+pub fn policy_change(policy: &Value, selected_pods: &str) -> Changed {
     let metadata = &policy["metadata"];
     let last = field::last_manager(policy);
     let by = last.as_ref().map(|owner| format!(", by {}", inert(&owner.manager))).unwrap_or_default();
     let [namespace, name] = ["namespace", "name"].map(|part| metadata[part].as_str().unwrap_or_default());
     Changed {
         at: last.and_then(|owner| owner.time?.parse().ok()),
-        text: format!("NetworkPolicy {namespace}/{name}{by}; it selects {whom}"),
+        text: format!("NetworkPolicy {namespace}/{name}{by}; it selects {selected_pods}"),
     }
 }
 
@@ -114,6 +120,6 @@ pub fn latest(mut changes: Vec<Changed>) -> Vec<Changed> {
     changes
         .sort_by_key(|change| (std::cmp::Reverse(change.at.unwrap_or(Timestamp::MAX)), change.text.clone()));
     changes.dedup();
-    changes.truncate(MOST);
+    changes.truncate(MAX_CHANGES);
     changes
 }

@@ -39,9 +39,9 @@ impl<T> Default for Which<T> {
 }
 
 impl<T: Ord + Clone> Which<T> {
-    fn allows(&self, one: &T) -> bool {
+    fn allows(&self, item: &T) -> bool {
         match self {
-            Which::These(named) => named.contains(one),
+            Which::These(named) => named.contains(item),
             Which::All => true,
         }
     }

@@ -13,10 +13,10 @@ use crate::{
 };
 
 /// How long the stack's metrics are served after the members were last polled. Polling pauses during a repair.
-const FRESH: SignedDuration = SignedDuration::from_secs(60);
+const MAX_METRICS_AGE: SignedDuration = SignedDuration::from_secs(60);
 
 /// The values of the repair counter's `result` label.
-const RESULTS: [&str; 4] = ["completed", "failed", "yielded", "disturbed"];
+const REPAIR_RESULTS: [&str; 4] = ["completed", "failed", "yielded", "disturbed"];
 
 /// The current state of a guard.
 #[derive(Clone, Debug)]
@@ -29,13 +29,13 @@ pub struct GuardStatus {
     /// Why the guard is not making repairs. `None` if it is active or has not observed the stack yet.
     inactive: Option<Inactive>,
     observed_at: Option<Timestamp>,
-    seen: Option<Seen>,
+    seen: Option<LastObservation>,
     repairs: BTreeMap<(Repair, &'static str), u32>,
 }
 
 /// The guard's latest observation and conclusions. See `stand_down` for when they are discarded.
 #[derive(Clone, Debug)]
-struct Seen {
+struct LastObservation {
     desired: Desired,
     observed: Observed,
     needed: BTreeSet<Repair>,
@@ -68,7 +68,8 @@ impl GuardStatus {
         let blocked = decision.notices.iter().filter(|notice| notice.reason == Reason::RepairBlocked);
         let (needed, blocked) = (decision.needed.clone(), blocked.map(|notice| notice.repair).collect());
         let obstacles = decision.notices.iter().filter_map(|notice| notice.obstacle.clone()).collect();
-        self.seen = Some(Seen { desired, observed, needed, blocked, obstacles, confirmed_at: now });
+        self.seen =
+            Some(LastObservation { desired, observed, needed, blocked, obstacles, confirmed_at: now });
     }
 
     /// Returns the obstacles that blocked the guard at its last observation.
@@ -109,24 +110,26 @@ impl GuardStatus {
     /// Returns the guard's own metrics, plus the stack's metrics if they are recent.
     pub fn samples(&self, now: Timestamp) -> Vec<Sample> {
         let sample = |metric: Metric, value: f64| Sample::new(metric, &self.namespace, &self.stack, value);
-        let flag = |metric: Metric, is: bool| sample(metric, f64::from(u8::from(is)));
+        let flag = |metric: Metric, is_set: bool| sample(metric, f64::from(u8::from(is_set)));
         let info = sample(metrics::GUARD_INFO, 1.0).with("version", env!("CARGO_PKG_VERSION"));
-        let mut all = vec![info.with("mode", self.mode.unwrap_or("unknown"))];
+        let mut samples = vec![info.with("mode", self.mode.unwrap_or("unknown"))];
         if self.inactive.is_some() || self.observed_at.is_some() {
             let active = flag(metrics::GUARD_ACTIVE, self.inactive.is_none());
-            all.push(active.with("reason", self.inactive.map_or("", Inactive::label)));
+            samples.push(active.with("reason", self.inactive.map_or("", Inactive::label)));
         }
-        all.extend(self.observed_at.map(|time| sample(metrics::GUARD_OBSERVED, metrics::seconds(time))));
+        samples.extend(self.observed_at.map(|time| sample(metrics::GUARD_OBSERVED, metrics::seconds(time))));
         // Counters exist from the start, or the first repair would not show as an increase.
-        for (repair, result) in Repair::ALL.iter().flat_map(|repair| RESULTS.map(|result| (*repair, result)))
+        for (repair, result) in
+            Repair::ALL.iter().flat_map(|repair| REPAIR_RESULTS.map(|result| (*repair, result)))
         {
             let count = self.repairs.get(&(repair, result)).copied().unwrap_or(0);
-            all.push(
+            samples.push(
                 sample(metrics::GUARD_REPAIRS, count.into()).with("repair", repair).with("result", result),
             );
         }
-        let Some(Seen { desired, observed, needed, blocked, confirmed_at, .. }) = &self.seen else {
-            return all;
+        let Some(LastObservation { desired, observed, needed, blocked, confirmed_at, .. }) = &self.seen
+        else {
+            return samples;
         };
         let breakers = observed.live.journal.found().map(|journal| &journal.guard.breakers);
         for repair in Repair::ALL {
@@ -136,12 +139,12 @@ impl GuardStatus {
                 flag(metrics::GUARD_NEEDED, needed.contains(repair)),
                 flag(metrics::GUARD_BLOCKED, blocked.contains(&Some(*repair))),
             ];
-            all.extend(states.into_iter().chain(is_open).map(|sample| sample.with("repair", repair)));
+            samples.extend(states.into_iter().chain(is_open).map(|sample| sample.with("repair", repair)));
         }
-        all.push(flag(metrics::GUARD_BLOCKED, blocked.contains(&None)).with("repair", "unproven"));
-        if now.duration_since(*confirmed_at) < FRESH {
-            all.extend(metrics::of_stack_at(desired, observed, Some(now)));
+        samples.push(flag(metrics::GUARD_BLOCKED, blocked.contains(&None)).with("repair", "unproven"));
+        if now.duration_since(*confirmed_at) < MAX_METRICS_AGE {
+            samples.extend(metrics::of_stack_at(desired, observed, Some(now)));
         }
-        all
+        samples
     }
 }

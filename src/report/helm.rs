@@ -56,7 +56,7 @@ pub fn to_allow(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
 /// approved an unfinished run of the same stack configuration.
 pub fn granted(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let resumed = || {
-        let run = live.journal.found()?.unfinished().filter(|run| is_same(stack, &run.stack))?;
+        let run = live.journal.found()?.unfinished().filter(|run| matches_stack_file(stack, &run.stack))?;
         Release::of(&run.stack)?.settings?.granted
     };
     to_allow(stack, plan, live).into_iter().chain(resumed()).find(|allow| allow.once == once)
@@ -115,12 +115,12 @@ pub(crate) fn unexpected_plan(expected: &str, text: &str, plan: &Plan, live: &Li
 /// instead.
 pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String {
     let keys = || missing_keys::warning(desired, &observed.live, &Intended::default());
-    let route_back = served::attention(desired, observed)
+    let restore_advice = served::attention(desired, observed)
         .or_else(keys)
         .map(|text| format!(": {text}"))
         .unwrap_or_default();
     format!(
-        "a release never rolls data back, so a person has to choose the data{route_back}. To continue with the planned \
+        "a release never rolls data back, so a person has to choose the data{restore_advice}. To continue with the planned \
          data instead, run {}. Then upgrade again",
         Command::apply(Intent::default())
     )
@@ -132,12 +132,12 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Strin
     if is_of_release(file) {
         return Release::of(text).iter().flat_map(Release::warnings).collect();
     }
-    let changed = last_release(live).filter(|release| !is_same(stack, &release.text()));
+    let changed = last_release(live).filter(|release| !matches_stack_file(stack, &release.text()));
     Vec::from_iter(changed.map(|release| {
         format!("Helm release {} manages this stack, and its next upgrade will undo what this file changes: put the change into its values", inert(&release.name))
     }))
 }
 
-fn is_same(stack: &Stack, file: &str) -> bool {
+fn matches_stack_file(stack: &Stack, file: &str) -> bool {
     parse_stored("applied", file).is_ok_and(|applied| json!(applied.stack) == json!(stack))
 }

@@ -60,15 +60,15 @@ pub enum Ended {
 
 /// Lists the runs in a journal. `holder` is the current lock holder, if any.
 pub fn history(stack: &str, namespace: &str, journal: &Journal, holder: Option<&LeaseHolder>) -> History {
-    let current = journal.run.as_ref().map(|run| newest(run, holder));
+    let current = journal.run.as_ref().map(|run| latest_run_entry(run, holder));
     History {
         stack: stack.to_owned(),
         namespace: namespace.to_owned(),
-        runs: current.into_iter().chain(journal.history.iter().map(past)).collect(),
+        runs: current.into_iter().chain(journal.history.iter().map(past_run_entry)).collect(),
     }
 }
 
-fn newest(run: &Run, holder: Option<&LeaseHolder>) -> Entry {
+fn latest_run_entry(run: &Run, holder: Option<&LeaseHolder>) -> Entry {
     let Run { digest, actions: _, who, tool_version, started_at, finished_at, .. } = run;
     let in_progress = holder.is_some_and(|holder| holder.identity == *who);
     Entry {
@@ -89,7 +89,7 @@ fn newest(run: &Run, holder: Option<&LeaseHolder>) -> Entry {
     }
 }
 
-fn past(run: &PastRun) -> Entry {
+fn past_run_entry(run: &PastRun) -> Entry {
     let PastRun { digest, who, tool_version, started_at, finished_at, summary, steps, snapshot, repairs } =
         run.clone();
     let ended = if finished_at.is_some() { Ended::Finished } else { Ended::Stopped };
@@ -99,9 +99,9 @@ fn past(run: &PastRun) -> Entry {
 /// Describes the guard's latest repair and counts its earlier runs since a user last applied. Returns `None` if the
 /// latest run was not a repair.
 pub(crate) fn repairs_since_last_apply(journal: &Journal) -> Option<String> {
-    let all = history("", "", journal, None).runs;
-    let since = all.iter().take_while(|run| !run.repairs.is_empty()).count();
-    let (newest, earlier) = (all.first()?, since.checked_sub(1)?);
+    let runs = history("", "", journal, None).runs;
+    let repair_runs = runs.iter().take_while(|run| !run.repairs.is_empty()).count();
+    let (newest, earlier) = (runs.first()?, repair_runs.checked_sub(1)?);
     let proofs: Vec<String> =
         newest.repairs.iter().map(|(repair, proof)| format!("`{repair}`: {proof}")).collect();
     let earlier = if earlier == 0 { String::new() } else { format!("; `history` shows {earlier} more") };

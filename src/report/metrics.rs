@@ -98,27 +98,27 @@ pub(super) fn seconds(time: Timestamp) -> f64 {
 pub(crate) fn of_file(
     file: &str,
     stack: Option<&Stack>,
-    asked: Option<(&ClusterStatus, &[Sample])>,
+    collected: Option<(&ClusterStatus, &[Sample])>,
 ) -> Vec<Sample> {
-    let flag = |metric, is: bool| match stack {
-        Some(stack) => Sample::new(metric, &stack.namespace, &stack.name, u8::from(is).into()),
-        None => Sample { metric, labels: Vec::new(), value: u8::from(is).into() },
+    let flag = |metric, is_set: bool| match stack {
+        Some(stack) => Sample::new(metric, &stack.namespace, &stack.name, u8::from(is_set).into()),
+        None => Sample { metric, labels: Vec::new(), value: u8::from(is_set).into() },
     };
-    let known = asked.map(|(status, _)| status).filter(|status| status.state != State::Unknown);
-    let mut all = vec![flag(READABLE, known.is_some()).with("file", file)];
-    all.extend(known.map(|status| flag(EXISTS, status.state != State::Absent)));
-    all.extend(asked.into_iter().flat_map(|(_, samples)| samples).cloned());
+    let known = collected.map(|(status, _)| status).filter(|status| status.state != State::Unknown);
+    let mut result = vec![flag(READABLE, known.is_some()).with("file", file)];
+    result.extend(known.map(|status| flag(EXISTS, status.state != State::Absent)));
+    result.extend(collected.into_iter().flat_map(|(_, samples)| samples).cloned());
     match stack.and_then(|stack| stack.context.as_ref()) {
-        Some(context) => all.into_iter().map(|sample| sample.with("context", context)).collect(),
-        None => all,
+        Some(context) => result.into_iter().map(|sample| sample.with("context", context)).collect(),
+        None => result,
     }
 }
 
 /// Returns the metrics of the continuous backup streamer.
 pub(crate) fn of_streamer(namespace: &str, stack: &str, health: Health) -> Vec<Sample> {
     let stored = health.stored.map(|stored| (CHANGES_STORED, seconds(stored)));
-    let all = stored.into_iter().chain([(CHANGES_TIMELINES, health.timelines as f64)]);
-    all.map(|(metric, value)| Sample::new(metric, namespace, stack, value)).collect()
+    let result = stored.into_iter().chain([(CHANGES_TIMELINES, health.timelines as f64)]);
+    result.map(|(metric, value)| Sample::new(metric, namespace, stack, value)).collect()
 }
 
 /// Returns a stack's metrics. This function does not know the current time, so a member that has loaded an expired
@@ -131,43 +131,44 @@ pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
 pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Timestamp>) -> Vec<Sample> {
     let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
     let sample = |metric, value| Sample::new(metric, &desired.names.namespace, &desired.names.stack, value);
-    let flag = |metric: Metric, is: bool| sample(metric, f64::from(u8::from(is)));
+    let flag = |metric: Metric, is_set: bool| sample(metric, f64::from(u8::from(is_set)));
     // Members that we cannot reach may still be serving clients.
     let is_known = !roster.serves_unseen() && live.pods.found().is_some();
-    let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
-    let mut all = Vec::from_iter((is_known && !sleeps).then(|| flag(HAS_QUORUM, roster.has_quorum())));
+    let is_hibernating = desired.stack.hibernate && observed.members == Members::NotRunning;
+    let mut result =
+        Vec::from_iter((is_known && !is_hibernating).then(|| flag(HAS_QUORUM, roster.has_quorum())));
     if let Some(reading) = roster.reading {
         let healthy = crate::plan::healthy::voters(desired, observed, &roster, now);
         let (voters, statuses) = (roster.voters(), || reading.statuses.values().flatten());
         let can_lose = links::can_lose(&healthy, voters, &links::cuts(reading));
         let counts = [(VOTERS, voters), (VOTERS_HEALTHY, healthy.len()), (CAN_LOSE, can_lose)];
-        all.extend(counts.map(|(metric, count)| sample(metric, count as f64)));
+        result.extend(counts.map(|(metric, count)| sample(metric, count as f64)));
         let largest =
             |metric, size: fn(&Status) -> i64| Some(sample(metric, statuses().map(size).max()? as f64));
-        all.extend(largest(DATABASE, |status| status.db_size));
-        all.extend(largest(DATABASE_USED, |status| status.db_size_in_use));
+        result.extend(largest(DATABASE, |status| status.db_size));
+        result.extend(largest(DATABASE_USED, |status| status.db_size_in_use));
         let set = live.object(&desired.names.stateful_set());
         let quota = statuses().filter_map(|status| running_quota(status, set)).min();
-        all.extend(quota.map(|quota| sample(QUOTA, quota as f64)));
+        result.extend(quota.map(|quota| sample(QUOTA, quota as f64)));
         let alarm = |name: &str| {
             flag(ALARM, reading.alarms.iter().any(|alarm| alarm.name == name)).with("name", name)
         };
         if reading.linearizable {
-            all.extend(["NOSPACE", "CORRUPT"].map(alarm));
+            result.extend(["NOSPACE", "CORRUPT"].map(alarm));
         }
     }
     for (key, secret) in &live.secrets {
-        let ends = secret.certificate.iter().flatten().map(|facts| seconds(facts.not_after));
-        all.extend(ends.map(|ends| sample(CERTIFICATE, ends).with("secret", &key.name)));
+        let expiry = secret.certificate.iter().flatten().map(|facts| seconds(facts.not_after));
+        result.extend(expiry.map(|expiry| sample(CERTIFICATE, expiry).with("secret", &key.name)));
     }
-    all.extend(
+    result.extend(
         bindings::states(desired, live)
             .into_iter()
             .map(|(key, trouble)| flag(BOUND, trouble.is_none()).with("secret", key)),
     );
-    all.extend(last_backup(desired, live).map(|time| sample(BACKUP, seconds(time))));
+    result.extend(last_backup(desired, live).map(|time| sample(BACKUP, seconds(time))));
     let drift = changed::by_others(desired, observed);
-    all.extend(drift.map(|(drift, _)| sample(DRIFTED, drift.objects() as f64)));
-    all.extend(live.journal.found().map(|journal| flag(RUN_UNFINISHED, journal.unfinished().is_some())));
-    all
+    result.extend(drift.map(|(drift, _)| sample(DRIFTED, drift.objects() as f64)));
+    result.extend(live.journal.found().map(|journal| flag(RUN_UNFINISHED, journal.unfinished().is_some())));
+    result
 }

@@ -6,8 +6,8 @@ use super::unfinished::asked_for;
 use crate::{
     plan::{Change, Check, Digest, FieldChange, Part, Plan, Verb},
     value::{
-        member::{Member, Role},
-        object::ObjectKey,
+        describe_member::{Member, Role},
+        diff_object::ObjectKey,
         shell::inert,
     },
 };
@@ -47,38 +47,54 @@ impl Approved<'_> {
     /// only the digest is known.
     pub fn differing(&self, now: &Plan) -> Vec<Differing> {
         let Approved::Plan(approved) = self else { return Vec::new() };
-        let kinds = [semantics, target, asked, objects, claims, foreign, members, checks, steps];
-        kinds.iter().flat_map(|kind| kind(approved, now)).collect()
+        let comparisons = [
+            diff_semantics,
+            diff_target,
+            diff_operations,
+            diff_objects,
+            diff_pvcs,
+            diff_foreign_fields,
+            diff_members,
+            diff_dry_runs,
+            diff_steps,
+        ];
+        comparisons.iter().flat_map(|compare| compare(approved, now)).collect()
     }
 }
 
 /// Display values, keyed by item name.
-type Texts = BTreeMap<String, String>;
+type ValuesByName = BTreeMap<String, String>;
 
 /// Returns a difference for each item whose values differ. `absent` is shown if a plan lacks the item.
-fn lines(prefix: &str, approved: &Texts, now: &Texts, absent: &str) -> Vec<Differing> {
+fn diff_maps(prefix: &str, approved: &ValuesByName, now: &ValuesByName, absent: &str) -> Vec<Differing> {
     let names: BTreeSet<&String> = approved.keys().chain(now.keys()).collect();
-    let of = |texts: &Texts, name: &String| texts.get(name).map_or(absent, String::as_str).to_owned();
-    let one = |name| line(format!("{prefix}{name}"), of(approved, name), of(now, name));
-    names.into_iter().filter_map(one).collect()
+    let value_of =
+        |texts: &ValuesByName, name: &String| texts.get(name).map_or(absent, String::as_str).to_owned();
+    let diff_item =
+        |name| diff_value(format!("{prefix}{name}"), value_of(approved, name), value_of(now, name));
+    names.into_iter().filter_map(diff_item).collect()
 }
 
-fn line(about: impl Into<String>, approved: impl Into<String>, now: impl Into<String>) -> Option<Differing> {
+fn diff_value(
+    about: impl Into<String>,
+    approved: impl Into<String>,
+    now: impl Into<String>,
+) -> Option<Differing> {
     let (about, approved, now) = (about.into(), approved.into(), now.into());
     (approved != now).then_some(Differing { about, approved, now })
 }
 
-fn semantics(approved: &Plan, now: &Plan) -> Vec<Differing> {
+fn diff_semantics(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let number = |plan: &Plan| format!("plan semantics {}", plan.basis.semantics);
-    line("the tool", number(approved), number(now)).into_iter().collect()
+    diff_value("the tool", number(approved), number(now)).into_iter().collect()
 }
 
-fn target(approved: &Plan, now: &Plan) -> Vec<Differing> {
+fn diff_target(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let cluster = |plan: &Plan| {
         let uid = plan.target.cluster_uid.found().map_or("unknown", String::as_str);
         format!("{uid}, namespace {}", plan.namespace)
     };
-    let other = line("the cluster", cluster(approved), cluster(now));
+    let other = diff_value("the cluster", cluster(approved), cluster(now));
     let same = approved.basis.cluster == now.basis.cluster;
     let recreated = (other.is_none() && !same).then(|| Differing {
         about: format!("namespace {}", now.namespace),
@@ -90,59 +106,67 @@ fn target(approved: &Plan, now: &Plan) -> Vec<Differing> {
         }
         .to_owned(),
     });
-    let version = line("etcd version", &approved.version, &now.version);
+    let version = diff_value("etcd version", &approved.version, &now.version);
     other.into_iter().chain(recreated).chain(version).collect()
 }
 
-fn asked(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let words = |plan: &Plan| match asked_for(&plan.intended).as_slice() {
+fn diff_operations(approved: &Plan, now: &Plan) -> Vec<Differing> {
+    let operations = |plan: &Plan| match asked_for(&plan.intended).as_slice() {
         [] => "nothing".to_owned(),
         all => all.join(", "),
     };
-    let words = line("requested on the command line", words(approved), words(now));
-    let restarted = approved.basis.asked_for != now.basis.asked_for && words.is_none();
+    let operations = diff_value("requested on the command line", operations(approved), operations(now));
+    let restarted = approved.basis.asked_for != now.basis.asked_for && operations.is_none();
     let again = restarted.then(|| Differing {
         about: "requested on the command line".to_owned(),
         approved: "before the last apply".to_owned(),
         now: "another apply has finished since".to_owned(),
     });
-    words.into_iter().chain(again).collect()
+    operations.into_iter().chain(again).collect()
 }
 
-fn objects(approved: &Plan, now: &Plan) -> Vec<Differing> {
+fn diff_objects(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let (before, after) = (&approved.basis.objects, &now.basis.objects);
     let keys: BTreeSet<&ObjectKey> = before.keys().chain(after.keys()).collect();
     let differ = keys.into_iter().filter(|key| before.get(*key) != after.get(*key));
-    differ.flat_map(|key| object(key, approved, now)).collect()
+    differ.flat_map(|key| diff_object(key, approved, now)).collect()
 }
 
 /// Lists the differences in one object, or in the change planned for it.
-fn object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
+fn diff_object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
     let [before, after] = [approved, now].map(|plan| plan.changes.iter().find(|change| change.key == *key));
     let mut found: Vec<Differing> = Vec::new();
     let uid = |plan: &Plan| plan.inventory.uid(key).map(|uid| format!("uid {uid}"));
     if let (Some(old), Some(new)) = (uid(approved), uid(now)) {
-        found.extend(line(format!("{key}, recreated"), old, new));
+        found.extend(diff_value(format!("{key}, recreated"), old, new));
     }
-    found.extend(line(key.to_string(), what(approved, key, before), what(now, key, after)));
+    found.extend(diff_value(
+        key.to_string(),
+        describe_planned_change(approved, key, before),
+        describe_planned_change(now, key, after),
+    ));
     // Iterate in reverse so that the first entry wins if a path occurs twice.
-    let fields = |change: Option<&Change>| -> Texts {
+    let fields = |change: Option<&Change>| -> ValuesByName {
         let all = change.into_iter().flat_map(|change| &change.fields);
-        all.rev().map(|field| (field.path.clone(), describe(field))).collect()
+        all.rev().map(|field| (field.path.clone(), describe_field_change(field))).collect()
     };
-    found.extend(lines(&format!("{key} "), &fields(before), &fields(after), "no change"));
+    found.extend(diff_maps(&format!("{key} "), &fields(before), &fields(after), "no change"));
     // Foreign fields are listed separately.
     if found.is_empty() && approved.basis.foreign.get(key) == now.basis.foreign.get(key) {
-        found.extend(line(key.to_string(), "as it was", "changed, but not in anything that the plan shows"));
+        found.extend(diff_value(
+            key.to_string(),
+            "as it was",
+            "changed, but not in anything that the plan shows",
+        ));
     }
     found
 }
 
-fn claims(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    lines("PVC ", &approved.basis.claims, &now.basis.claims, "missing")
+fn diff_pvcs(approved: &Plan, now: &Plan) -> Vec<Differing> {
+    diff_maps("PVC ", &approved.basis.claims, &now.basis.claims, "missing")
 }
 
-fn what(plan: &Plan, key: &ObjectKey, change: Option<&Change>) -> &'static str {
+fn describe_planned_change(plan: &Plan, key: &ObjectKey, change: Option<&Change>) -> &'static str {
     match change.map(|change| change.verb) {
         Some(Verb::Create) => "to create",
         Some(Verb::Update) => "to change",
@@ -155,7 +179,7 @@ fn what(plan: &Plan, key: &ObjectKey, change: Option<&Change>) -> &'static str {
     }
 }
 
-fn describe(FieldChange { before, after, .. }: &FieldChange) -> String {
+fn describe_field_change(FieldChange { before, after, .. }: &FieldChange) -> String {
     match (before, after) {
         (None, Some(after)) => format!("+ {after}"),
         (Some(before), None) => format!("- {before}"),
@@ -164,34 +188,34 @@ fn describe(FieldChange { before, after, .. }: &FieldChange) -> String {
     }
 }
 
-fn foreign(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let told = |plan: &Plan| {
+fn diff_foreign_fields(approved: &Plan, now: &Plan) -> Vec<Differing> {
+    let values = |plan: &Plan| {
         let mut all = Texts::new();
-        for one in &plan.foreign {
-            let value = one.value.as_ref().map(|value| format!("{value}, ")).unwrap_or_default();
-            let text = all.entry(format!("{} {}", one.key, one.field)).or_default();
+        for field in &plan.foreign {
+            let value = field.value.as_ref().map(|value| format!("{value}, ")).unwrap_or_default();
+            let text = all.entry(format!("{} {}", field.key, field.field)).or_default();
             let separator = if text.is_empty() { "" } else { "; " };
-            text.push_str(&format!("{separator}{value}set by {}", inert(&one.manager)));
+            text.push_str(&format!("{separator}{value}set by {}", inert(&field.manager)));
         }
         all
     };
-    lines("", &told(approved), &told(now), "not set")
+    diff_maps("", &values(approved), &values(now), "not set")
 }
 
-fn members(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let told = |plan: &Plan| -> Texts {
+fn diff_members(approved: &Plan, now: &Plan) -> Vec<Differing> {
+    let values = |plan: &Plan| -> ValuesByName {
         let members = plan.etcd.iter().flat_map(|etcd| &etcd.members);
-        members.rev().map(|one| (one.peer_urls.join(","), member(one))).collect()
+        members.rev().map(|listed| (listed.peer_urls.join(","), describe_member(listed))).collect()
     };
-    let mut found = lines("member at ", &told(approved), &told(now), "not a member");
+    let mut found = diff_maps("member at ", &values(approved), &values(now), "not a member");
     if found.is_empty() && approved.basis.members != now.basis.members {
         let state = |plan: &Plan| if plan.etcd.is_some() { "running" } else { "not running" };
-        found.extend(line("etcd", state(approved), state(now)));
+        found.extend(diff_value("etcd", state(approved), state(now)));
     }
     found
 }
 
-fn member(Member { id, name, role, .. }: &Member) -> String {
+fn describe_member(Member { id, name, role, .. }: &Member) -> String {
     let name = if name.is_empty() { "not started" } else { name };
     let role = match role {
         Role::Voter => "voter",
@@ -200,7 +224,7 @@ fn member(Member { id, name, role, .. }: &Member) -> String {
     format!("{name}, {role}, ID {id}")
 }
 
-fn checks(approved: &Plan, now: &Plan) -> Vec<Differing> {
+fn diff_dry_runs(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let shown = |plan: &Plan, name: &str| {
         let check = plan.checks.iter().find(|check| check.name == name);
         check.map_or_else(|| "not checked".to_owned(), |check| check.detail.clone())
@@ -208,19 +232,29 @@ fn checks(approved: &Plan, now: &Plan) -> Vec<Differing> {
     Check::DRY_RUNS
         .into_iter()
         .filter_map(|name| {
-            line(format!("dry run of a {}", Check::in_words(name)), shown(approved, name), shown(now, name))
+            diff_value(
+                format!("dry run of a {}", Check::in_words(name)),
+                shown(approved, name),
+                shown(now, name),
+            )
         })
         .collect()
 }
 
-fn steps(approved: &Plan, now: &Plan) -> Vec<Differing> {
+fn diff_steps(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let titles = |plan: &Plan| plan.steps.iter().map(|step| step.title.clone()).collect::<Vec<_>>();
     let (before, after) = (titles(approved), titles(now));
-    let gone = before.iter().filter(|one| !after.contains(one)).filter_map(|one| line("step", one, "none"));
-    let new = after.iter().filter(|one| !before.contains(one)).filter_map(|one| line("step", "none", one));
+    let gone = before
+        .iter()
+        .filter(|title| !after.contains(title))
+        .filter_map(|title| diff_value("step", title, "none"));
+    let new = after
+        .iter()
+        .filter(|title| !before.contains(title))
+        .filter_map(|title| diff_value("step", "none", title));
     let mut found: Vec<Differing> = gone.chain(new).collect();
     if found.is_empty() && before != after {
-        found.extend(line("order of the steps", before.join("; "), after.join("; ")));
+        found.extend(diff_value("order of the steps", before.join("; "), after.join("; ")));
     }
     found
 }

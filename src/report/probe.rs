@@ -30,10 +30,11 @@ use crate::{
 };
 
 /// The stages in the order in which a read passes them. etcd waits for a quorum before it checks permissions.
-const ORDER: [Link; 6] = [Link::Name, Link::Connection, Link::Tls, Link::Quorum, Link::Login, Link::Member];
+const STAGE_ORDER: [Link; 6] =
+    [Link::Name, Link::Connection, Link::Tls, Link::Quorum, Link::Login, Link::Member];
 
 /// The advice to give if every stage passes.
-const BEYOND_THE_LINKS: &str = "if an application still fails, read its log. This pod has not tried its settings, its \
+const ALL_PASSED_ADVICE: &str = "if an application still fails, read its log. This pod has not tried its settings, its \
                                 access to the Secret's files, or its requests";
 
 /// One container's request.
@@ -77,7 +78,7 @@ pub struct Probed {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-enum End {
+enum AttemptOutcome {
     Passed,
     /// The request failed at this stage with this error.
     Failed(Link, String),
@@ -156,31 +157,34 @@ pub fn judge(
     now: Timestamp,
 ) -> Probed {
     let Probing { desired, observed, status, sender, .. } = probing;
-    let ends: Vec<(&str, End)> = attempts
+    let outcomes: Vec<(&str, AttemptOutcome)> = attempts
         .iter()
-        .map(|it| (it.member.as_deref().unwrap_or("the Service"), end_of(probing, it)))
+        .map(|attempt| {
+            (attempt.member.as_deref().unwrap_or("the Service"), classify_attempt(probing, attempt))
+        })
         .collect();
     let is_in_use = |checked: &Checked| match checked.link {
         Link::Tls => desired.uses_tls() || checked.has_failed(),
         Link::Login => status.auth != Some(false) || checked.has_failed(),
         _ => true,
     };
-    let path = ORDER.into_iter().map(|link| Checked::of_clients(link, verdict(link, &ends, now)));
+    let path = STAGE_ORDER.into_iter().map(|link| Checked::of_clients(link, verdict(link, &outcomes, now)));
     // A single request usually reaches a member even if the Service also has wrong endpoints, so include the
     // Service and endpoint failures that `status` found.
-    let misleads =
+    let is_routing_failure =
         |checked: &&Checked| matches!(checked.link, Link::Service | Link::Endpoints) && checked.has_failed();
-    let path = status.path.iter().filter(misleads).cloned().chain(path);
+    let path = status.path.iter().filter(is_routing_failure).cloned().chain(path);
     let egress: Vec<&Value> =
         own_policies.found().into_iter().flatten().filter(|policy| restricts(policy, "Egress")).collect();
     let (applying, others): (Vec<&Value>, Vec<&Value>) =
         egress.iter().partition(|policy| isolates(policy, "Egress", &json!(sender.labels)));
-    let unclassified = ends.iter().filter_map(|(whom, end)| match end {
-        End::Unclassified(text) => Some((*whom, text.as_str())),
+    let unclassified = outcomes.iter().filter_map(|(target, outcome)| match outcome {
+        AttemptOutcome::Unclassified(text) => Some((*target, text.as_str())),
         _ => None,
     });
-    let unclassified =
-        failure(unclassified, now, |whom| format!("the request to {whom} has failed, at no known link"));
+    let unclassified = merge_failures(unclassified, now, |target| {
+        format!("the request to {target} has failed, at no known link")
+    });
     let mut probed = Probed {
         path: path.filter(is_in_use).collect(),
         unclassified: Vec::from_iter(unclassified),
@@ -190,26 +194,28 @@ pub fn judge(
                 "NetworkPolicies in {} may treat the application differently from this pod, and are unknown: {why}",
                 sender.namespace
             )),
-            Lookup::Found(_) | Lookup::Absent => untested(&others),
+            Lookup::Found(_) | Lookup::Absent => untested_policies_note(&others),
         }),
         next: None,
     };
     probed.notes.extend(rejected::notes_from(desired, &observed.live, sender.namespace));
     if probed.has_failed() {
         let drift = changed::by_others(desired, observed).map(|(drift, _)| drift);
-        let egress = applying.into_iter().map(|policy| changed::of_policy(policy, "this pod"));
-        probed.changed =
-            changed::latest(egress.chain(changed::around(desired, observed, drift.as_ref(), now)).collect());
-        probed.next = advice::revert(probing, &probed, now)
-            .or_else(|| Some(Remedy::ByHand { what: advice::next(probing, &probed, &ends, now) }));
+        let egress = applying.into_iter().map(|policy| changed::policy_change(policy, "this pod"));
+        probed.changed = changed::latest(
+            egress.chain(changed::recent_changes(desired, observed, drift.as_ref(), now)).collect(),
+        );
+        probed.next = advice::revert_edit(probing, &probed, now).or_else(|| {
+            Some(Remedy::ByHand { what: advice::describe_next_step(probing, &probed, &outcomes, now) })
+        });
     } else if probed.has_passed() {
-        probed.next = Some(Remedy::ByHand { what: BEYOND_THE_LINKS.to_owned() });
+        probed.next = Some(Remedy::ByHand { what: ALL_PASSED_ADVICE.to_owned() });
     }
     probed
 }
 
 /// Lists any egress policies that do not select the probe's pod but might select the application.
-fn untested(policies: &[&Value]) -> Option<String> {
+fn untested_policies_note(policies: &[&Value]) -> Option<String> {
     let names: Vec<&str> = policies.iter().filter_map(|policy| policy["metadata"]["name"].as_str()).collect();
     (!names.is_empty()).then(|| {
         format!(
@@ -220,11 +226,14 @@ fn untested(policies: &[&Value]) -> Option<String> {
     })
 }
 
-fn end_of(Probing { desired, observed, sender, .. }: Probing<'_>, attempt: &Attempt) -> End {
+fn classify_attempt(
+    Probing { desired, observed, sender, .. }: Probing<'_>,
+    attempt: &Attempt,
+) -> AttemptOutcome {
     let entries: Vec<Value> =
         attempt.log.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     if let Some(header) = entries.iter().find_map(|entry| entry.get("header")) {
-        return identity(header, attempt.member.as_deref(), observed.live.journal.found());
+        return check_identity(header, attempt.member.as_deref(), observed.live.journal.found());
     }
     // etcdctl logs the real error for each retry. Its last line only says that it gave up.
     let last_line = attempt.log.lines().next_back().unwrap_or("nothing was printed");
@@ -233,60 +242,65 @@ fn end_of(Probing { desired, observed, sender, .. }: Probing<'_>, attempt: &Atte
         Some((Link::Login, error))
             if error.ends_with("permission denied") && sender.readable_key(desired).is_none() =>
         {
-            End::Undecided(Link::Login, "the stack file lets this user read no key")
+            AttemptOutcome::Undecided(Link::Login, "the stack file lets this user read no key")
         }
-        Some((Link::Tls, error)) if entries.is_empty() => End::Unsent(innermost(error)),
-        Some((link, error)) => End::Failed(link, innermost(error)),
-        None => End::Unclassified(shortened(last_line)),
+        Some((Link::Tls, error)) if entries.is_empty() => AttemptOutcome::Unsent(innermost_error(error)),
+        Some((link, error)) => AttemptOutcome::Failed(link, innermost_error(error)),
+        None => AttemptOutcome::Unclassified(shortened(last_line)),
     }
 }
 
 /// Strips gRPC's wrapping from an error message.
-fn innermost(error: &str) -> String {
+fn innermost_error(error: &str) -> String {
     let inner = error.rsplit("desc = ").next().unwrap_or(error).trim_matches('"');
     shortened(inner.trim_start_matches("transport: ").trim_start_matches("Error while dialing: "))
 }
 
 /// Checks that a response header comes from the recorded cluster and from the requested member.
-fn identity(header: &Value, member: Option<&str>, journal: Option<&Journal>) -> End {
+fn check_identity(header: &Value, member: Option<&str>, journal: Option<&Journal>) -> AttemptOutcome {
     let [cluster, id] = ["cluster_id", "member_id"].map(|field| Id(header[field].as_u64().unwrap_or(0)));
     let Some((journal, recorded)) = journal.and_then(|journal| Some((journal, journal.cluster_id?))) else {
-        return End::Undecided(Link::Member, "no journal says which cluster should answer");
+        return AttemptOutcome::Undecided(Link::Member, "no journal says which cluster should answer");
     };
     match member.and_then(|name| journal.members.get(name)) {
         _ if cluster != recorded => {
-            End::Failed(Link::Member, format!("cluster {cluster} answers, not {recorded}"))
+            AttemptOutcome::Failed(Link::Member, format!("cluster {cluster} answers, not {recorded}"))
         }
         Some(record) if record.id != id => {
-            End::Failed(Link::Member, format!("member {id} answers, not {}", record.id))
+            AttemptOutcome::Failed(Link::Member, format!("member {id} answers, not {}", record.id))
         }
-        _ => End::Passed,
+        _ => AttemptOutcome::Passed,
     }
 }
 
-fn verdict(link: Link, ends: &[(&str, End)], now: Timestamp) -> Verdict {
-    let position = |link: &Link| ORDER.iter().position(|other| other == link);
-    let failed = ends.iter().filter_map(|(whom, end)| match end {
-        End::Failed(at, text) if *at == link => Some((*whom, text.as_str())),
-        End::Unsent(text) if link == Link::Tls => Some((*whom, text.as_str())),
+fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> Verdict {
+    let position = |link: &Link| STAGE_ORDER.iter().position(|other| other == link);
+    let failed = outcomes.iter().filter_map(|(target, outcome)| match outcome {
+        AttemptOutcome::Failed(at, text) if *at == link => Some((*target, text.as_str())),
+        AttemptOutcome::Unsent(text) if link == Link::Tls => Some((*target, text.as_str())),
         _ => None,
     });
-    let open = ends.iter().find_map(|(_, end)| match end {
-        End::Passed => None,
-        End::Failed(at, _) => (position(at) < position(&link)).then_some("not every request got so far"),
-        End::Undecided(at, why) => (position(at) <= position(&link)).then_some(*why),
-        End::Unsent(_) => Some("no request was sent"),
-        End::Unclassified(_) => Some("a request has failed at no known link"),
+    let unchecked_reason = outcomes.iter().find_map(|(_, outcome)| match outcome {
+        AttemptOutcome::Passed => None,
+        AttemptOutcome::Failed(at, _) => {
+            (position(at) < position(&link)).then_some("not every request got so far")
+        }
+        AttemptOutcome::Undecided(at, why) => (position(at) <= position(&link)).then_some(*why),
+        AttemptOutcome::Unsent(_) => Some("no request was sent"),
+        AttemptOutcome::Unclassified(_) => Some("a request has failed at no known link"),
     });
-    let problem = |whom: &str| match link {
-        Link::Name => format!("the pod cannot look up {whom}"),
-        Link::Connection => format!("the pod gets no working connection to {whom}"),
-        Link::Tls => format!("the pod cannot complete a handshake with {whom}"),
-        Link::Quorum => format!("the pod's read is not confirmed by {whom}"),
-        Link::Login => format!("the user is refused by {whom}"),
-        _ => format!("the wrong answer comes from {whom}"),
+    let problem = |target: &str| match link {
+        Link::Name => format!("the pod cannot look up {target}"),
+        Link::Connection => format!("the pod gets no working connection to {target}"),
+        Link::Tls => format!("the pod cannot complete a handshake with {target}"),
+        Link::Quorum => format!("the pod's read is not confirmed by {target}"),
+        Link::Login => format!("the user is refused by {target}"),
+        _ => format!("the wrong answer comes from {target}"),
     };
-    Verdict::of(Vec::from_iter(failure(failed, now, problem)), open.map_or(Verdict::Ok, Verdict::not_checked))
+    Verdict::of(
+        Vec::from_iter(merge_failures(failed, now, problem)),
+        unchecked_reason.map_or(Verdict::Ok, Verdict::not_checked),
+    )
 }
 
 /// Merges `(target, error)` pairs into one failure, listing each kind of error once. Returns `None` if there are
@@ -297,10 +311,10 @@ fn failure<'a>(
     problem: impl Fn(&str) -> String,
 ) -> Option<Failure> {
     let attempts = Vec::from_iter(attempts);
-    let all = Vec::from_iter(attempts.iter().map(|(whom, _)| *whom));
+    let all = Vec::from_iter(attempts.iter().map(|(target, _)| *target));
     let mut kinds = BTreeSet::new();
     let distinct = attempts.iter().filter(|(_, text)| kinds.insert(text.replace(char::is_numeric, "")));
-    let mut seen = distinct.map(|(whom, text)| Seen::new(format!("etcdctl to {whom}"), now, *text));
+    let mut seen = distinct.map(|(target, text)| Seen::new(format!("etcdctl to {target}"), now, *text));
     let mut failure = Failure::new(problem(&all.join(", ")), seen.next()?);
     failure.seen.extend(seen);
     Some(failure)

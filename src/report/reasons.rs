@@ -6,8 +6,8 @@ use crate::plan::{Code, Plan};
 /// Describes the failed reads, grouped by cause. Forbidden reads are omitted if the plan already lists the missing
 /// permissions.
 pub fn unread(plan: &Plan) -> Vec<String> {
-    let listed = plan.blocked.iter().any(|blocked| blocked.is(Code::MissingPermissions));
-    grouped(plan.unread.iter().filter(|one| !(listed && one.is_forbidden())))
+    let lists_permissions = plan.blocked.iter().any(|blocked| blocked.is(Code::MissingPermissions));
+    grouped(plan.unread.iter().filter(|read| !(lists_permissions && read.is_forbidden())))
 }
 
 /// Returns the failed reads, followed by the reasons that block the plan.

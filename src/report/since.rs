@@ -42,7 +42,7 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
     };
     let Some(finished_at) = run.finished_at else {
         let (all, done) = (run.steps.all, run.steps.done);
-        let (what, help) = unfinished(run);
+        let (what, help) = describe_unfinished_run(run);
         return Err((format!("{what} is unfinished, with {done} of {all} steps done"), help));
     };
     let destroyed = run.intended.end == Some(Ending::Destroy);
@@ -52,14 +52,14 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
     }
     let Run { digest, who, stack, .. } = run.clone();
     // The guard's repairs do not revert other people's edits, so measure from the last run by a user.
-    let of_person = journal
+    let user_run = journal
         .before_repairs()
         .and_then(|run| Some((run.digest.clone(), run.who.clone(), run.finished_at?)));
-    let (digest, who, finished_at) = of_person.unwrap_or((digest, who, finished_at));
+    let (digest, who, finished_at) = user_run.unwrap_or((digest, who, finished_at));
     Ok(LastApply { digest, who, finished_at, destroyed, stack })
 }
 
-fn unfinished(run: &Run) -> (&'static str, &'static str) {
+fn describe_unfinished_run(run: &Run) -> (&'static str, &'static str) {
     match run.intended.end {
         None => ("an apply", "`apply` resumes it; `plan` shows what is left"),
         Some(Ending::Destroy) => ("a destroy", "`destroy` resumes it; `plan --destroy` shows what is left"),
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stack_that_was_destroyed_says_so() {
+    fn finished_destroy_is_flagged_and_unfinished_destroy_is_an_error() {
         let ended = Some(Timestamp::UNIX_EPOCH);
         let destroyed = |end| last_apply(&journal(end, ended)).map(|last| last.destroyed);
         assert_eq!([destroyed(None), destroyed(Some(Ending::Destroy))], [Ok(false), Ok(true)]);

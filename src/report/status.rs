@@ -260,18 +260,19 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     }
     let voters = reading.map(|reading| reading.membership.voters());
     let healthy = plan::healthy::voters(desired, observed, &roster, Some(now));
-    let (cuts, doubts): (Vec<_>, Vec<_>) =
+    let (connection_failures, unconfirmed_failures): (Vec<_>, Vec<_>) =
         reading.into_iter().flat_map(links::gaps).partition(|gap| gap.is_cut);
-    let (up, can_lose) = (healthy.len(), voters.map(|voters| links::can_lose(&healthy, voters, &cuts)));
+    let (healthy_voters, can_lose) =
+        (healthy.len(), voters.map(|voters| links::can_lose(&healthy, voters, &connection_failures)));
     let alarms = reading.map(|reading| reading.alarms.clone()).unwrap_or_default();
     let recorded = recorded_cluster(desired, live).ok().flatten();
     let (drift, changed_by_others) = changed::by_others(desired, observed).unzip();
     let gone = drift.iter().flat_map(|drift| &drift.gone).filter(|key| key.kind != Kind::Service);
     let tls = trust::failures(desired, observed, &roster, &outlived, now);
     let mut path = way_in::links(desired, live, &roster, drift.as_ref(), tls, now);
-    let mut problems = health::problems(desired, observed, &roster, &members, up);
+    let mut problems = health::problems(desired, observed, &roster, &members, healthy_voters);
     problems.extend(within::without_leader(&roster, now).map(|failure| failure.problem));
-    problems.extend(cuts.iter().map(ToString::to_string));
+    problems.extend(connection_failures.iter().map(ToString::to_string));
     problems.extend(path.iter().flat_map(Checked::failures).map(|failure| failure.problem.clone()));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     // During an unfinished restore, the new cluster can be running before its ID is recorded.
@@ -279,28 +280,30 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     problems.extend(other_cluster.iter().map(|failure| failure.problem.clone()));
     problems.extend(health::unexplained_data(desired, observed));
     let has_fault = !problems.is_empty() || !alarms.is_empty();
-    let state = health::state(plan, desired, observed, &roster, has_fault, up);
+    let state = health::state(plan, desired, observed, &roster, has_fault, healthy_voters);
     if matches!(state, State::Absent | State::Hibernating) {
         path.retain(Checked::has_failed);
     } else if !members.is_empty() {
-        path.extend(within::links(&roster, &members, other_cluster, up, now));
+        path.extend(within::links(&roster, &members, other_cluster, healthy_voters, now));
     }
     let has_failed = path.iter().any(Checked::has_failed);
     let changed =
-        if has_failed { changed::around(desired, observed, drift.as_ref(), now) } else { Vec::new() };
-    let unread = unread(plan, observed);
-    let learner = members.iter().any(|member| member.role == Some(Role::Learner));
-    let busy = live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| inert(&holder.identity));
-    let busy = busy.as_deref();
-    let next = advice::next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
-    let advice = advice::remedy(Situation { plan, desired, observed, state, next, busy, now });
+        if has_failed { changed::recent_changes(desired, observed, drift.as_ref(), now) } else { Vec::new() };
+    let unread = describe_failed_reads(plan, observed);
+    let has_learner = members.iter().any(|member| member.role == Some(Role::Learner));
+    let lock_holder =
+        live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| inert(&holder.identity));
+    let lock_holder = lock_holder.as_deref();
+    let next =
+        advice::next(plan, state, has_learner || recorded.is_none() || is_unfinished, lock_holder.is_some());
+    let advice = advice::remedy(Situation { plan, desired, observed, state, next, lock_holder, now });
     let (remedy, last_resort) =
         advice.map_or((None, None), |advice| (Some(advice.remedy), advice.last_resort));
-    let interrupted = if busy.is_none() { interrupted(live) } else { None };
+    let interrupted = if lock_holder.is_none() { describe_interrupted_run(live) } else { None };
     let mut status = ClusterStatus {
         attention: interrupted
             .into_iter()
-            .chain(gone.map(deleted))
+            .chain(gone.map(describe_deletion))
             .chain(new_defaults::dangers(desired))
             .collect(),
         stack: plan.stack.clone(),
@@ -309,16 +312,16 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         state,
         healthy: (!matches!(state, State::Unknown | State::Hibernating)).then_some(state == State::Healthy),
         quorum: voters.map(quorum),
-        voters_up: voters.map(|_| up),
+        voters_up: voters.map(|_| healthy_voters),
         can_lose,
         has_quorum: reading.map(|reading| reading.linearizable),
         members,
         problems,
         path,
         changed,
-        notes: notes(plan, learner, busy, remedy.as_ref())
+        notes: notes(plan, has_learner, lock_holder, remedy.as_ref())
             .into_iter()
-            .chain(doubts.iter().map(ToString::to_string))
+            .chain(unconfirmed_failures.iter().map(ToString::to_string))
             .chain(trust::restart_note(&roster, &outlived))
             .chain(new_defaults::waiting(desired))
             .collect(),
@@ -330,7 +333,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         continuous_backup: None,
         guard_repairs: live
             .object(&desired.names.guard(Kind::ConfigMap))
-            .map(|one| repair::mandated(&one.body)),
+            .map(|mandate| repair::mandated(&mandate.body)),
         auth: reading.and_then(|reading| reading.auth.found()).map(|auth| auth.enabled),
         pending: pending(plan, &unread),
         changed_by_others: if unread.is_empty() { changed_by_others } else { None },
@@ -355,7 +358,8 @@ impl ClusterStatus {
         let mut kinds: BTreeMap<&str, (&Alarm, Vec<String>)> = BTreeMap::new();
         for alarm in &self.alarms {
             let member = self.members.iter().find(|member| member.id == Some(alarm.member_id));
-            let name = member.map_or_else(|| format!("member {}", alarm.member_id), |one| one.name.clone());
+            let name =
+                member.map_or_else(|| format!("member {}", alarm.member_id), |member| member.name.clone());
             kinds.entry(&alarm.name).or_insert((alarm, Vec::new())).1.push(name);
         }
         kinds.values().map(|(alarm, names)| alarm.on(&names.join(", "))).collect()
@@ -369,37 +373,37 @@ impl ClusterStatus {
     }
 }
 
-fn unread(plan: &Plan, observed: &Observed) -> Vec<String> {
+fn describe_failed_reads(plan: &Plan, observed: &Observed) -> Vec<String> {
     let mut all = plan.unread.clone();
     if let Members::Failed(reason) = &observed.members
-        && !all.iter().any(|one| one.reason == *reason)
+        && !all.iter().any(|read| read.reason == *reason)
     {
         all.push(Unread::members(reason));
     }
     grouped(&all)
 }
 
-fn deleted(key: &ObjectKey) -> String {
+fn describe_deletion(key: &ObjectKey) -> String {
     format!("{} was deleted since the last apply", Named::from(key))
 }
 
-fn interrupted(live: &Live) -> Option<String> {
+fn describe_interrupted_run(live: &Live) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let asked = requested(&asked_for(&run.intended));
     Some(format!("the last run, by {}, did not finish{asked}", inert(short_name(&run.who))))
 }
 
-fn notes(plan: &Plan, learner: bool, busy: Option<&str>, remedy: Option<&Remedy>) -> Vec<String> {
-    let note = match (learner, busy) {
+fn notes(plan: &Plan, has_learner: bool, lock_holder: Option<&str>, remedy: Option<&Remedy>) -> Vec<String> {
+    let note = match (has_learner, lock_holder) {
         (true, Some(holder)) => Some(format!("a learner is joining: {holder} holds the lock")),
         (true, None) => Some("a learner is left over from an unfinished apply: apply again".to_owned()),
         (false, Some(holder)) => Some(format!("{holder} holds the lock")),
         (false, None) => None,
     };
     // After a loss of quorum or data, the on-call engineer needs to know which actions to avoid.
-    let safe = plan.blocked.iter().find(|blocked| blocked.is(Code::NoQuorum) || blocked.is(Code::DataGone));
-    let safe = if let Some(Remedy::Save { .. } | Remedy::Choose { .. }) = remedy { None } else { safe };
-    note.into_iter().chain(safe.and_then(|blocked| blocked.help.clone())).collect()
+    let outage = plan.blocked.iter().find(|blocked| blocked.is(Code::NoQuorum) || blocked.is(Code::DataGone));
+    let outage = if let Some(Remedy::Save { .. } | Remedy::Choose { .. }) = remedy { None } else { outage };
+    note.into_iter().chain(outage.and_then(|blocked| blocked.help.clone())).collect()
 }
 
 fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {

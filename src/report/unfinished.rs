@@ -61,7 +61,7 @@ pub fn asked_for(intended: &Intended) -> Vec<String> {
         Ending::Destroy => "destroy the stack".to_owned(),
         Ending::Release => "release the stack".to_owned(),
     });
-    end.into_iter().chain(OPERATIONS.iter().flat_map(|one| (one.describe)(intended))).collect()
+    end.into_iter().chain(OPERATIONS.iter().flat_map(|operation| (operation.describe)(intended))).collect()
 }
 
 /// Shortens a run's identity for display, for example to `ann@laptop/4711`. The dropped suffix only distinguishes
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_is_named_without_what_only_programs_compare() {
+    fn short_name_drops_the_suffix_after_the_pid() {
         let long = "ann@laptop/4711.81523.b00t-pid4026531836";
         assert_eq!(
             [long, "ci@runner/12-17000", "ci@run", ""].map(short_name),

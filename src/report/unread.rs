@@ -20,38 +20,38 @@ enum Cause {
 /// ```
 pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> {
     let mut groups: Vec<(Cause, Vec<&Unread>)> = Vec::new();
-    for one in unread {
-        let cause = match forbidden(one) {
+    for failure in unread {
+        let cause = match parse_forbidden(failure) {
             Some((cause, _)) => cause,
-            None => Cause::Other(one.tried, without_names(&one.reason)),
+            None => Cause::Other(failure.tried, without_names(&failure.reason)),
         };
         match groups.iter_mut().find(|(known, _)| *known == cause) {
-            Some((_, all)) => all.push(one),
-            None => groups.push((cause, vec![one])),
+            Some((_, failures)) => failures.push(failure),
+            None => groups.push((cause, vec![failure])),
         }
     }
-    groups.iter().map(|(cause, all)| message(cause, all)).collect()
+    groups.iter().map(|(cause, failures)| describe_group(cause, failures)).collect()
 }
 
 /// Lists the missing permissions for a group of forbidden reads. Any other group uses its first read's error.
-fn message(cause: &Cause, all: &[&Unread]) -> String {
-    let (Cause::Forbidden { user, place }, reads @ 2..) = (cause, all.len()) else {
-        let subjects: Vec<String> = all.iter().map(|one| one.what.clone()).collect();
-        return Unread { what: named(&subjects), ..all[0].clone() }.to_string();
+fn describe_group(cause: &Cause, failures: &[&Unread]) -> String {
+    let (Cause::Forbidden { user, place }, reads @ 2..) = (cause, failures.len()) else {
+        let subjects: Vec<String> = failures.iter().map(|failure| failure.what.clone()).collect();
+        return Unread { what: list_subjects(&subjects), ..all[0].clone() }.to_string();
     };
-    let mut rights = Vec::new();
-    for (_, right) in all.iter().copied().filter_map(forbidden) {
-        if !rights.contains(&right) {
-            rights.push(right);
+    let mut permissions = Vec::new();
+    for (_, permission) in failures.iter().copied().filter_map(parse_forbidden) {
+        if !permissions.contains(&permission) {
+            permissions.push(permission);
         }
     }
-    format!("{reads} reads are forbidden: user {user} is not allowed to {}{place}", rights.join(", "))
+    format!("{reads} reads are forbidden: user {user} is not allowed to {}{place}", permissions.join(", "))
 }
 
 /// Lists up to three subjects. Longer lists become `a, b and N more`.
-fn named(subjects: &[String]) -> String {
+fn list_subjects(subjects: &[String]) -> String {
     match subjects {
-        [one] => one.clone(),
+        [only] => only.clone(),
         [rest @ .., last] if rest.len() < 3 => format!("{} and {last}", rest.join(", ")),
         [first, second, rest @ ..] => format!("{first}, {second} and {} more", rest.len()),
         [] => String::new(),
@@ -60,7 +60,7 @@ fn named(subjects: &[String]) -> String {
 
 /// Extracts the cause and the missing permission from an API server authorization error, which has the form
 /// `x is forbidden: User "u" cannot VERB resource "r" in API group "g" PLACE`.
-fn forbidden(unread: &Unread) -> Option<(Cause, String)> {
+fn parse_forbidden(unread: &Unread) -> Option<(Cause, String)> {
     let (_, rest) = unread.reason.split_once("forbidden: User ")?;
     let (user, rest) = rest.split_once(" cannot ")?;
     let (verb, rest) = rest.split_once(" resource \"")?;
@@ -78,16 +78,16 @@ mod tests {
     const FORBIDDEN: &str = r#"secrets "b" is forbidden: User "x" cannot get resource "secrets" in API group "" in the namespace "a""#;
 
     #[test]
-    fn missing_permissions_are_one_reason() {
+    fn forbidden_reads_are_merged_into_one_message() {
         let sets = r#"statefulsets.apps "b" is forbidden: User "x" cannot get resource "statefulsets" in API group "apps" in the namespace "a""#;
-        let told = grouped(&[
+        let messages = grouped(&[
             Unread::read("`Secret/a/b`", FORBIDDEN),
             Unread::read("`Secret/a/c`", FORBIDDEN),
             Unread::read("`StatefulSet/a/b`", sets),
             Unread::read("the journal", "the API server returned an error: 500: no reason given"),
         ]);
         assert_eq!(
-            told,
+            messages,
             [
                 r#"3 reads are forbidden: user "x" is not allowed to get secrets, get statefulsets.apps in namespace "a""#,
                 "the journal cannot be read: the API server returned an error: 500: no reason given",
@@ -96,17 +96,17 @@ mod tests {
     }
 
     #[test]
-    fn one_missing_permission_keeps_the_words_of_the_server() {
-        let one = Unread::read("`Secret/a/b`", FORBIDDEN);
-        assert_eq!(grouped([&one]), [one.to_string()]);
+    fn single_forbidden_read_keeps_the_server_error() {
+        let failure = Unread::read("`Secret/a/b`", FORBIDDEN);
+        assert_eq!(grouped([&failure]), [failure.to_string()]);
     }
 
     #[test]
     fn the_same_reason_for_many_objects_appears_once() {
-        let one = |name: &str| {
+        let failure = |name: &str| {
             Unread::read(format!("`Secret/n/{name}`"), "the API server returned an error: 503: busy")
         };
-        let many = ["a", "b", "c", "d"].map(one);
+        let many = ["a", "b", "c", "d"].map(failure);
         let failed = "cannot be read: the API server returned an error: 503: busy";
         assert_eq!(grouped(&many[..3]), [format!("`Secret/n/a`, `Secret/n/b` and `Secret/n/c` {failed}")]);
         assert_eq!(grouped(&many), [format!("`Secret/n/a`, `Secret/n/b` and 2 more {failed}")]);

@@ -7,11 +7,11 @@ use super::status::{ClusterStatus, MemberStatus, State};
 ///
 /// `before` is the status at the previous poll. It reveals members that crashed and recovered in between.
 pub fn objection(now: &ClusterStatus, before: Option<&ClusterStatus>) -> Option<String> {
-    let of_members =
-        now.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));
+    let member_problems =
+        now.members.iter().filter_map(|member| Some(format!("{} {}", member.name, member.problem.as_ref()?)));
     let mut problems =
-        of_members.chain(now.problems.clone()).chain(now.describe_alarms()).chain(now.unread.clone());
-    let mut because =
+        member_problems.chain(now.problems.clone()).chain(now.describe_alarms()).chain(now.unread.clone());
+    let mut with_first_problem =
         |what: &str| Some(problems.next().map_or(what.to_owned(), |problem| format!("{what}: {problem}")));
     let has_restarted = |member: &&MemberStatus| {
         let mut earlier = before.into_iter().flat_map(|before| &before.members);
@@ -19,8 +19,8 @@ pub fn objection(now: &ClusterStatus, before: Option<&ClusterStatus>) -> Option<
     };
     match now.state {
         State::Absent => Some("does not exist".to_owned()),
-        State::Unknown => because("cannot be checked"),
-        State::Unhealthy => because("is not healthy"),
+        State::Unknown => with_first_problem("cannot be checked"),
+        State::Unhealthy => with_first_problem("is not healthy"),
         State::Healthy | State::Hibernating => now
             .members
             .iter()

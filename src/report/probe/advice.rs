@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{End, Probed, Probing};
+use super::{AttemptOutcome, Probed, Probing};
 use crate::{
     plan::{
         Remedy,
@@ -16,13 +16,13 @@ use crate::{
 };
 
 /// A member that has exited within this time may have been down while the pod tried to connect.
-const LATELY: SignedDuration = SignedDuration::from_secs(60);
+const RECENT_EXIT_WINDOW: SignedDuration = SignedDuration::from_secs(60);
 
 /// Runs the remedy rules of `status` with the failed probe as extra evidence. Returns their advice only if it
 /// reverts someone's edit.
 ///
 /// Any other advice relies on evidence that only `status` shows, so the user is sent there instead.
-pub(super) fn revert(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> Option<Remedy> {
+pub(super) fn revert_edit(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> Option<Remedy> {
     let Probing { plan, desired, observed, .. } = probing;
     // An edit to the members cannot explain a DNS failure or an excluded namespace, and reverting the edit would
     // restart them.
@@ -34,18 +34,18 @@ pub(super) fn revert(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> O
     observed.live.network.has_failed_probe = true;
     let advice = remedy(desired, &observed, plan, now)?;
     let Remedy::Apply { flags, .. } = &advice else { return None };
-    let takes = |flag: &String| flag.starts_with("--take ");
-    let only_reverts =
-        flags.iter().any(takes) && flags.iter().all(|flag| takes(flag) || flag == "--allow-downtime");
+    let is_take_flag = |flag: &String| flag.starts_with("--take ");
+    let only_reverts = flags.iter().any(is_take_flag)
+        && flags.iter().all(|flag| is_take_flag(flag) || flag == "--allow-downtime");
     only_reverts.then_some(advice)
 }
 
 /// Returns advice for the first stage that failed. A fault that `status` finds in the stack takes priority, because
 /// it may have caused the probe's failure.
-pub(super) fn next(
+pub(super) fn describe_next_step(
     probing @ Probing { desired, status, sender, .. }: Probing<'_>,
     probed: &Probed,
-    ends: &[(&str, End)],
+    outcomes: &[(&str, AttemptOutcome)],
     now: Timestamp,
 ) -> String {
     let mut own_faults =
@@ -59,17 +59,21 @@ pub(super) fn next(
     let (namespace, port) = (sender.namespace, desired.names.ports.client);
     let is_stale =
         sender.secret(desired).is_some_and(|key| status.application_secrets.get(&key) == Some(&"stale"));
-    let differs = status.pending.state == PendingState::Changes;
-    let only_service_fails = ends.len() > 1 && ends[1..].iter().all(|(_, end)| *end == End::Passed);
+    let has_pending_changes = status.pending.state == PendingState::Changes;
+    let only_service_fails =
+        outcomes.len() > 1 && outcomes[1..].iter().all(|(_, outcome)| *outcome == AttemptOutcome::Passed);
     let restarted = restarted_members(probing, now).join(", ");
-    let is_closed = ends.iter().any(|(_, end)| match end {
-        End::Failed(Link::Connection, error) => error.ends_with("EOF") || error.ends_with("reset by peer"),
+    let is_closed = outcomes.iter().any(|(_, outcome)| match outcome {
+        AttemptOutcome::Failed(Link::Connection, error) => {
+            error.ends_with("EOF") || error.ends_with("reset by peer")
+        }
         _ => false,
     });
-    let labels = "If a policy admits pods by their labels, give this one the application's with `--label`";
+    let label_hint =
+        "If a policy admits pods by their labels, give this one the application's with `--label`";
     let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
         _ if is_stale => "run `etcdctl-stack apply FILE`, which writes the application's Secret again".to_owned(),
-        Some(Link::Tls | Link::Login) if differs => {
+        Some(Link::Tls | Link::Login) if has_pending_changes => {
             "run `etcdctl-stack apply FILE`, which shows how the cluster differs from the stack file, and asks".to_owned()
         }
         Some(Link::Connection | Link::Quorum) if !restarted.is_empty() => format!(
@@ -77,7 +81,7 @@ pub(super) fn next(
         ),
         Some(Link::Name) => format!(
             "fix DNS for pods in {namespace}: check the cluster's DNS server, and that no NetworkPolicy blocks port 53. \
-             {labels}"
+             {label_hint}"
         ),
         Some(Link::Connection) if only_service_fails => {
             "check kube-proxy, or what replaces it, on the pod's node: the members' own addresses work".to_owned()
@@ -92,7 +96,7 @@ pub(super) fn next(
         ),
         Some(Link::Connection) => format!(
             "have port {port} opened from pods in {namespace} to the members: check NetworkPolicies in both namespaces, \
-             firewalls, routes and the MTU. {labels}"
+             firewalls, routes and the MTU. {label_hint}"
         ),
         Some(Link::Tls) => "replace the certificate that the error names, or add its CA to the other side".to_owned(),
         Some(Link::Login) => {
@@ -121,7 +125,7 @@ fn is_kept_out(probing @ Probing { desired, observed, .. }: Probing<'_>) -> bool
 /// Returns the members whose etcd process exited recently. They may respond now but be in a crash loop.
 fn restarted_members(Probing { observed, .. }: Probing<'_>, now: Timestamp) -> Vec<&str> {
     let pods = observed.live.pods.found().into_iter().flatten();
-    pods.filter(|pod| pod.exited_at.is_some_and(|at| now.duration_since(at) < LATELY))
+    pods.filter(|pod| pod.exited_at.is_some_and(|at| now.duration_since(at) < RECENT_EXIT_WINDOW))
         .map(|pod| pod.name.as_str())
         .collect()
 }

@@ -9,13 +9,13 @@ use crate::{
 };
 
 /// The maximum number of (gRPC method, status code) pairs to list.
-const MOST: usize = 5;
+const MAX_REFUSAL_KINDS: usize = 5;
 
 /// Lists the requests that members refused between two observations, most frequent first. Returns `None` if there
 /// were none. Only members whose metrics were read both times are counted.
 pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
-    let earlier = metrics(before);
-    let samples: Vec<_> = metrics(after)
+    let earlier = metrics_by_member(before);
+    let samples: Vec<_> = metrics_by_member(after)
         .into_iter()
         .filter_map(|(member, later)| Some((*earlier.get(member)?, later)))
         .collect();
@@ -36,8 +36,8 @@ pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
     increases.sort_by_key(|(_, count)| Reverse(*count));
     let kinds: Vec<String> = increases
         .into_iter()
-        .take(MOST)
-        .map(|((method, code), count)| format!("{count} {method} with {code}{}", example(code)))
+        .take(MAX_REFUSAL_KINDS)
+        .map(|((method, code), count)| format!("{count} {method} with {code}{}", typical_cause(code)))
         .collect();
     (!kinds.is_empty()).then(|| {
         format!(
@@ -47,7 +47,7 @@ pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
     })
 }
 
-fn metrics(observed: &Observed) -> BTreeMap<&str, &Vitals> {
+fn metrics_by_member(observed: &Observed) -> BTreeMap<&str, &Vitals> {
     let Members::Read(reading) = &observed.members else { return BTreeMap::new() };
     reading
         .vitals
@@ -58,7 +58,7 @@ fn metrics(observed: &Observed) -> BTreeMap<&str, &Vitals> {
 
 /// Returns a typical cause for a gRPC status code whose name is not self-explanatory. See etcd's
 /// `api/v3rpc/rpctypes/error.go`.
-fn example(code: &str) -> &'static str {
+fn typical_cause(code: &str) -> &'static str {
     match code {
         "NotFound" => " (as for a lease that has expired)",
         "OutOfRange" => " (as for a revision that was compacted)",

@@ -19,7 +19,7 @@ pub struct Situation<'a> {
     pub state: State,
     pub next: Option<Next>,
     /// The run that holds the lock.
-    pub busy: Option<&'a str>,
+    pub lock_holder: Option<&'a str>,
     pub now: Timestamp,
 }
 
@@ -30,7 +30,7 @@ pub struct Situation<'a> {
 /// 3. Resume an unfinished run.
 /// 4. A fallback, so that the user always gets advice when the cluster is down.
 pub fn remedy(
-    Situation { plan, desired, observed, state, next, busy, now }: Situation<'_>,
+    Situation { plan, desired, observed, state, next, lock_holder, now }: Situation<'_>,
 ) -> Option<Advice> {
     let is_down = state == State::Unhealthy || Unfinished::of(desired, observed).is_some();
     let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
@@ -38,10 +38,10 @@ pub fn remedy(
     if let Some(advice) = plan::advice(desired, observed, plan, now) {
         return Some(advice);
     }
-    let unreached = if state == State::Unknown { out_of_reach(desired, observed) } else { None };
+    let unreached = if state == State::Unknown { unreachable_advice(desired, observed) } else { None };
     unreached
-        .or_else(|| resuming(plan, &rollback_caveat, next))
-        .or_else(|| needs_advice.then(|| plan::last_resort(plan, &rollback_caveat, busy, now)))
+        .or_else(|| resume_with_allowances(plan, &rollback_caveat, next))
+        .or_else(|| needs_advice.then(|| plan::last_resort(plan, &rollback_caveat, lock_holder, now)))
         .map(Advice::from)
 }
 
@@ -63,14 +63,14 @@ pub fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<N
 }
 
 /// Returns the command that resumes an unfinished run, if that command needs `--allow` flags.
-fn resuming(plan: &Plan, rollback_caveat: &str, next: Option<Next>) -> Option<Remedy> {
+fn resume_with_allowances(plan: &Plan, rollback_caveat: &str, next: Option<Next>) -> Option<Remedy> {
     let flags = plan::needed(plan).flags();
     let purpose = format!("resumes the run that did not finish{rollback_caveat}");
     (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
 }
 
 /// Advises retrying, or probing from inside the cluster, if only this tool's own connections are known to fail.
-fn out_of_reach(desired: &Desired, observed: &Observed) -> Option<Remedy> {
+fn unreachable_advice(desired: &Desired, observed: &Observed) -> Option<Remedy> {
     Roster::of(&desired.names, observed).is_out_of_reach().then(|| Remedy::ByHand {
         what: format!(
             "run `etcdctl-stack status FILE` again{}. Only this tool's own \

@@ -10,34 +10,41 @@ use crate::{
 };
 
 /// The percentage of a quota or volume at which it counts as nearly full.
-pub(super) const NEARLY_FULL: i64 = 80;
+pub(super) const NEARLY_FULL_PERCENT: i64 = 80;
 /// The number of free bytes above which defragmentation is worthwhile.
-const WORTH_IT: i64 = 100 << 20;
+const MIN_RECLAIMABLE_BYTES: i64 = 100 << 20;
 /// A certificate with fewer days left should have been renewed.
 pub const SOON: i64 = 30;
 
-const FREE: &str = "reclaims it, and deletes the old values of keys (current ones stay)";
-const ROOM: &str = "deletes the old values of keys (current ones stay); if that frees too \
+const RECLAIM_ADVICE: &str = "reclaims it, and deletes the old values of keys (current ones stay)";
+const QUOTA_ADVICE: &str = "deletes the old values of keys (current ones stay); if that frees too \
                     little, raise `etcd.quota` or delete keys";
-const RENEW: &str = "run `apply`, or renew it with the program that issued it";
+const RENEW_ADVICE: &str = "run `apply`, or renew it with the program that issued it";
 
 /// Returns the conditions that need attention, most urgent first.
 pub fn attention(status: &ClusterStatus) -> Vec<String> {
     let members = &status.members;
-    let space = Vec::from_iter(space(members));
-    [killed(members), one_node(status), space, certificates(status), version(members)].concat()
+    let space = Vec::from_iter(space_warning(members));
+    [
+        oom_warnings(members),
+        shared_node_warnings(status),
+        space,
+        expiry_warnings(status),
+        version_warnings(members),
+    ]
+    .concat()
 }
 
 /// Reports OOM-killed members even if they have recovered, because the kill is likely to recur.
-fn killed(members: &[MemberStatus]) -> Vec<String> {
+fn oom_warnings(members: &[MemberStatus]) -> Vec<String> {
     let line = |member: &MemberStatus| {
         let at = member.killed_for_memory?.strftime("%Y-%m-%d %H:%M UTC");
-        let back = if member.healthy == Some(true) { ", and is running again" } else { "" };
+        let recovery = if member.healthy == Some(true) { ", and is running again" } else { "" };
         Some(format!(
-            "{} was killed for memory on {at}{back}: {}{}",
+            "{} was killed for memory on {at}{recovery}: {}{}",
             member.name,
             memory::RAISE,
-            watchers(member, members).unwrap_or_default()
+            describe_watchers(member, members).unwrap_or_default()
         ))
     };
     members.iter().filter_map(line).collect()
@@ -46,9 +53,10 @@ fn killed(members: &[MemberStatus]) -> Vec<String> {
 /// Reports the killed member's watcher count, because a client that leaks watchers will exhaust any memory limit.
 /// If that member has no metrics, the member with the most watchers is used. Returns `None` if the count is zero or
 /// unknown.
-fn watchers(killed: &MemberStatus, members: &[MemberStatus]) -> Option<String> {
-    let of = |member: &MemberStatus| Some((member.performance.as_ref()?.watchers?, member.name.clone()));
-    let (number, name) = of(killed).or_else(|| members.iter().filter_map(of).max())?;
+fn describe_watchers(killed: &MemberStatus, members: &[MemberStatus]) -> Option<String> {
+    let watchers_of =
+        |member: &MemberStatus| Some((member.performance.as_ref()?.watchers?, member.name.clone()));
+    let (number, name) = watchers_of(killed).or_else(|| members.iter().filter_map(watchers_of).max())?;
     let watchers = count(usize::try_from(number).ok()?, "watcher");
     (number > 0).then(|| {
         format!(". {name} now has {watchers}; if that number keeps rising, a client may be leaking them")
@@ -56,7 +64,7 @@ fn watchers(killed: &MemberStatus, members: &[MemberStatus]) -> Option<String> {
 }
 
 /// Reports nodes that host several voters and whose failure would cost the cluster its quorum.
-fn one_node(status: &ClusterStatus) -> Vec<String> {
+fn shared_node_warnings(status: &ClusterStatus) -> Vec<String> {
     let (Some(quorum), Some(up)) = (status.quorum, status.voters_up) else { return Vec::new() };
     let mut nodes: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     let voters = status.members.iter().filter(|member| member.role == Some(Role::Voter));
@@ -74,37 +82,39 @@ fn one_node(status: &ClusterStatus) -> Vec<String> {
         .collect()
 }
 
-fn space(members: &[MemberStatus]) -> Option<String> {
-    let share = |member: &MemberStatus| {
+fn space_warning(members: &[MemberStatus]) -> Option<String> {
+    let percent_of_quota = |member: &MemberStatus| {
         let quota = i64::try_from(member.quota?).ok().filter(|quota| *quota > 0)?;
         Some(member.db_size? * 100 / quota)
     };
-    let fullest = members.iter().filter_map(share).max().unwrap_or(0);
+    let fullest = members.iter().filter_map(percent_of_quota).max().unwrap_or(0);
     let free = members.iter().filter_map(|member| Some((member.db_size?, member.db_size_in_use?)));
-    let is_loose = free.into_iter().any(|(size, used)| size - used > WORTH_IT && used * 2 < size);
+    let is_fragmented =
+        free.into_iter().any(|(size, used)| size - used > MIN_RECLAIMABLE_BYTES && used * 2 < size);
     let maintain = Command::maintain();
-    if fullest < NEARLY_FULL {
-        return is_loose.then(|| format!("more than half of the database is free space: {maintain} {FREE}"));
+    if fullest < NEARLY_FULL_PERCENT {
+        return is_fragmented
+            .then(|| format!("more than half of the database is free space: {maintain} {RECLAIM_ADVICE}"));
     }
     let full = format!("the database takes up {fullest}% of its quota");
-    Some(if is_loose {
-        format!("{full}, and most of that is free space: {maintain} {FREE}")
+    Some(if is_fragmented {
+        format!("{full}, and most of that is free space: {maintain} {RECLAIM_ADVICE}")
     } else {
-        format!("{full}: {maintain} {ROOM}")
+        format!("{full}: {maintain} {QUOTA_ADVICE}")
     })
 }
 
-fn certificates(status: &ClusterStatus) -> Vec<String> {
-    let soon = status.certificates.iter().filter(|one| one.days_left < SOON);
-    soon.map(|one| match one.days_left {
-        days if days < 0 => format!("the certificate in {} has expired: {RENEW}", one.secret),
-        0 | 1 => format!("the certificate in {} expires within two days: {RENEW}", one.secret),
-        days => format!("the certificate in {} expires in {days} days: {RENEW}", one.secret),
+fn expiry_warnings(status: &ClusterStatus) -> Vec<String> {
+    let soon = status.certificates.iter().filter(|certificate| certificate.days_left < SOON);
+    soon.map(|certificate| match certificate.days_left {
+        days if days < 0 => format!("the certificate in {} has expired: {RENEW_ADVICE}", certificate.secret),
+        0 | 1 => format!("the certificate in {} expires within two days: {RENEW_ADVICE}", certificate.secret),
+        days => format!("the certificate in {} expires in {days} days: {RENEW_ADVICE}", certificate.secret),
     })
     .collect()
 }
 
-fn version(members: &[MemberStatus]) -> Vec<String> {
+fn version_warnings(members: &[MemberStatus]) -> Vec<String> {
     let versions = members.iter().filter_map(|member| member.version.as_ref()?.parse::<Version>().ok());
     let Some(oldest) = versions.min() else { return Vec::new() };
     let minor = format!("{}.{}", oldest.major, oldest.minor);
@@ -112,7 +122,7 @@ fn version(members: &[MemberStatus]) -> Vec<String> {
     let patch = newest.map(|newest| {
         format!("etcd {oldest} lacks the fixes in {newest}: set `cluster.version` to \"{newest}\"")
     });
-    let last = (oldest.minor <= 5)
+    let outdated = (oldest.minor <= 5)
         .then(|| format!("etcd {minor} is out of date: see docs/upgrades.md for how to upgrade to 3.6"));
-    patch.into_iter().chain(last).collect()
+    patch.into_iter().chain(outdated).collect()
 }

@@ -12,21 +12,21 @@ use crate::{
 
 /// Reports a pod whose CPU or memory limit is below its template's request, because of an in-place resize or an
 /// admission controller. Only the first such pod is reported for each resource.
-pub fn throttled(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<String> {
-    let line = |known: &Known<'_>, name: &str| {
+pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<String> {
+    let warning = |known: &Known<'_>, resource: &str| {
         let set = live.object(&desired.names.stateful_set())?;
         let pod = known
             .pod
             .filter(|pod| pod.revision.as_deref() == set.body["status"]["updateRevision"].as_str())?;
-        let wanted: Quantity = set.etcd()?["resources"]["requests"][name].as_str()?.parse().ok()?;
+        let wanted: Quantity = set.etcd()?["resources"]["requests"][resource].as_str()?.parse().ok()?;
         let limit = pod
             .counted
-            .get(&format!("limits.{name}"))
+            .get(&format!("limits.{resource}"))
             .filter(|limit| limit.is_positive() && **limit < wanted)?;
         // Check the requests too, because the low limit may belong to a sidecar rather than to etcd.
-        (pod.counted.get(&format!("requests.{name}"))? < &wanted).then(|| {
+        (pod.counted.get(&format!("requests.{resource}"))? < &wanted).then(|| {
             format!(
-                "{} is limited to {limit} of {name}, less than the {wanted} that its template requests: something has resized its pod. {} undoes that",
+                "{} is limited to {limit} of {resource}, less than the {wanted} that its template requests: something has resized its pod. {} undoes that",
                 known.name,
                 crate::plan::Command::restart()
             )
@@ -34,7 +34,7 @@ pub fn throttled(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<Str
     };
     ["cpu", "memory"]
         .into_iter()
-        .filter_map(|name| roster.members().find_map(|known| line(known, name)))
+        .filter_map(|resource| roster.members().find_map(|known| warning(known, resource)))
         .collect()
 }
 

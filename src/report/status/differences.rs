@@ -10,7 +10,7 @@ use crate::{
 /// and open file counts.
 pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
     let mut grown = roster.grown();
-    let larger = |(own, usual)| {
+    let compare_sizes = |(own, usual)| {
         format!(
             "{}, against {} on another member",
             Quantity::in_mebibytes(own),
@@ -18,7 +18,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
         )
     };
     for Known { name, .. } in roster.members().filter(|known| roster.sends_snapshot(known)) {
-        match grown.remove(name.as_str()).map(larger) {
+        match grown.remove(name.as_str()).map(compare_sizes) {
             Some(size) => status.attention.push(format!(
                 "{name} is sending a snapshot, and reuses no space until that ends: its database has {size}"
             )),
@@ -27,7 +27,9 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
     }
     if status.state == State::Unhealthy {
         status.notes.extend(
-            grown.into_iter().map(|(name, sizes)| format!("the database of {name} has {}", larger(sizes))),
+            grown
+                .into_iter()
+                .map(|(name, sizes)| format!("the database of {name} has {}", compare_sizes(sizes))),
         );
         let files = roster.outliers(500, |known| Some(roster.vitals(known)?.open_files)).into_iter();
         status.notes.extend(files.map(|(name, (own, usual))| {

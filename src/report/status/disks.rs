@@ -1,6 +1,6 @@
 //! Reports evicted members and write-ahead logs (WALs) that could fill a volume.
 
-use super::attention::NEARLY_FULL;
+use super::attention::NEARLY_FULL_PERCENT;
 use crate::{
     desired::Desired,
     stack::StorageKind,
@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// The size of the next WAL segment, which etcd preallocates.
-const RESERVED: u64 = 64_000_000;
+const PREALLOCATED_WAL_BYTES: u64 = 64_000_000;
 
 /// Reports each eviction, and the fullest volume that is nearly full because of its WAL.
 pub fn attention(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
@@ -18,10 +18,10 @@ pub fn attention(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
         let at = eviction.at.strftime("%Y-%m-%d %H:%M UTC");
         Some(format!("{} was evicted on {at}: {}", known.name, eviction.message))
     };
-    roster.members().filter_map(eviction).chain(large_log(desired, roster)).collect()
+    roster.members().filter_map(eviction).chain(large_wal_warning(desired, roster)).collect()
 }
 
-fn large_log(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
+fn large_wal_warning(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     let storage = &desired.stack.storage;
     // Node storage shares the node's disk, so there is no volume size to compare with.
     if storage.kind == StorageKind::Node {
@@ -31,12 +31,12 @@ fn large_log(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
         let log = roster.vitals(known)?.log_bytes;
         let size = known.claim.and_then(|claim| claim.capacity).unwrap_or(storage.size);
         let database = u64::try_from(known.answer()?.db_size).ok()?;
-        let share = ((log + RESERVED + database) * 100).checked_div(size.bytes())?;
+        let percent_used = ((log + PREALLOCATED_WAL_BYTES + database) * 100).checked_div(size.bytes())?;
         // A large database is covered by the quota warning.
-        (log > database).then(|| (share, known.name.clone(), log, size))
+        (log > database).then(|| (percent_used, known.name.clone(), log, size))
     };
-    let (share, name, log, size) = roster.members().filter_map(usage).max()?;
-    (share >= NEARLY_FULL.unsigned_abs()).then(|| {
+    let (percent_used, name, log, size) = roster.members().filter_map(usage).max()?;
+    (percent_used >= NEARLY_FULL_PERCENT.unsigned_abs()).then(|| {
         format!(
             "the write-ahead log of {name} has reached {}, so its data can fill its {size} of storage, whatever the quota: \
              lower `etcd.snapshot_count`, or raise `storage.size` if the volumes can grow",

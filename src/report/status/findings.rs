@@ -15,17 +15,17 @@ use crate::{
 };
 
 pub fn add(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) {
-    about_data(status, plan, desired, observed);
-    about_members(status, desired, observed, now);
-    about_what_runs_beside(status, desired, observed, now);
+    add_data_findings(status, plan, desired, observed);
+    add_member_findings(status, desired, observed, now);
+    add_auxiliary_findings(status, desired, observed, now);
 }
 
 /// Reports data that is lost, being deleted or out of date.
-fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed: &Observed) {
+fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed: &Observed) {
     let live = &observed.live;
     if let Some(newest) = &status.snapshot {
         status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
-        status.problems.push(if super::health::unexplained_claims(desired, observed).is_empty() {
+        status.problems.push(if super::health::unexplained_pvcs(desired, observed).is_empty() {
             format!("it does not exist, but snapshots of it do; the newest has {newest}")
         } else {
             format!("its newest snapshot has {newest}")
@@ -37,8 +37,8 @@ fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observ
     }
     status.attention.extend(plan::served::attention(desired, observed));
     status.notes.extend(helm::last_release(live).iter().flat_map(|release| release.warnings()));
-    let is_said = |unread: &String| status.notes.iter().any(|note| note.contains(unread));
-    let unsearched = live.snapshots.unread.clone().filter(|unread| !is_said(unread));
+    let is_reported = |unread: &String| status.notes.iter().any(|note| note.contains(unread));
+    let unsearched = live.snapshots.unread.clone().filter(|unread| !is_reported(unread));
     status.notes.extend(unsearched);
     status.notes.extend(plan::way_back::judge(desired, live).gaps());
     if status.state != State::Unhealthy {
@@ -50,11 +50,11 @@ fn about_data(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observ
 }
 
 /// Reports members that are degraded or reject some clients.
-fn about_members(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
+fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
     let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
     status.attention.extend(attention::attention(status));
     status.attention.extend(clients::unknown_users(desired, &roster));
-    status.attention.extend(clients::throttled(desired, live, &roster));
+    status.attention.extend(clients::resized_pod_warnings(desired, live, &roster));
     status.attention.extend(disks::attention(desired, &roster));
     status.notes.extend(rejected::notes(desired, live));
     status.notes.extend(plan::applications::notes(desired, live));
@@ -68,7 +68,7 @@ fn about_members(status: &mut ClusterStatus, desired: &Desired, observed: &Obser
 }
 
 /// Reports on application Secrets, backups, scheduled jobs, the guard and monitoring.
-fn about_what_runs_beside(
+fn add_auxiliary_findings(
     status: &mut ClusterStatus,
     desired: &Desired,
     observed: &Observed,

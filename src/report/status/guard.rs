@@ -15,8 +15,8 @@ use crate::{
 pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, shown: &[&Unreached]) {
     let names = &desired.names;
     match &live.guard_obstacles {
-        Lookup::Found(all) => {
-            for obstacle in all.iter().filter(|obstacle| !obstacle.unreached.iter().any(|it| shown.contains(&it))) {
+        Lookup::Found(obstacles) => {
+            for obstacle in obstacles.iter().filter(|obstacle| !obstacle.unreached.iter().any(|member| shown.contains(&member))) {
                 let text = describe_obstacle(desired, obstacle);
                 match obstacle.is_of_access {
                     true => status.attention.push(text),

@@ -19,16 +19,16 @@ pub fn state(
     observed: &Observed,
     roster: &Roster<'_>,
     has_fault: bool,
-    up: usize,
+    healthy_voters: usize,
 ) -> State {
-    let is_explained = unexplained_claims(desired, observed).is_empty();
-    let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
+    let is_explained = unexplained_pvcs(desired, observed).is_empty();
+    let is_hibernating = desired.stack.hibernate && observed.members == Members::NotRunning;
     match roster.reading {
-        Some(reading) if !has_fault && up == reading.membership.voters() => State::Healthy,
+        Some(reading) if !has_fault && healthy_voters == reading.membership.voters() => State::Healthy,
         Some(_) if !has_fault && roster.is_out_of_reach() => State::Unknown,
         Some(_) => State::Unhealthy,
         None if is_explained && is_absent(plan, desired, observed) => State::Absent,
-        None if is_explained && sleeps => State::Hibernating,
+        None if is_explained && is_hibernating => State::Hibernating,
         None if has_fault => State::Unhealthy,
         None => State::Unknown,
     }
@@ -36,7 +36,7 @@ pub fn state(
 
 /// Reports any PVCs that may hold data although no cluster is recorded.
 pub fn unexplained_data(desired: &Desired, observed: &Observed) -> Option<String> {
-    let claims = unexplained_claims(desired, observed).join(", ");
+    let claims = unexplained_pvcs(desired, observed).join(", ");
     (!claims.is_empty()).then(|| format!("no cluster is recorded, but {claims} may have data"))
 }
 
@@ -45,13 +45,13 @@ pub fn unexplained_data(desired: &Desired, observed: &Observed) -> Option<String
 fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
-    let nobody = observed.members == Members::NotRunning;
-    absent && nobody && plan.unread.is_empty() && !has_cluster(desired, live)
+    let has_no_members = observed.members == Members::NotRunning;
+    absent && has_no_members && plan.unread.is_empty() && !has_cluster(desired, live)
 }
 
 /// Returns the PVCs that may hold data although there is no StatefulSet or known cluster. The first member's PVC is
 /// ignored if it belongs to a move that never served clients.
-pub fn unexplained_claims<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
+pub fn unexplained_pvcs<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
     let live = &observed.live;
     let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
     if !is_gone || observed.members != Members::NotRunning || has_cluster(desired, live) {
@@ -74,33 +74,36 @@ pub fn problems(
     observed: &Observed,
     roster: &Roster<'_>,
     members: &[MemberStatus],
-    up: usize,
+    healthy_voters: usize,
 ) -> Vec<String> {
     match &observed.members {
         Members::Read(reading) => {
             let all = [
-                without_quorum(reading, up).filter(|_| !roster.is_out_of_reach()),
-                not_listed(desired, observed, roster),
-                without_auth(desired, observed, reading),
+                quorum_problem(reading, healthy_voters).filter(|_| !roster.is_out_of_reach()),
+                membership_problem(desired, observed, roster),
+                disabled_auth_problem(desired, observed, reading),
             ];
             all.into_iter().flatten().collect()
         }
         Members::NotRunning => {
             let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
-            let known =
-                stateful_set.is_some_and(|one| one.found().is_some()) || has_cluster(desired, &observed.live);
+            let known = stateful_set.is_some_and(|lookup| lookup.found().is_some())
+                || has_cluster(desired, &observed.live);
             let last = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
             let destroyed =
                 last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));
             let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
                 let is_plain = plan::served::gap(desired, observed).is_none()
                     && plan::move_in::Unfinished::of(desired, observed).is_none();
-                let back = if is_plain { "; if all PVCs were kept, `apply` brings it back" } else { "" };
-                format!("it was destroyed by {}{back}", inert(short_name(&run.who)))
+                let apply_hint =
+                    if is_plain { "; if all PVCs were kept, `apply` brings it back" } else { "" };
+                format!("it was destroyed by {}{apply_hint}", inert(short_name(&run.who)))
             });
             (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
         }
-        Members::Failed(_) if !members.is_empty() && members.iter().all(|one| one.healthy == Some(false)) => {
+        Members::Failed(_)
+            if !members.is_empty() && members.iter().all(|member| member.healthy == Some(false)) =>
+        {
             let runs = roster.members().any(|known| known.pod.is_some_and(|pod| pod.runs()));
             vec![if runs { "no member answers" } else { "no member is running" }.to_owned()]
         }
@@ -110,7 +113,7 @@ pub fn problems(
 
 /// Reports a member that etcd lists at the wrong address, or members that are missing from the list because a user
 /// or an interrupted run removed them.
-fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<String> {
+fn membership_problem(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<String> {
     let set = observed.live.object(&desired.names.stateful_set())?;
     let started = roster.members().take(set.replicas().unwrap_or(1));
     let moved = |known: &Known<'_>| {
@@ -127,7 +130,7 @@ fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Op
 }
 
 /// Reports that auth was disabled since the last apply. Clients keep working, so this would otherwise go unnoticed.
-fn without_auth(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
+fn disabled_auth_problem(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
     let wanted = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
     let is_off = reading.auth.found().is_some_and(|auth| !auth.enabled);
     (wanted && is_off && observed.live.journal.found().is_some_and(plan::had_auth)).then(|| {
@@ -136,11 +139,13 @@ fn without_auth(desired: &Desired, observed: &Observed, reading: &EtcdReading) -
     })
 }
 
-pub fn without_quorum(reading: &EtcdReading, up: usize) -> Option<String> {
+pub fn quorum_problem(reading: &EtcdReading, healthy_voters: usize) -> Option<String> {
     let voters = reading.membership.voters();
     let needed = quorum(voters);
-    if !reading.linearizable && up < needed {
-        return Some(format!("there is no quorum: {up} of {voters} voters healthy, {needed} needed"));
+    if !reading.linearizable && healthy_voters < needed {
+        return Some(format!(
+            "there is no quorum: {healthy_voters} of {voters} voters healthy, {needed} needed"
+        ));
     }
     if !reading.linearizable {
         return Some("the member list is not confirmed by a quorum".to_owned());

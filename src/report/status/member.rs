@@ -23,7 +23,7 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
         known.pod.is_some() || known.refusal.is_some() || roster.listed_or_named(known).is_some()
     });
     let mut all: Vec<MemberStatus> = ours
-        .map(|known| member(roster.reading, known, roster.listed_or_named(known), stateful_set))
+        .map(|known| member_status(roster.reading, known, roster.listed_or_named(known), stateful_set))
         .collect();
     if roster.is_out_of_reach() {
         let is_unreached =
@@ -31,17 +31,17 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
         all.iter_mut().filter(|member| is_unreached(&member.name)).for_each(|member| member.healthy = None);
     }
     for other in roster.unknown() {
-        if all.iter().all(|one| one.name != other.name) {
+        if all.iter().all(|status| status.name != other.name) {
             // A member has no name in etcd until it first starts.
             let name = if other.name.is_empty() { other.id.to_string() } else { other.name.clone() };
-            all.push(member(roster.reading, &Known::named(&name), Some(other), None));
+            all.push(member_status(roster.reading, &Known::named(&name), Some(other), None));
         }
     }
-    all.sort_by(|one, other| one.name.cmp(&other.name));
+    all.sort_by(|status, other| status.name.cmp(&other.name));
     all
 }
 
-fn member(
+fn member_status(
     reading: Option<&EtcdReading>,
     known: &Known<'_>,
     listed: Option<&Member>,
@@ -50,8 +50,9 @@ fn member(
     let answer = known.answer();
     let leads = |member: &Member| reading.and_then(EtcdReading::leader) == Some(member.id);
     // Whether the StatefulSet would recreate this member's pod.
-    let comes_back = stateful_set.and_then(Object::replicas).is_some_and(|all| known.ordinal < all);
-    let problem = known.describe_mixup().or_else(|| problem(reading, known, listed, comes_back));
+    let will_be_recreated = stateful_set.and_then(Object::replicas).is_some_and(|all| known.ordinal < all);
+    let problem =
+        known.describe_mixup().or_else(|| describe_problem(reading, known, listed, will_be_recreated));
     MemberStatus {
         name: known.name.clone(),
         id: listed.map(|member| member.id),
@@ -74,17 +75,17 @@ fn member(
         killed_for_memory: known.pod.and_then(|pod| pod.killed_for_memory),
         tls: BTreeMap::new(),
         performance: reading
-            .and_then(|it| Some(it.vitals.get(&known.name)?.as_ref().ok()?.performance.clone())),
+            .and_then(|reading| Some(reading.vitals.get(&known.name)?.as_ref().ok()?.performance.clone())),
     }
 }
 
 /// Describes a member's problem, as a phrase that follows its name. The pod's status is preferred, because it is
 /// more specific than a failure to respond.
-fn problem(
+fn describe_problem(
     reading: Option<&EtcdReading>,
     known: &Known<'_>,
     listed: Option<&Member>,
-    comes_back: bool,
+    will_be_recreated: bool,
 ) -> Option<String> {
     if known.is_only_ready() {
         return Some("is Ready, but does not answer".to_owned());
@@ -99,7 +100,7 @@ fn problem(
     {
         return Some(format!("is down: {cause}"));
     }
-    let stopped = stopped(known, comes_back);
+    let stopped = describe_stopped_pod(known, will_be_recreated);
     let Some(reading) = reading else {
         let is_unready =
             known.pod.is_some_and(|pod| pod.unready_since.is_some()) && known.unseen_on().is_none();
@@ -114,14 +115,14 @@ fn problem(
         return Some(format!("does not answer this tool, although its pod is Ready: {reason}"));
     }
     Some(match known.pod {
-        None if comes_back => "has no pod; the StatefulSet has not created one yet".to_owned(),
+        None if will_be_recreated => "has no pod; the StatefulSet has not created one yet".to_owned(),
         Some(_) if known.answer().is_none() => stopped.unwrap_or(complaint),
         _ => complaint,
     })
 }
 
 /// Explains why a pod is down, based on its status. Returns `None` if there is no pod or it may be running.
-fn stopped(known: &Known<'_>, comes_back: bool) -> Option<String> {
+fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<String> {
     let pod = known.pod?;
     if pod.terminating
         && let Some(node) = known.silent_node()
@@ -131,7 +132,7 @@ fn stopped(known: &Known<'_>, comes_back: bool) -> Option<String> {
         ));
     }
     if pod.terminating {
-        let again = if comes_back { "; the StatefulSet will recreate it" } else { "" };
+        let again = if will_be_recreated { "; the StatefulSet will recreate it" } else { "" };
         return Some(format!("is being deleted{again}"));
     }
     match &pod.trouble {

@@ -19,17 +19,25 @@ const LEAF_PROMETHEUS: &str = "leaf-prometheus";
 /// instances could not be listed.
 pub fn notes(names: &Names, live: &Live) -> Vec<String> {
     let Some(all) = live.prometheuses.found() else { return Vec::new() };
-    let note = |kind: Kind, result: &str, of: fn(&Prometheus) -> &Selection| {
+    let note = |kind: Kind, result: &str, selection_of: fn(&Prometheus) -> &Selection| {
         let object = live.object(&names.monitoring(kind))?;
-        let near = Vec::from_iter(all.iter().filter(|one| may_look_here(one, of(one), names, live)));
-        if near.iter().any(|one| selects_labels(&of(one).objects, &object.body["metadata"]["labels"])) {
+        let candidates = Vec::from_iter(
+            all.iter()
+                .filter(|prometheus| may_watch_namespace(prometheus, selection_of(prometheus), names, live)),
+        );
+        if candidates.iter().any(|prometheus| {
+            selects_labels(&selection_of(prometheus).objects, &object.body["metadata"]["labels"])
+        }) {
             return None;
         }
-        let help = match near.iter().find_map(|one| Some((one, wanted_labels(&of(one).objects)?))) {
-            Some((one, labels)) => {
+        let help = match candidates
+            .iter()
+            .find_map(|prometheus| Some((prometheus, wanted_labels(&selection_of(prometheus).objects)?)))
+        {
+            Some((prometheus, labels)) => {
                 format!(
                     "for {} {}/{}, set `labels = {{ {labels} }}` under `[monitoring]`",
-                    one.kind, one.namespace, one.name
+                    prometheus.kind, prometheus.namespace, prometheus.name
                 )
             }
             None if all.is_empty() => "this Kubernetes cluster has none".to_owned(),
@@ -37,20 +45,23 @@ pub fn notes(names: &Names, live: &Live) -> Vec<String> {
         };
         Some(format!("no Prometheus selects `{}`, so {result}: {help}", object.key))
     };
-    let rules = note(Kind::PrometheusRule, "none loads the alerts", |one| &one.rules);
-    rules.into_iter().chain(note(Kind::PodMonitor, "none scrapes the members", |one| &one.monitors)).collect()
+    let rules = note(Kind::PrometheusRule, "none loads the alerts", |prometheus| &prometheus.rules);
+    rules
+        .into_iter()
+        .chain(note(Kind::PodMonitor, "none scrapes the members", |prometheus| &prometheus.monitors))
+        .collect()
 }
 
 /// Whether a Prometheus might watch the stack's namespace. This is not certain, because the namespace's labels are
 /// not always read.
-fn may_look_here(
-    one: &Prometheus,
+fn may_watch_namespace(
+    prometheus: &Prometheus,
     Selection { namespaces, .. }: &Selection,
     names: &Names,
     live: &Live,
 ) -> bool {
     if namespaces.is_null() {
-        return one.namespace == names.namespace;
+        return prometheus.namespace == names.namespace;
     }
     let labels = live.object(&names.namespace_key()).map(|namespace| &namespace.body["metadata"]["labels"]);
     may_select_namespace(namespaces, &names.namespace, labels)
@@ -60,12 +71,13 @@ fn may_look_here(
 /// would include `LEAF_PROMETHEUS`.
 fn wanted_labels(selector: &Value) -> Option<String> {
     let mut labels = selector["matchLabels"].as_object().cloned().unwrap_or_default();
-    for one in items(&selector["matchExpressions"]).filter(|one| one["operator"] == "In") {
-        labels.entry(one["key"].as_str()?).or_insert_with(|| one["values"][0].clone());
+    for expression in items(&selector["matchExpressions"]).filter(|expression| expression["operator"] == "In")
+    {
+        labels.entry(expression["key"].as_str()?).or_insert_with(|| expression["values"][0].clone());
     }
     if labels.values().any(|value| value == LEAF_PROMETHEUS) {
         return None;
     }
-    let each = Vec::from_iter(labels.iter().map(|(name, value)| format!("{} = {value}", json!(name))));
-    (!each.is_empty() && selects_labels(selector, &Value::Object(labels))).then(|| each.join(", "))
+    let pairs = Vec::from_iter(labels.iter().map(|(name, value)| format!("{} = {value}", json!(name))));
+    (!pairs.is_empty() && selects_labels(selector, &Value::Object(labels))).then(|| pairs.join(", "))
 }

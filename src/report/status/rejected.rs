@@ -8,7 +8,7 @@ use crate::{
     world::observed::{Live, Lookup, Rejection},
 };
 
-const MOST: usize = 3;
+const MAX_CLIENT_NOTES: usize = 3;
 
 /// Returns a note for each of the most recent combinations of client and error.
 pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
@@ -35,14 +35,14 @@ fn notes_about(desired: &Desired, live: &Live, is_wanted: impl Fn(&Rejection) ->
             1 => "once".to_owned(),
             count => format!("{count} times"),
         };
-        let help = help(desired, live, last).map(|help| format!(". {help}")).unwrap_or_default();
+        let help = suggest_fix(desired, live, last).map(|help| format!(". {help}")).unwrap_or_default();
         format!(
             "TLS with {client} has failed {times} lately; {member} logged at {}: {error}{help}",
             at.strftime("%H:%M:%S")
         )
     };
-    let mut notes: Vec<String> = latest.iter().take(MOST).map(note).collect();
-    if latest.len() > MOST {
+    let mut notes: Vec<String> = latest.iter().take(MAX_CLIENT_NOTES).map(note).collect();
+    if latest.len() > MAX_CLIENT_NOTES {
         notes.push(
             "the members' logs have more lines with \"rejected connection on client endpoint\"".to_owned(),
         );
@@ -51,13 +51,17 @@ fn notes_about(desired: &Desired, live: &Live, is_wanted: impl Fn(&Rejection) ->
 }
 
 /// Suggests a fix if etcd's error message points to one.
-fn help(desired: &Desired, live: &Live, Rejection { error, server_name, .. }: &Rejection) -> Option<String> {
+fn suggest_fix(
+    desired: &Desired,
+    live: &Live,
+    Rejection { error, server_name, .. }: &Rejection,
+) -> Option<String> {
     let secret = desired.names.server_secret();
     let served = live.secrets.get(&secret).and_then(|held| held.certificate.as_ref()?.as_ref().ok());
-    let is_unnamed = !server_name.is_empty() && served.is_some_and(|facts| !facts.is_for(server_name));
+    let lacks_server_name = !server_name.is_empty() && served.is_some_and(|facts| !facts.is_for(server_name));
     if error.contains("does not look like a TLS handshake") {
         Some("That client must use https://".to_owned())
-    } else if error.contains("remote error") && is_unnamed {
+    } else if error.contains("remote error") && lacks_server_name {
         let add = if desired.has(&secret) { "`tls.server.extra_dns_names`" } else { "that certificate" };
         Some(format!(
             "The client asked for {server_name}, which the server certificate lacks: add it to {add}"

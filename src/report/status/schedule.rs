@@ -6,14 +6,14 @@ use jiff::{SignedDuration, Timestamp};
 use crate::value::object::Object;
 
 /// How long a job may run before it is reported.
-const LONG: SignedDuration = SignedDuration::from_hours(1);
+const MAX_JOB_DURATION: SignedDuration = SignedDuration::from_hours(1);
 
 /// Returns when a job of this CronJob last succeeded.
 pub fn succeeded(job: &Object) -> Option<Timestamp> {
-    time(job, "/status/lastSuccessfulTime")
+    timestamp_at(job, "/status/lastSuccessfulTime")
 }
 
-fn time(job: &Object, pointer: &str) -> Option<Timestamp> {
+fn timestamp_at(job: &Object, pointer: &str) -> Option<Timestamp> {
     job.body.pointer(pointer)?.as_str()?.parse().ok()
 }
 
@@ -21,27 +21,28 @@ fn time(job: &Object, pointer: &str) -> Option<Timestamp> {
 /// as `backup`.
 pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
     let (spec, succeeded) = (&job.body["spec"], succeeded(job));
-    let runs = job.body["status"]["active"].as_array().is_some_and(|active| !active.is_empty());
-    let open = time(job, "/status/lastScheduleTime").filter(|scheduled| succeeded < Some(*scheduled));
+    let is_running = job.body["status"]["active"].as_array().is_some_and(|active| !active.is_empty());
+    let pending_since =
+        timestamp_at(job, "/status/lastScheduleTime").filter(|scheduled| succeeded < Some(*scheduled));
     // Only the time since the last success reveals jobs that cannot be created or that fail back to back.
     let since = succeeded.or_else(|| job.created());
     let gap = longest_gap(spec["schedule"].as_str().unwrap_or_default());
-    let is_overdue = since.is_some_and(|since| now.duration_since(since) > gap + LONG);
-    let (pods, itself) = ("pods -l app.kubernetes.io/name=etcdctl", format!("cronjob {}", job.key.name));
-    let (how, look_at) = match open {
-        _ if spec["suspend"] == true => (format!("the scheduled {what} is suspended"), itself.as_str()),
-        Some(_) if !runs => (format!("the last scheduled {what} failed"), pods),
-        Some(began) if now.duration_since(began) > LONG => {
+    let is_overdue = since.is_some_and(|since| now.duration_since(since) > gap + MAX_JOB_DURATION);
+    let (pods, cron_job) = ("pods -l app.kubernetes.io/name=etcdctl", format!("cronjob {}", job.key.name));
+    let (problem, look_at) = match pending_since {
+        _ if spec["suspend"] == true => (format!("the scheduled {what} is suspended"), cron_job.as_str()),
+        Some(_) if !is_running => (format!("the last scheduled {what} failed"), pods),
+        Some(began) if now.duration_since(began) > MAX_JOB_DURATION => {
             (format!("the last scheduled {what} is still running after an hour"), pods)
         }
-        _ if is_overdue => (format!("the scheduled {what} is overdue"), itself.as_str()),
+        _ if is_overdue => (format!("the scheduled {what} is overdue"), cron_job.as_str()),
         _ => return None,
     };
     let last = succeeded.map_or("none has succeeded yet".to_owned(), |at| {
         format!("the last good one is from {}", at.strftime("%Y-%m-%d %H:%M UTC"))
     });
     let namespace = job.key.namespace.as_deref().unwrap_or_default();
-    Some(format!("{how}, and {last}: see `kubectl -n {namespace} describe {look_at}`"))
+    Some(format!("{problem}, and {last}: see `kubectl -n {namespace} describe {look_at}`"))
 }
 
 /// An upper bound for the time between two jobs, from the coarsest field that a schedule restricts.
@@ -67,15 +68,15 @@ mod tests {
     const YESTERDAY: &str = "2026-12-22T03:00:09Z";
     const TODAY: &str = "2026-12-23T03:00:00Z";
 
-    fn told(spec: Value, status: Value) -> String {
+    fn warning_for(spec: Value, status: Value) -> String {
         let body = json!({ "metadata": { "creationTimestamp": YESTERDAY }, "spec": spec, "status": status });
         let job = Object { key: Names::of_a_test().backup(), body };
         trouble("backup", &job, "2026-12-23T03:05:00Z".parse().unwrap()).unwrap_or_default()
     }
 
     #[test]
-    fn a_job_that_failed_or_hangs_is_pointed_out() {
-        let daily = |status: Value| told(json!({ "schedule": "0 3 * * *" }), status);
+    fn failed_or_hanging_job_is_reported() {
+        let daily = |status: Value| warning_for(json!({ "schedule": "0 3 * * *" }), status);
         let failed = daily(json!({ "lastScheduleTime": TODAY, "lastSuccessfulTime": YESTERDAY }));
         assert!(failed.contains("failed, and the last good one is from 2026-12-22 03:00 UTC"), "{failed}");
         assert!(daily(json!({ "lastScheduleTime": TODAY })).contains("none has succeeded"));
@@ -86,16 +87,18 @@ mod tests {
     }
 
     #[test]
-    fn jobs_that_have_stopped_coming_are_pointed_out() {
+    fn overdue_or_suspended_schedule_is_reported() {
         let not_created = json!({ "lastScheduleTime": YESTERDAY, "lastSuccessfulTime": YESTERDAY });
         let back_to_back = json!({ "lastScheduleTime": TODAY, "active": [{}] });
         for status in [json!({}), not_created, back_to_back] {
             assert!(
-                told(json!({ "schedule": "*/15 * * * *" }), status.clone()).contains("is overdue"),
+                warning_for(json!({ "schedule": "*/15 * * * *" }), status.clone()).contains("is overdue"),
                 "{status}"
             );
-            assert_eq!(told(json!({ "schedule": "0 3 * * 0" }), status), "");
+            assert_eq!(warning_for(json!({ "schedule": "0 3 * * 0" }), status), "");
         }
-        assert!(told(json!({ "schedule": "@daily", "suspend": true }), json!({})).contains("is suspended"));
+        assert!(
+            warning_for(json!({ "schedule": "@daily", "suspend": true }), json!({})).contains("is suspended")
+        );
     }
 }

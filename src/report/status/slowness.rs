@@ -25,24 +25,26 @@ const BACKEND_COMMIT: [u64; 2] = [25_000, 250_000];
 /// peers probe each other so rarely that a slow startup would skew the percentile for a long time.
 const ROUND_TRIP: u64 = 150_000;
 /// With fewer slow samples than this, a high percentile is treated as noise.
-const ENOUGH: u64 = 10;
+const MIN_SLOW_SAMPLES: u64 = 10;
 /// The percentage of the memory limit at which to warn. etcd defines no such threshold.
-const SHORT: u64 = 90;
+const MEMORY_WARNING_PERCENT: u64 = 90;
 
 /// Adds performance findings to the status's `notes` and `attention`.
 pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: Timestamp) {
     let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
     let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
-    let short = memory(&measured, roster, stack);
+    let memory_warning = memory_pressure(&measured, roster, stack);
     // A member that is short of memory stalls on page faults, which looks like a slow disk or network in its own
     // and its peers' metrics. All members have the same limit and data, so ignore the figures of them all.
     let killed = status.members.iter().filter_map(|member| member.killed_for_memory).max();
     let is_recent = |at: Timestamp| now.duration_since(at).as_secs() < i64::from(WINDOW_SECONDS);
-    let unless = |is_starved: bool| if is_starved || short.is_some() { &[] } else { &measured[..] };
-    let (recent, since_start) = (unless(killed.is_some_and(is_recent)), unless(killed.is_some()));
-    let (disk, link) = (disk(recent, since_start), link(since_start, &status.members));
-    let urgent: Vec<String> = elections(recent).into_iter().chain(short).collect();
-    let uncounted = uncounted(recent, stack).filter(|_| urgent.is_empty());
+    let unless_starved =
+        |is_starved: bool| if is_starved || memory_warning.is_some() { &[] } else { &measured[..] };
+    let (recent, since_start) =
+        (unless_starved(killed.is_some_and(is_recent)), unless_starved(killed.is_some()));
+    let (disk, link) = (slow_disk(recent, since_start), slow_peer_connection(since_start, &status.members));
+    let urgent: Vec<String> = frequent_elections(recent).into_iter().chain(memory_warning).collect();
+    let uncounted = incomplete_log_note(recent, stack).filter(|_| urgent.is_empty());
     match disk {
         Some((true, line)) => status.attention.push(line),
         Some((false, line)) => status.notes.push(line),
@@ -55,26 +57,28 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
 type Measured<'a> = [(&'a MemberStatus, &'a Performance)];
 
 /// Returns the lower bound of the p99 latency if it reaches `threshold` and there are enough slow samples.
-fn above(latency: &Latency, threshold: u64) -> Option<u64> {
-    Some(latency.p99_above_microseconds).filter(|took| *took >= threshold && latency.slow >= ENOUGH)
+fn p99_above(latency: &Latency, threshold: u64) -> Option<u64> {
+    Some(latency.p99_above_microseconds).filter(|took| *took >= threshold && latency.slow >= MIN_SLOW_SAMPLES)
 }
 
 /// Reports the slowest disk. Recent stalled writes take priority over percentiles since startup.
-fn disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<(bool, String)> {
-    const SO: &str = "so writes wait and leaders can be lost: give it a faster disk, or one of its own";
+fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<(bool, String)> {
+    const ADVICE: &str = "so writes wait and leaders can be lost: give it a faster disk, or one of its own";
     let stalls =
         recent.iter().filter_map(|(member, figures)| Some((figures.recent?.stalled_writes, &member.name)));
     if let Some((stalls @ 3.., name)) = stalls.max() {
         return Some((
             true,
-            format!("the disk of {name} is slow: {stalls} writes took over 1 s in the last 15 minutes, {SO}"),
+            format!(
+                "the disk of {name} is slow: {stalls} writes took over 1 s in the last 15 minutes, {ADVICE}"
+            ),
         ));
     }
     let kinds = since_start.iter().flat_map(|(member, figures)| {
         let kinds =
             [("log", figures.wal_fsync, WAL_FSYNC), ("database", figures.backend_commit, BACKEND_COMMIT)];
         kinds.into_iter().filter_map(|(what, latency, [advised, alert])| {
-            let took = above(&latency?, advised)?;
+            let took = p99_above(&latency?, advised)?;
             Some((took >= alert, took, &member.name, what, advised))
         })
     });
@@ -82,11 +86,11 @@ fn disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<(bool, Stri
     let figure = format!("since it started, 1% of the writes to its {what} took over {} ms", took / 1000);
     Some((
         is_urgent,
-        format!("the disk of {name} is slow: {figure} (etcd advises {} ms), {SO}", advised / 1000),
+        format!("the disk of {name} is slow: {figure} (etcd advises {} ms), {ADVICE}", advised / 1000),
     ))
 }
 
-fn link(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
+fn slow_peer_connection(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
     // While a member is down, etcd records the last round trip to it again and again.
     let name = |id| {
         all.iter()
@@ -95,7 +99,7 @@ fn link(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
     };
     let links = measured.iter().flat_map(|(member, figures)| {
         let trips = figures.round_trip.iter();
-        trips.filter_map(|(id, latency)| Some((above(latency, ROUND_TRIP)?, &member.name, name(*id)?)))
+        trips.filter_map(|(id, latency)| Some((p99_above(latency, ROUND_TRIP)?, &member.name, name(*id)?)))
     });
     let (took, from, to) = links.max()?;
     Some(format!(
@@ -106,7 +110,7 @@ fn link(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
     ))
 }
 
-fn elections(measured: &Measured<'_>) -> Option<String> {
+fn frequent_elections(measured: &Measured<'_>) -> Option<String> {
     let most = measured.iter().filter_map(|(_, figures)| Some(figures.recent?.elections)).max()?;
     (most >= MANY_ELECTIONS).then(|| {
         format!(
@@ -117,7 +121,7 @@ fn elections(measured: &Measured<'_>) -> Option<String> {
 }
 
 /// Reports the leader changes since a member started, if its log cannot show how many were recent.
-fn uncounted(measured: &Measured<'_>, stack: &Stack) -> Option<String> {
+fn incomplete_log_note(measured: &Measured<'_>, stack: &Stack) -> Option<String> {
     let logs_elections = ["debug", "info"].contains(&stack.etcd.log_level.to_string().as_str());
     let counts =
         measured.iter().filter(|(_, figures)| figures.needs_log()).filter_map(|(member, figures)| {
@@ -135,7 +139,7 @@ fn uncounted(measured: &Measured<'_>, stack: &Stack) -> Option<String> {
     ))
 }
 
-fn memory(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option<String> {
+fn memory_pressure(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option<String> {
     let shares = measured.iter().filter_map(|(member, figures)| {
         let known = roster.members().find(|known| known.name == member.name)?;
         let limit = *known.pod?.counted.get("limits.memory")?;
@@ -145,7 +149,7 @@ fn memory(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option
         Some(((held * 100).checked_div(limit.bytes())?, &member.name, limit))
     });
     let (share, name, limit): (u64, _, Quantity) = shares.max()?;
-    (share >= SHORT).then(|| {
+    (share >= MEMORY_WARNING_PERCENT).then(|| {
         format!("{name} holds {share}% of its {limit} of memory, and is killed at the limit: raise `resources.limits.memory`")
     })
 }

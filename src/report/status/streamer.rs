@@ -10,29 +10,31 @@ use crate::{
 };
 
 /// How long a new streamer may take to save its first snapshot.
-const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(1);
+const STARTUP_GRACE_PERIOD: SignedDuration = SignedDuration::from_mins(1);
 
 /// Returns whether the streamer's pod is Ready, and any problem that has outlasted the startup period. Readiness is
 /// `None` if no streamer should run or its Deployment has no status.
 pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> (Option<bool>, Option<String>) {
     let wanted = desired.streamer.as_ref().filter(|_| !desired.stack.hibernate);
-    let Some(found) = wanted.and_then(|wanted| live.object(&wanted.key)) else { return (None, None) };
-    let available = items(&found.body["status"]["conditions"]).find(|one| one["type"] == "Available");
+    let Some(deployment) = wanted.and_then(|wanted| live.object(&wanted.key)) else { return (None, None) };
+    let available =
+        items(&deployment.body["status"]["conditions"]).find(|condition| condition["type"] == "Available");
     // Objects in a recording have no status.
     let Some(available) = available else { return (None, None) };
-    let is_ready = found.body["status"]["readyReplicas"].as_u64() > Some(0);
-    let is_new = found.created().is_some_and(|created| now.duration_since(created) < STARTS_WITHIN);
+    let is_ready = deployment.body["status"]["readyReplicas"].as_u64() > Some(0);
+    let is_new =
+        deployment.created().is_some_and(|created| now.duration_since(created) < STARTUP_GRACE_PERIOD);
     let since = available["lastTransitionTime"].as_str().and_then(|time| time.parse::<Timestamp>().ok());
     let since =
         since.map(|since| format!(" since {}", since.strftime("%Y-%m-%d %H:%M UTC"))).unwrap_or_default();
-    let (namespace, name) = (&desired.names.namespace, &found.key.name);
+    let (namespace, name) = (&desired.names.namespace, &deployment.key.name);
     let trouble = match is_ready {
         false if !is_new => Some(format!(
             "the continuous backup has stopped, or is more than {} s behind{since}: `kubectl -n {namespace} logs \
              deployment/{name}` says why",
             BEHIND.as_secs()
         )),
-        true if is_update_stuck(&found.body["status"], now) => Some(format!(
+        true if is_update_stuck(&deployment.body["status"], now) => Some(format!(
             "the continuous backup still has its earlier settings, because its new pod is not ready: `kubectl -n \
              {namespace} logs deployment/{name} --all-pods` says why"
         )),
@@ -43,10 +45,10 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> (Option<bool>, O
 
 /// Whether an old pod remains and the rollout has stopped making progress.
 fn is_update_stuck(status: &Value, now: Timestamp) -> bool {
-    let progress = items(&status["conditions"]).find(|one| one["type"] == "Progressing");
-    let last = progress.and_then(|one| one["lastUpdateTime"].as_str()?.parse().ok());
+    let progress = items(&status["conditions"]).find(|condition| condition["type"] == "Progressing");
+    let last = progress.and_then(|condition| condition["lastUpdateTime"].as_str()?.parse().ok());
     status["replicas"].as_u64() > status["updatedReplicas"].as_u64()
-        && last.is_some_and(|last| now.duration_since(last) >= STARTS_WITHIN)
+        && last.is_some_and(|last| now.duration_since(last) >= STARTUP_GRACE_PERIOD)
 }
 
 #[cfg(test)]

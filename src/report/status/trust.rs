@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-const REFUSES: &str = "refuses new connections: the CA that it has loaded is not valid, or did not issue the \
+const INVALID_CA_PROBLEM: &str = "refuses new connections: the CA that it has loaded is not valid, or did not issue the \
                        certificates in use; it loads a CA only when it starts";
 
 /// Adds the TLS handshake results to each member, and marks members that refuse connections as unhealthy.
@@ -26,14 +26,14 @@ pub fn add_handshakes(
 ) {
     for member in members {
         member.tls = observed.handshakes.get(&member.name).cloned().unwrap_or_default();
-        let Some(known) = refusing(roster, outlived).find(|known| known.name == member.name) else {
+        let Some(known) = refusing_members(roster, outlived).find(|known| known.name == member.name) else {
             continue;
         };
         member.healthy = Some(false);
         if member.problem.is_none() {
-            member.problem = Some(REFUSES.to_owned());
+            member.problem = Some(INVALID_CA_PROBLEM.to_owned());
         } else if known.certain_cause().is_none() {
-            member.cause = Some(format!("it {REFUSES}"));
+            member.cause = Some(format!("it {INVALID_CA_PROBLEM}"));
         }
     }
 }
@@ -54,11 +54,14 @@ pub fn failures(
     outlived: &Outlived,
     now: Timestamp,
 ) -> Vec<Failure> {
-    let unnamed = unnamed_service(desired, &observed.live, now);
-    unnamed.into_iter().chain(refused_certificate(observed, roster, outlived, now)).collect()
+    let missing_name = missing_service_name(desired, &observed.live, now);
+    missing_name.into_iter().chain(refused_certificate(observed, roster, outlived, now)).collect()
 }
 
-fn refusing<'a, 'r>(roster: &'a Roster<'r>, outlived: &'a Outlived) -> impl Iterator<Item = &'a Known<'r>> {
+fn refusing_members<'a, 'r>(
+    roster: &'a Roster<'r>,
+    outlived: &'a Outlived,
+) -> impl Iterator<Item = &'a Known<'r>> {
     roster.members().filter(|known| outlived.refusing.contains(&known.ordinal))
 }
 
@@ -69,9 +72,9 @@ fn refused_certificate(
     outlived: &Outlived,
     now: Timestamp,
 ) -> Option<Failure> {
-    let refusals = refusing(roster, outlived).filter_map(|known| {
-        let said = observed.handshakes.get(&known.name)?.get(&Side::Client)?;
-        said.refused.map(|_| (known.name.as_str(), said))
+    let refusals = refusing_members(roster, outlived).filter_map(|known| {
+        let handshake = observed.handshakes.get(&known.name)?.get(&Side::Client)?;
+        handshake.refused.map(|_| (known.name.as_str(), handshake))
     });
     let (names, handshakes): (Vec<&str>, Vec<_>) = refusals.unzip();
     let accepted = handshakes.first()?.accepts.as_deref().unwrap_or_default().join(", ");
@@ -87,19 +90,19 @@ fn refused_certificate(
 }
 
 /// Reports an unexpired, stack-managed server certificate that lacks the client Service's DNS name.
-fn unnamed_service(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
+fn missing_service_name(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
     let names = &desired.names;
     let (secret, host) =
         (names.server_secret(), format!("{}.{}.svc", names.client_service().name, names.namespace));
     let facts =
         live.secrets.get(&secret).filter(|_| desired.has(&secret))?.certificate.as_ref()?.as_ref().ok()?;
     (facts.not_after > now && !facts.dns_names.contains(&host)).then(|| {
-        let has = Vec::from_iter(facts.dns_names.iter().map(String::as_str)).join(", ");
+        let dns_names = Vec::from_iter(facts.dns_names.iter().map(String::as_str)).join(", ");
         Failure::new(
             format!(
                 "the certificate in `{secret}` does not name {host}, so clients of that address refuse it"
             ),
-            Seen::new(format!("Secret {}", secret.name), now, format!("its names are [{has}]")),
+            Seen::new(format!("Secret {}", secret.name), now, format!("its names are [{dns_names}]")),
         )
     })
 }

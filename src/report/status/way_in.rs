@@ -11,7 +11,7 @@
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::deleted;
+use super::describe_deletion;
 use crate::{
     desired::Desired,
     plan::{Drift, applications::probes},
@@ -43,7 +43,7 @@ pub fn links(
     tls: Vec<Failure>,
     now: Timestamp,
 ) -> Vec<Checked> {
-    let service = service(desired, live, drift, now);
+    let service = service_failures(desired, live, drift, now);
     if service.is_empty() && live.object(&desired.names.client_service()).is_none() {
         return Vec::new();
     }
@@ -54,45 +54,49 @@ pub fn links(
             .to_owned(),
     };
     // `unread` describes a failed read that might otherwise have revealed a problem at this stage.
-    let untried_and = |unread: Option<String>| {
+    let needs_probe_with = |unread: Option<String>| {
         let unread = unread.map(|what| format!("; {what}")).unwrap_or_default();
         Verdict::not_checked(format!("{how_to_check}{unread}"))
     };
-    let untried = || untried_and(None);
+    let needs_probe = || needs_probe_with(None);
     let policies =
-        why_unread(&live.network.policies).filter(|_| !desired.application_namespaces().is_empty());
-    let logs = why_unread(&live.network.rejections).map(|why| format!("rejected clients are unknown: {why}"));
+        read_error(&live.network.policies).filter(|_| !desired.application_namespaces().is_empty());
+    let logs = read_error(&live.network.rejections).map(|why| format!("rejected clients are unknown: {why}"));
     let (of_peers, of_clients): (Vec<_>, Vec<_>) = (roster.mismatches(&desired.names, live, now).into_iter())
         .partition(|mismatch| matches!(mismatch, Mismatch::LeftOut(_, Side::Peer)));
-    let described =
-        |all: Vec<Mismatch<'_>>| all.iter().map(|mismatch| describe(desired, mismatch, now)).collect();
+    let to_failures = |all: Vec<Mismatch<'_>>| {
+        all.iter().map(|mismatch| endpoint_failure(desired, mismatch, now)).collect()
+    };
     let endpoints = match (&live.network.slices, roster.reading) {
         _ if !service.is_empty() => Verdict::not_checked("they follow from the Service"),
-        (Lookup::Found(_), Some(_)) => Verdict::of(described(of_clients), Verdict::Ok),
+        (Lookup::Found(_), Some(_)) => Verdict::of(to_failures(of_clients), Verdict::Ok),
         (Lookup::Found(_), None) => {
-            Verdict::of(described(of_clients), Verdict::not_checked("no member answers"))
+            Verdict::of(to_failures(of_clients), Verdict::not_checked("no member answers"))
         }
-        (Lookup::Failed(why), _) => Verdict::of(described(of_clients), Verdict::not_checked(why)),
+        (Lookup::Failed(why), _) => Verdict::of(to_failures(of_clients), Verdict::not_checked(why)),
         (Lookup::Absent, _) => {
-            Verdict::of(described(of_clients), Verdict::not_checked("no EndpointSlice was read"))
+            Verdict::of(to_failures(of_clients), Verdict::not_checked("no EndpointSlice was read"))
         }
     };
-    let from_guard =
-        roster.unreached_by_guard(live, now).into_iter().map(|it| unreached(it, live, now)).collect();
-    let tls = Verdict::of(tls, untried_and(logs));
+    let from_guard = roster
+        .unreached_by_guard(live, now)
+        .into_iter()
+        .map(|report| guard_connection_failure(report, live, now))
+        .collect();
+    let tls = Verdict::of(tls, needs_probe_with(logs));
     let mut links = vec![
-        Checked::of_clients(Link::Name, untried()),
+        Checked::of_clients(Link::Name, needs_probe()),
         Checked::of_clients(Link::Service, Verdict::of(service, Verdict::Ok)),
         Checked::of_clients(Link::Endpoints, endpoints),
-        Checked::of_clients(Link::Connection, Verdict::of(from_guard, untried_and(policies))),
+        Checked::of_clients(Link::Connection, Verdict::of(from_guard, needs_probe_with(policies))),
     ];
     links.extend(desired.uses_tls().then_some(Checked::of_clients(Link::Tls, tls)));
-    links.push(Checked::of_clients(Link::Login, untried()));
-    links.extend(Checked::of_peers(Link::Endpoints, described(of_peers)));
+    links.push(Checked::of_clients(Link::Login, needs_probe()));
+    links.extend(Checked::of_peers(Link::Endpoints, to_failures(of_peers)));
     links
 }
 
-fn why_unread<T>(lookup: &Lookup<T>) -> Option<String> {
+fn read_error<T>(lookup: &Lookup<T>) -> Option<String> {
     match lookup {
         Lookup::Failed(why) => Some(why.clone()),
         Lookup::Found(_) | Lookup::Absent => None,
@@ -101,16 +105,16 @@ fn why_unread<T>(lookup: &Lookup<T>) -> Option<String> {
 
 /// Reports deleted Services, and a client Service whose selector or ports were edited or lack the client port.
 /// Port-forwards keep working in all of these cases.
-fn service(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp) -> Vec<Failure> {
+fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp) -> Vec<Failure> {
     let (key, mut failures) = (desired.names.client_service(), Vec::new());
     for gone in drift.iter().flat_map(|drift| &drift.gone).filter(|gone| gone.kind == Kind::Service) {
         failures.push(Failure::new(
-            deleted(gone),
+            describe_deletion(gone),
             Seen::new(API_SERVER, now, format!("no Service {}", gone.name)),
         ));
     }
     let Some(spec) = live.object(&key).map(|service| &service.body["spec"]) else { return failures };
-    let routing = || Seen::new(format!("Service {}", key.name), now, routing(spec));
+    let describe_routing = || Seen::new(format!("Service {}", key.name), now, describe_routing(spec));
     let edit =
         drift.iter().flat_map(|drift| &drift.fields).filter(|field| field.object == key).find_map(|field| {
             let is_routing = field.path.starts_with("spec.selector")
@@ -128,12 +132,12 @@ fn service(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp
         pods.filter_map(|pod| pod.client_port).chain([desired.names.ports.client]).collect();
     let has_port = items(&spec["ports"]).any(|port| ports.iter().any(|number| port["port"] == *number));
     let lacks_port = || (!has_port).then(|| format!("`{key}` has no port {}", desired.names.ports.client));
-    failures.extend(edit.or_else(lacks_port).map(|problem| Failure::new(problem, routing())));
+    failures.extend(edit.or_else(lacks_port).map(|problem| Failure::new(problem, describe_routing())));
     failures
 }
 
 /// Formats a Service spec as, for example, `selector [app=etcd], ports [2379 to "client"]`.
-fn routing(spec: &Value) -> String {
+fn describe_routing(spec: &Value) -> String {
     let labels = spec["selector"].as_object().into_iter().flatten();
     let labels =
         Vec::from_iter(labels.map(|(name, value)| format!("{name}={}", value.as_str().unwrap_or_default())));
@@ -143,18 +147,18 @@ fn routing(spec: &Value) -> String {
     format!("selector [{}], ports [{}]", labels.join(", "), ports.join(", "))
 }
 
-fn describe(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) -> Failure {
-    let (names, of_pod) =
+fn endpoint_failure(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) -> Failure {
+    let (names, seen_on_pod) =
         (&desired.names, |pod: &Pod, text: String| Seen::new(format!("pod {}", pod.name), now, text));
     match mismatch {
-        Mismatch::Stranger(endpoint) => stranger(&names.client_service().name, endpoint, now),
+        Mismatch::Stranger(endpoint) => non_member_failure(&names.client_service().name, endpoint, now),
         Mismatch::Unlabelled(pod) => Failure::new(
             format!("the pod of {} lacks a label, so the Services and the StatefulSet ignore it", pod.name),
-            of_pod(pod, format!("{}, without {}", pod.phase, pod.missing_labels.join(" and "))),
+            seen_on_pod(pod, format!("{}, without {}", pod.phase, pod.missing_labels.join(" and "))),
         ),
         Mismatch::Unready(pod) => Failure::new(
             format!("{} answers, but its pod is not Ready, so the Service sends it no clients", pod.name),
-            of_pod(pod, "not Ready for more than 30 s".to_owned()),
+            seen_on_pod(pod, "not Ready for more than 30 s".to_owned()),
         ),
         Mismatch::Unfit(pod) => Failure::new(
             format!(
@@ -162,7 +166,7 @@ fn describe(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) -> Failu
                 names.client_service().name,
                 pod.name
             ),
-            of_pod(pod, "not Ready for more than 30 s, and still a ready endpoint".to_owned()),
+            seen_on_pod(pod, "not Ready for more than 30 s, and still a ready endpoint".to_owned()),
         ),
         Mismatch::LeftOut(pod, side) => {
             let service =
@@ -180,7 +184,7 @@ fn describe(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) -> Failu
     }
 }
 
-fn stranger(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) -> Failure {
+fn non_member_failure(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) -> Failure {
     let address =
         endpoint.address.zip(endpoint.port).map(|address| std::net::SocketAddr::from(address).to_string());
     let pod = endpoint.pod.map(|pod| format!("pod {pod}"));
@@ -200,7 +204,11 @@ fn stranger(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) -> Failure {
     )
 }
 
-fn unreached(Unreached { member, address, error, .. }: &Unreached, live: &Live, now: Timestamp) -> Failure {
+fn guard_connection_failure(
+    Unreached { member, address, error, .. }: &Unreached,
+    live: &Live,
+    now: Timestamp,
+) -> Failure {
     let node = live.pod(member).and_then(|pod| pod.node.as_deref()).unwrap_or("its node");
     Failure::new(
         format!("the guard gets no answer from {member} at {address}, although {member} answers through a port-forward"),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
-use super::{MemberStatus, health::without_quorum};
+use super::{MemberStatus, health::quorum_problem};
 use crate::{
     report::path::{Checked, Failure, Seen, Verdict},
     value::{
@@ -17,25 +17,28 @@ use crate::{
     },
 };
 
-const OWN: &str = "this tool";
+const THIS_TOOL: &str = "this tool";
 
 /// Returns verdicts for the members and the quorum, followed by any failing stages between peers.
 pub fn links(
     roster: &Roster<'_>,
     members: &[MemberStatus],
     other_cluster: Option<Failure>,
-    up: usize,
+    healthy_voters: usize,
     now: Timestamp,
 ) -> Vec<Checked> {
     let unreached = || Verdict::not_checked("too few members answer this tool");
     let is_known = roster.reading.is_some() && !roster.is_out_of_reach();
-    let unwell = members.iter().filter(|member| member.healthy == Some(false));
-    let unwell = unwell.filter_map(|member| of_member(member, now)).chain(other_cluster).collect();
+    let unhealthy = members.iter().filter(|member| member.healthy == Some(false));
+    let unhealthy = unhealthy.filter_map(|member| member_failure(member, now)).chain(other_cluster).collect();
     let quorum = match roster.reading {
         Some(reading) if is_known => {
-            let seen = Seen::new(OWN, now, format!("{} voters answer", links::answering(reading).count()));
+            let seen =
+                Seen::new(THIS_TOOL, now, format!("{} voters answer", links::answering(reading).count()));
             Verdict::of(
-                Vec::from_iter(without_quorum(reading, up).map(|it| Failure::new(it, seen))),
+                Vec::from_iter(
+                    quorum_problem(reading, healthy_voters).map(|problem| Failure::new(problem, seen)),
+                ),
                 Verdict::Ok,
             )
         }
@@ -45,11 +48,15 @@ pub fn links(
     let mut all = vec![
         Checked::of_clients(
             Link::Member,
-            Verdict::of(unwell, if is_known { Verdict::Ok } else { unreached() }),
+            Verdict::of(unhealthy, if is_known { Verdict::Ok } else { unreached() }),
         ),
         Checked::of_clients(Link::Quorum, quorum),
     ];
-    all.extend(between_members(roster, now).into_iter().filter_map(|(link, it)| Checked::of_peers(link, it)));
+    all.extend(
+        peer_failures(roster, now)
+            .into_iter()
+            .filter_map(|(link, failures)| Checked::of_peers(link, failures)),
+    );
     all
 }
 
@@ -74,22 +81,22 @@ pub fn without_leader(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
 
 /// Returns a failure if the members report a cluster ID other than `recorded`.
 pub fn other_cluster(roster: &Roster<'_>, recorded: Option<Id>, now: Timestamp) -> Option<Failure> {
-    let (serves, recorded) = (roster.reading?.membership.cluster_id, recorded?);
-    let seen = Seen::new("the member list", now, format!("cluster {serves}"));
-    (serves != recorded)
+    let (actual, recorded) = (roster.reading?.membership.cluster_id, recorded?);
+    let seen = Seen::new("the member list", now, format!("cluster {actual}"));
+    (actual != recorded)
         .then(|| Failure::new(format!("another cluster answers in the place of {recorded}"), seen))
 }
 
-fn of_member(member: &MemberStatus, now: Timestamp) -> Option<Failure> {
+fn member_failure(member: &MemberStatus, now: Timestamp) -> Option<Failure> {
     let problem = format!("{} {}", member.name, member.problem.as_ref()?);
-    let mut failure = Failure::new(problem.clone(), Seen::new(OWN, now, problem));
+    let mut failure = Failure::new(problem.clone(), Seen::new(THIS_TOOL, now, problem));
     failure.seen.extend(member.evidence.iter().map(|clue| Seen::new(&clue.source, now, &clue.text)));
     Some(Failure { likely: member.likely.clone(), ..failure })
 }
 
 /// Finds peer connection failures in the members' metrics and logs. No probe pod is needed, because members probe
 /// each other every five seconds.
-fn between_members(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<Link, Vec<Failure>> {
+fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<Link, Vec<Failure>> {
     let mut failures: BTreeMap<Link, Vec<Failure>> = BTreeMap::new();
     for cut in roster.reading.into_iter().flat_map(links::cuts) {
         let link = cut.error.as_deref().and_then(Link::stopped_at).filter(|link| *link <= Link::Tls);

@@ -15,14 +15,14 @@ use crate::{
 };
 
 /// The length of an abbreviated commit ID.
-const COMMIT: usize = 12;
+const SHORT_COMMIT_LENGTH: usize = 12;
 
 /// Renders the footer for a single plan. It includes the apply command if the plan is applicable and awaits
 /// approval.
 pub fn footer_of_one(told: &Told<'_>, links: &Links<'_>) -> String {
     let Some(made) = told.saved.made() else { return footer_of_several(None, links) };
     let command = match (&told.news, made.plan.is_applicable()) {
-        (None, true) => to_apply(&told.saved.file, made),
+        (None, true) => apply_instructions(&told.saved.file, made),
         _ => None,
     };
     format!("{}{}", footer_of_several(Some(&made.plan), links), command.unwrap_or_default())
@@ -30,24 +30,28 @@ pub fn footer_of_one(told: &Told<'_>, links: &Links<'_>) -> String {
 
 /// Renders the footer's summary line. Without a `plan`, the line has only the commits and links.
 pub fn footer_of_several(plan: Option<&Plan>, links: &Links<'_>) -> String {
-    let plan_is = plan.map(|plan| match &plan.digest {
+    let plan_label = plan.map(|plan| match &plan.digest {
         Some(digest) => format!("Plan {}", code(&digest.short())),
-        None => format!("{} (cannot be approved)", without_digest(plan)),
+        None => format!("{} (cannot be approved)", label_without_digest(plan)),
     });
-    let about: Vec<String> = match (plan_is, commits(links)) {
+    let about: Vec<String> = match (plan_label, commits(links)) {
         (None, Some(commits)) => vec![format!("Planned {commits}")],
         (plan, commits) => plan.into_iter().chain(commits).collect(),
     };
-    let sure = plan.filter(|plan| !plan.changes.is_empty()).map(sure);
+    let confidence_counts = plan.filter(|plan| !plan.changes.is_empty()).map(confidence_counts);
     let links = [("saved plan", links.plans), ("run", links.run)];
     let links = links.into_iter().filter_map(|(label, url)| link(label, url?));
-    let parts: Vec<String> =
-        (!about.is_empty()).then(|| about.join(" ")).into_iter().chain(sure).chain(links).collect();
+    let parts: Vec<String> = (!about.is_empty())
+        .then(|| about.join(" "))
+        .into_iter()
+        .chain(confidence_counts)
+        .chain(links)
+        .collect();
     if parts.is_empty() { String::new() } else { format!("{}\n\n", parts.join(" · ")) }
 }
 
 /// Returns the label for a plan that has no digest.
-fn without_digest(plan: &Plan) -> String {
+fn label_without_digest(plan: &Plan) -> String {
     match &plan.against {
         Some(Against { file, .. }) => format!("Offline plan from {}", code(file)),
         None => "Plan without a digest".to_owned(),
@@ -56,20 +60,20 @@ fn without_digest(plan: &Plan) -> String {
 
 /// Formats the head and base commits, for example `for 41d9e0a on base 9be2f10`.
 pub fn commits(links: &Links<'_>) -> Option<String> {
-    let commit = |id: &str| code(&id.chars().take(COMMIT).collect::<String>());
+    let commit = |id: &str| code(&id.chars().take(SHORT_COMMIT_LENGTH).collect::<String>());
     let base = links.base.map(|base| format!(" on base {}", commit(base))).unwrap_or_default();
     links.head.map(|head| format!("for {}{base}", commit(head)))
 }
 
-fn sure(plan: &Plan) -> String {
-    let with =
-        |confidence: Confidence| plan.changes.iter().filter(|one| one.confidence == confidence).count();
-    format!("{} verified, {} predicted", with(Confidence::Verified), with(Confidence::Predicted))
+fn confidence_counts(plan: &Plan) -> String {
+    let count_with =
+        |confidence: Confidence| plan.changes.iter().filter(|change| change.confidence == confidence).count();
+    format!("{} verified, {} predicted", count_with(Confidence::Verified), count_with(Confidence::Predicted))
 }
 
 /// Renders the command or Helm flag that applies the plan. It uses the full digest, because the short form does not
 /// identify a plan reliably.
-fn to_apply(file: &str, made: &Made) -> Option<String> {
+fn apply_instructions(file: &str, made: &Made) -> Option<String> {
     let Made { plan, intent, .. } = made;
     if helm::is_of_release(file) {
         let flag = helm::expect_flag(&made.stack, plan)?;
@@ -80,9 +84,9 @@ fn to_apply(file: &str, made: &Made) -> Option<String> {
     }
     let digest = plan.digest.as_ref()?;
     let needs = needed(plan).flags();
-    let by_hand =
+    let allowance_note =
         if needs.is_empty() { "" } else { "An approval is not enough: this plan needs `--allow` flags. " };
     let flags = [asked(intent), needs].concat();
-    let (first, command) = command(plan, &digest.0, &quoted(file), &flags);
-    Some(format!("{by_hand}{first}\n\n{}\n", fence("sh", &[command])))
+    let (introduction, command) = command(plan, &digest.0, &quoted(file), &flags);
+    Some(format!("{allowance_note}{introduction}\n\n{}\n", fence("sh", &[command])))
 }
