@@ -6,8 +6,8 @@ use super::unfinished::asked_for;
 use crate::{
     plan::{Change, Check, Digest, FieldChange, Part, Plan, Verb},
     value::{
-        describe_member::{Member, Role},
-        diff_object::ObjectKey,
+        member::{Member, Role},
+        object::ObjectKey,
         shell::inert,
     },
 };
@@ -190,7 +190,7 @@ fn describe_field_change(FieldChange { before, after, .. }: &FieldChange) -> Str
 
 fn diff_foreign_fields(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let values = |plan: &Plan| {
-        let mut all = Texts::new();
+        let mut all = ValuesByName::new();
         for field in &plan.foreign {
             let value = field.value.as_ref().map(|value| format!("{value}, ")).unwrap_or_default();
             let text = all.entry(format!("{} {}", field.key, field.field)).or_default();

@@ -37,7 +37,7 @@ pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> 
 fn describe_group(cause: &Cause, failures: &[&Unread]) -> String {
     let (Cause::Forbidden { user, place }, reads @ 2..) = (cause, failures.len()) else {
         let subjects: Vec<String> = failures.iter().map(|failure| failure.what.clone()).collect();
-        return Unread { what: list_subjects(&subjects), ..all[0].clone() }.to_string();
+        return Unread { what: list_subjects(&subjects), ..failures[0].clone() }.to_string();
     };
     let mut permissions = Vec::new();
     for (_, permission) in failures.iter().copied().filter_map(parse_forbidden) {

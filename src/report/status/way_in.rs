@@ -114,7 +114,7 @@ fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: 
         ));
     }
     let Some(spec) = live.object(&key).map(|service| &service.body["spec"]) else { return failures };
-    let describe_routing = || Seen::new(format!("Service {}", key.name), now, describe_routing(spec));
+    let seen_on_service = || Seen::new(format!("Service {}", key.name), now, describe_routing(spec));
     let edit =
         drift.iter().flat_map(|drift| &drift.fields).filter(|field| field.object == key).find_map(|field| {
             let is_routing = field.path.starts_with("spec.selector")
@@ -132,7 +132,7 @@ fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: 
         pods.filter_map(|pod| pod.client_port).chain([desired.names.ports.client]).collect();
     let has_port = items(&spec["ports"]).any(|port| ports.iter().any(|number| port["port"] == *number));
     let lacks_port = || (!has_port).then(|| format!("`{key}` has no port {}", desired.names.ports.client));
-    failures.extend(edit.or_else(lacks_port).map(|problem| Failure::new(problem, describe_routing())));
+    failures.extend(edit.or_else(lacks_port).map(|problem| Failure::new(problem, seen_on_service())));
     failures
 }
 
